@@ -26,11 +26,11 @@ export type Adjustment = {
   readonly nulls?: object;
 };
 
-const operator = `Deployment/${name}`;
+const operatorDeployment = `Deployment/${name}`;
 const workloads = "(Deployment|DaemonSet)/.*";
-const pod = "spec.template.spec";
-const containers = `${pod}.containers.*`;
-const initContainers = `${pod}.initContainers.*`;
+const podSpecPath = "spec.template.spec";
+const containersPath = `${podSpecPath}.containers.*`;
+const initContainersPath = `${podSpecPath}.initContainers.*`;
 
 /** The workloads beside the operator, by their keys in the value `components`. */
 export const components = {
@@ -40,48 +40,48 @@ export const components = {
   rateLimitStore: `Deployment/${name}-ratelimit-store`,
 } as const;
 
-type Row = readonly [value: string, field: string, how?: Adjustment["how"]];
+type AdjustmentRow = readonly [value: string, field: string, how?: Adjustment["how"]];
 
-const rowsFor = (objects: string, rows: readonly Row[], prefix = ""): readonly Adjustment[] =>
+const adjustmentsFor = (objects: string, rows: readonly AdjustmentRow[], prefix = ""): readonly Adjustment[] =>
   rows.map(([value, field, how = "merge"]) => ({ value: prefix + value, objects, field, how }));
 
-const sameNames = (parent: string, ...names: readonly string[]) =>
-  names.map((each): Row => [each, `${parent}.${each}`]);
+const sameNameRows = (parent: string, ...names: readonly string[]) =>
+  names.map((each): AdjustmentRow => [each, `${parent}.${each}`]);
 
-const workloadRows: readonly Row[] = [
+const workloadRows: readonly AdjustmentRow[] = [
   ["deploymentAnnotations", "metadata.annotations"],
-  ["podSecurityContext", `${pod}.securityContext`],
-  ["securityContext", `${initContainers}.securityContext`],
-  ...sameNames(containers, "securityContext", "livenessProbe", "readinessProbe", "startupProbe"),
-  ...sameNames(pod, "topologySpreadConstraints", "dnsPolicy", "dnsConfig", "hostAliases"),
-  ["extraArgs", `${containers}.args`, "append"],
-  ["extraEnv", `${containers}.env`, "name"],
-  ["extraEnvFrom", `${containers}.envFrom`, "append"],
-  ["extraVolumes", `${pod}.volumes`, "name"],
-  ["extraVolumeMounts", `${containers}.volumeMounts`, "append"],
+  ["podSecurityContext", `${podSpecPath}.securityContext`],
+  ["securityContext", `${initContainersPath}.securityContext`],
+  ...sameNameRows(containersPath, "securityContext", "livenessProbe", "readinessProbe", "startupProbe"),
+  ...sameNameRows(podSpecPath, "topologySpreadConstraints", "dnsPolicy", "dnsConfig", "hostAliases"),
+  ["extraArgs", `${containersPath}.args`, "append"],
+  ["extraEnv", `${containersPath}.env`, "name"],
+  ["extraEnvFrom", `${containersPath}.envFrom`, "append"],
+  ["extraVolumes", `${podSpecPath}.volumes`, "name"],
+  ["extraVolumeMounts", `${containersPath}.volumeMounts`, "append"],
 ];
 
 /** The operator has these values too, but the chart `Operator` reads them itself. */
-const componentRows: readonly Row[] = [
+const componentRows: readonly AdjustmentRow[] = [
   ["podAnnotations", "spec.template.metadata.annotations"],
-  ...sameNames(containers, "resources"),
-  ...sameNames(initContainers, "resources"),
-  ...sameNames(pod, "nodeSelector", "tolerations", "affinity", "priorityClassName"),
+  ...sameNameRows(containersPath, "resources"),
+  ...sameNameRows(initContainersPath, "resources"),
+  ...sameNameRows(podSpecPath, "nodeSelector", "tolerations", "affinity", "priorityClassName"),
 ];
 
-const podLabels: Row = ["podLabels", "spec.template.metadata.labels", "fill"];
+const podLabels: AdjustmentRow = ["podLabels", "spec.template.metadata.labels", "fill"];
 
-const inHostNetwork = {
+const hostNetworkPatch = {
   // An old pod holds the ports of its node, so a new one might find no node to start on.
   strategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } },
   template: { spec: { hostNetwork: true, dnsPolicy: "ClusterFirstWithHostNet" } },
 };
 
-const budget = `PodDisruptionBudget/${name}`;
+const disruptionBudget = `PodDisruptionBudget/${name}`;
 
 /** In the order in which they apply. If several `fill` the same key, the first wins. */
 export const adjustments: readonly Adjustment[] = [
-  { value: "hostNetwork", objects: operator, field: "spec", how: "merge", put: inHostNetwork },
+  { value: "hostNetwork", objects: operatorDeployment, field: "spec", how: "merge", put: hostNetworkPatch },
   {
     value: "hostNetwork",
     objects: "Namespace/.*",
@@ -94,32 +94,32 @@ export const adjustments: readonly Adjustment[] = [
     (context): Adjustment => ({
       value: `${context}.runAsUser`,
       unless: "assignedUsers",
-      objects: operator,
-      field: `${containers}.args`,
+      objects: operatorDeployment,
+      field: `${containersPath}.args`,
       how: "append",
       put: ["--no-assigned-users"],
     }),
   ),
-  ...rowsFor(operator, workloadRows),
+  ...adjustmentsFor(operatorDeployment, workloadRows),
   ...Object.entries(components).flatMap(([key, objects]) =>
-    rowsFor(objects, [podLabels, ...workloadRows, ...componentRows], `components.${key}.`),
+    adjustmentsFor(objects, [podLabels, ...workloadRows, ...componentRows], `components.${key}.`),
   ),
-  ...rowsFor(workloads, [
+  ...adjustmentsFor(workloads, [
     podLabels,
     ["commonLabels", "spec.template.metadata.labels", "fill"],
-    ["imageRegistry", `${containers}.image`, "registry"],
-    ["imageRegistry", `${initContainers}.image`, "registry"],
+    ["imageRegistry", `${containersPath}.image`, "registry"],
+    ["imageRegistry", `${initContainersPath}.image`, "registry"],
   ]),
-  ...rowsFor(`Service/${name}`, [["service.annotations", "metadata.annotations"]]),
-  ...rowsFor(`ServiceAccount/${name}`, [["serviceAccount.annotations", "metadata.annotations"]]),
+  ...adjustmentsFor(`Service/${name}`, [["service.annotations", "metadata.annotations"]]),
+  ...adjustmentsFor(`ServiceAccount/${name}`, [["serviceAccount.annotations", "metadata.annotations"]]),
   {
     value: "podDisruptionBudget.minAvailable",
-    objects: budget,
+    objects: disruptionBudget,
     field: "spec",
     how: "merge",
     put: { maxUnavailable: null },
   },
-  ...rowsFor(budget, [
+  ...adjustmentsFor(disruptionBudget, [
     ["podDisruptionBudget.minAvailable", "spec.minAvailable"],
     ["podDisruptionBudget.maxUnavailable", "spec.maxUnavailable"],
   ]),
@@ -141,5 +141,5 @@ export const adjustments: readonly Adjustment[] = [
     key: defaultsAnnotation,
     how: "merge",
   },
-  ...rowsFor(".*", [["commonLabels", "metadata.labels", "fill"]]),
+  ...adjustmentsFor(".*", [["commonLabels", "metadata.labels", "fill"]]),
 ];

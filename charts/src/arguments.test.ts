@@ -4,13 +4,13 @@ import path from "node:path";
 import { savedForms } from "../../test/support/saved-forms.ts";
 import { temporaryFolder } from "../../test/support/temporary-folder.ts";
 import { parseArguments } from "./arguments.ts";
-import { optionsOf } from "./install-options.ts";
+import { resolveInstallOptions } from "./install-options.ts";
 import { defaultAffinity } from "./operator.ts";
 
 /** Parses a command line, and completes the props of an installation. */
 function parse(line: string) {
   const parsed = parseArguments(line === "" ? [] : line.split(" "));
-  return parsed.kind === "install" ? { kind: parsed.kind, ...optionsOf(parsed.props) } : parsed;
+  return parsed.kind === "install" ? { kind: parsed.kind, ...resolveInstallOptions(parsed.props) } : parsed;
 }
 const defaults = {
   image: "example.com/gatewright:v1",

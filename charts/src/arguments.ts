@@ -73,78 +73,80 @@ const options = {
 
 const commands = ["crds", "install", "release", "schemas"] as const;
 
-const optionsOf: Readonly<Record<(typeof commands)[number], readonly string[]>> = {
+const optionsByCommand: Readonly<Record<(typeof commands)[number], readonly string[]>> = {
   crds: ["channel", "overlay", "extension-crds"],
   install: Object.keys(options).filter((name) => name !== "output" && name !== "version"),
   release: ["image", "version", "output"],
   schemas: ["channel", "overlay", "output"],
 };
 
-const wrong = (message: string): Arguments => ({ kind: "wrong", message });
+const usageError = (message: string): Arguments => ({ kind: "wrong", message });
 
 export function parseArguments(args: readonly string[]): Arguments {
   let parsed;
   try {
     parsed = parseArgs({ args: [...args], options, allowPositionals: true, tokens: true });
   } catch (error) {
-    return wrong(error instanceof Error ? error.message : String(error));
+    return usageError(error instanceof Error ? error.message : String(error));
   }
   const { values, positionals, tokens } = parsed;
   if (values.help) return { kind: "help" };
   const [given = "crds", ...more] = positionals;
   const command = commands.find((name) => name === given);
   if (more.length > 0 || command === undefined)
-    return wrong(`unknown command ${positionals.join(" ")}; use ${commands.join(", ")}`);
+    return usageError(`unknown command ${positionals.join(" ")}; use ${commands.join(", ")}`);
   for (const token of tokens)
-    if (token.kind === "option" && !optionsOf[command].includes(token.name))
-      return wrong(`--${token.name} is an option of ${commands.find((name) => optionsOf[name].includes(token.name))}`);
-  return command === "release" ? release(values) : withDefinitions(command, values);
+    if (token.kind === "option" && !optionsByCommand[command].includes(token.name))
+      return usageError(
+        `--${token.name} is an option of ${commands.find((name) => optionsByCommand[name].includes(token.name))}`,
+      );
+  return command === "release" ? parseReleaseOptions(values) : parseCrdOptions(command, values);
 }
 
-function withDefinitions(command: "crds" | "install" | "schemas", values: OptionValues): Arguments {
+function parseCrdOptions(command: "crds" | "install" | "schemas", values: OptionValues): Arguments {
   const channel = channels.find((name) => name === values.channel);
-  if (channel === undefined) return wrong(`--channel ${values.channel}: it must be one of ${channels.join(", ")}`);
+  if (channel === undefined) return usageError(`--channel ${values.channel}: it must be one of ${channels.join(", ")}`);
   const overlay = overlays.find((name) => name === values.overlay);
   if (values.overlay !== undefined && overlay === undefined)
-    return wrong(`--overlay ${values.overlay}: it must be ${overlays.join(" or ")}`);
-  if (overlay !== undefined && channel !== "experimental") return wrong("--overlay needs --channel experimental");
+    return usageError(`--overlay ${values.overlay}: it must be ${overlays.join(" or ")}`);
+  if (overlay !== undefined && channel !== "experimental") return usageError("--overlay needs --channel experimental");
   const extensionCrds = values["extension-crds"];
-  if (extensionCrds && values["no-crds"]) return wrong("--extension-crds and --no-crds exclude each other");
+  if (extensionCrds && values["no-crds"]) return usageError("--extension-crds and --no-crds exclude each other");
   const definitions = { channel, ...(overlay !== undefined && { overlay }), ...(extensionCrds && { extensionCrds }) };
   if (command === "schemas") return { kind: command, ...definitions, output: values.output ?? "schemas" };
-  return command === "crds" ? { kind: "crds", ...definitions } : install(values, definitions);
+  return command === "crds" ? { kind: "crds", ...definitions } : parseInstallOptions(values, definitions);
 }
 
 type OptionValues = ReturnType<typeof parseArgs<{ options: typeof options }>>["values"];
 
-function release({ image, version, output = "release" }: OptionValues): Arguments {
-  if (image === undefined) return wrong("release needs --image");
+function parseReleaseOptions({ image, version, output = "release" }: OptionValues): Arguments {
+  if (image === undefined) return usageError("release needs --image");
   const tag = version ?? image.split("@")[0]?.split(":").at(-1) ?? "";
   // Helm requires a chart's version to follow https://semver.org.
   if (/^v?\d+\.\d+\.\d+([-+][0-9A-Za-z.+-]+)?$/.test(tag))
     return { kind: "release", image, version: tag.replace(/^v/, ""), output };
-  return wrong(
+  return usageError(
     version === undefined
       ? "release needs --version: the image's tag is not a version"
       : `--version ${version}: it is not a version`,
   );
 }
 
-function install(
+function parseInstallOptions(
   given: OptionValues,
   definitions: Pick<InstallationProps, "channel" | "overlay" | "extensionCrds">,
 ): Arguments {
   const { namespace, replicas } = given;
-  if (!isNamespaceName(namespace)) return wrong(`--namespace ${namespace}: it is not a valid name`);
+  if (!isNamespaceName(namespace)) return usageError(`--namespace ${namespace}: it is not a valid name`);
   if (replicas !== undefined && !/^[1-9]\d?$/.test(replicas))
-    return wrong(`--replicas ${replicas}: it must be a number from 1 to 99`);
+    return usageError(`--replicas ${replicas}: it must be a number from 1 to 99`);
   let file = "";
   try {
     if (given.values !== undefined) file = decodeLeniently(readFileSync(given.values));
   } catch (error) {
-    return wrong(`--values ${given.values}: ${error instanceof Error ? error.message : String(error)}`);
+    return usageError(`--values ${given.values}: ${error instanceof Error ? error.message : String(error)}`);
   }
-  if (given.image === undefined && given.values === undefined) return wrong("install needs --image");
+  if (given.image === undefined && given.values === undefined) return usageError("install needs --image");
   const read = readValues(file, {
     ...(given.image !== undefined && { image: given.image }),
     ...(replicas !== undefined && { replicas: Number(replicas) }),
@@ -154,6 +156,7 @@ function install(
     ...(given.mesh && { mesh: true }),
     ...(given["no-guard"] && { guard: false }),
   });
-  if (typeof read === "string") return wrong(given.values === undefined ? read : `--values ${given.values}: ${read}`);
+  if (typeof read === "string")
+    return usageError(given.values === undefined ? read : `--values ${given.values}: ${read}`);
   return { kind: "install", props: { ...read, ...definitions, namespace, crds: !given["no-crds"] } };
 }

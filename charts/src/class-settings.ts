@@ -7,19 +7,19 @@ import type { Construct } from "constructs";
 import { classDescription, labels, type OperatorOptions } from "./operator-options.ts";
 
 /** Not `default`: the operator may have created that MeshConfig, and Helm would adopt it without changing it. */
-export const settingsName = "chart-values";
+export const chartMeshConfigName = "chart-values";
 
 /** The MeshConfig into which the value `meshConfig` is merged, and the class with a reference to it. */
 export class ClassSettings extends Chart {
   constructor(scope: Construct, id: string, { namespace, gatewayClass, controllerName }: OperatorOptions) {
     super(scope, id);
-    const place = { name: settingsName, namespace };
-    new MeshConfig(this, "settings", { metadata: { ...place, labels, annotations: keepAnnotations }, spec: {} });
+    const meshConfigId = { name: chartMeshConfigName, namespace };
+    new MeshConfig(this, "settings", { metadata: { ...meshConfigId, labels, annotations: keepAnnotations }, spec: {} });
     if (gatewayClass === undefined) return;
     const { group, kind } = kinds.MeshConfig;
     new GatewayClass(this, "gateway-class", {
       metadata: { name: gatewayClass, labels, annotations: keepAnnotations },
-      spec: { controllerName, description: classDescription, parametersRef: { group, kind, ...place } },
+      spec: { controllerName, description: classDescription, parametersRef: { group, kind, ...meshConfigId } },
     });
   }
 }

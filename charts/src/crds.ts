@@ -56,19 +56,19 @@ const gatewayApiFolders = (channel: Channel, overlay: Overlay | undefined): read
 
 /** The definitions of all kinds that Gatewright ships. */
 export const allDefinitions = (channel: Channel, overlay?: Overlay): readonly Definition[] =>
-  [...gatewayApiFolders(channel, overlay), "gatewright", "istio"].flatMap(readFolder);
+  [...gatewayApiFolders(channel, overlay), "gatewright", "istio"].flatMap(readCrdFolder);
 
 function addDefinitions(chart: Chart, folders: readonly string[]): void {
   // An overlay's definition replaces the one of the same name.
-  const definitions = new Map(folders.flatMap(readFolder).map((definition) => [idOf(definition), definition]));
-  for (const [id, definition] of definitions) new ApiObject(chart, id, keptFromPruning(definition));
+  const definitions = new Map(folders.flatMap(readCrdFolder).map((definition) => [idOf(definition), definition]));
+  for (const [id, definition] of definitions) new ApiObject(chart, id, withKeepAnnotations(definition));
 }
 
 /**
  * Asks Argo CD and Flux never to delete a CRD, since that would delete all objects of its kind: Gateways with their
  * addresses, and the guards of routes.
  */
-function keptFromPruning(definition: Definition): Definition {
+function withKeepAnnotations(definition: Definition): Definition {
   if (definition.kind !== "CustomResourceDefinition") return definition;
   const annotations = { ...definition.metadata.annotations, ...keepAnnotations };
   return { ...definition, metadata: { ...definition.metadata, annotations } };
@@ -86,7 +86,7 @@ type Definition = {
 const idOf = ({ kind, metadata: { name } }: Definition): string =>
   kind === "CustomResourceDefinition" ? name : `${kind} ${name}`;
 
-function readFolder(folder: string): readonly Definition[] {
+function readCrdFolder(folder: string): readonly Definition[] {
   const path = `${crdFolder}/${folder}`;
   return readdirSync(path)
     .toSorted()

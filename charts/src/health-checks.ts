@@ -2,10 +2,10 @@
 import { type KindName, kinds } from "@gatewright/crd-types";
 import { argoSyncWave } from "@gatewright/crd-types/internal";
 import { stringify } from "yaml";
-import { reportedKinds } from "./operator-roles.ts";
+import { kindsWithWrittenStatus } from "./operator-roles.ts";
 
 /** The conditions that report a problem, each with the status in which it does. */
-const problems = {
+const problemConditions = {
   Accepted: "False",
   ResolvedRefs: "False",
   Programmed: "False",
@@ -29,7 +29,7 @@ const transientReasons = [
 const conditionLists = ["parents", "ancestors", "listeners"];
 
 /** These kinds have no status while nothing uses them, or while they belong to Istio. */
-const mayLackStatus: ReadonlySet<KindName> = new Set([
+const kindsWithOptionalStatus: ReadonlySet<KindName> = new Set([
   "BackendTLSPolicy",
   "EnvoyFilter",
   "InferencePool",
@@ -41,14 +41,15 @@ const mayLackStatus: ReadonlySet<KindName> = new Set([
 ] as const);
 
 /** The same sync may still create a target, or move it to our Gateway. Flux waits until the Kustomization's timeout. */
-const lackingTarget = ["TargetNotFound", "TargetNotServed", "InvalidTarget"];
+const missingTargetReasons = ["TargetNotFound", "TargetNotServed", "InvalidTarget"];
 
 /** A controller may still create a filter's Secret. Argo CD waits for it as long as for a target, but stays in the wave. */
-const lackingReference = "RefNotFound";
+const missingReferenceReason = "RefNotFound";
 
 /**
- * Argo CD applies a later wave, with the target, only once the earlier wave's object is healthy, and does not check
- * that object again. So such an object counts as healthy for this long after its last edit or the loss of its target.
+ * Argo CD applies a later sync wave, which may hold a policy's target, only once the objects of the earlier wave are
+ * healthy, and does not check those again. So an object with a sync wave and a missing target counts as healthy for
+ * this long after its last edit or the loss of its target.
  */
 export const targetGraceSeconds = 120;
 
@@ -64,7 +65,7 @@ const luaSet = (names: readonly string[]): string => luaTable(names.map((name) =
  * is given a time, and a correction by the zone's offset would fail when daylight saving time begins or ends. Scripts
  * have neither `math` nor `string` there.
  */
-const luaUtcText = `\
+const luaUtcFormatter = `\
 local function utcText(seconds)
   local function take(unit)
     local count = (seconds - seconds % unit) / unit
@@ -82,12 +83,12 @@ local function utcText(seconds)
   return year .. "-" .. two(month) .. "-" .. two(day + 1) .. "T" .. two(take(3600)) .. ":" .. two(take(60)) .. ":" .. two(take(1)) .. "Z"
 end`;
 
-const luaFor = (kind: KindName): string => `\
-local problems = ${luaTable(Object.entries(problems).map(([type, status]) => `${type} = "${status}"`))}
+const argoHealthScript = (kind: KindName): string => `\
+local problems = ${luaTable(Object.entries(problemConditions).map(([type, status]) => `${type} = "${status}"`))}
 local waiting = ${luaSet(transientReasons)}
-local lackingTarget = ${luaSet(lackingTarget)}
+local lackingTarget = ${luaSet(missingTargetReasons)}
 local hasWave = (obj.metadata.annotations or {})["${argoSyncWave}"] ~= nil
-${luaUtcText}
+${luaUtcFormatter}
 local graceStart = utcText(require("os").time() - ${targetGraceSeconds})
 local isJustEdited = false
 for _, entry in ipairs(obj.metadata.managedFields or {}) do
@@ -98,7 +99,7 @@ local holders = {status}
 for _, list in ipairs(${luaTable(conditionLists.map((name) => `"${name}"`))}) do
   for _, holder in ipairs(status[list] or {}) do table.insert(holders, holder) end
 end
-local needsStatus, isCurrent, pending = ${!mayLackStatus.has(kind)}, false, nil
+local needsStatus, isCurrent, pending = ${!kindsWithOptionalStatus.has(kind)}, false, nil
 for _, holder in ipairs(holders) do
   for _, condition in ipairs(holder.conditions or {}) do
     needsStatus = true
@@ -107,7 +108,7 @@ for _, holder in ipairs(holders) do
       local problem = problems[condition.type]
       local message = (condition.reason or "") .. ": " .. (condition.message or "")
       local isRecent = isJustEdited or (condition.lastTransitionTime or "") > graceStart
-      local mayEnd = waiting[condition.reason] or (condition.reason == "${lackingReference}" and isRecent)
+      local mayEnd = waiting[condition.reason] or (condition.reason == "${missingReferenceReason}" and isRecent)
       if problem and (condition.status == "Unknown" or (condition.status == problem and mayEnd)) then
         pending = message
       elseif condition.status == problem and not (hasWave and lackingTarget[condition.reason]) then
@@ -124,54 +125,57 @@ end
 return {status = "Healthy"}
 `;
 
-function celFor(kind: KindName) {
-  const some = (test: string) =>
+function fluxHealthExpressions(kind: KindName) {
+  const anyCondition = (test: string) =>
     `([status] + ${conditionLists.map((name) => `status.?${name}.orValue([])`).join(" + ")})` +
     `.exists(h, h.?conditions.orValue([]).exists(c, ${test}))`;
   const isCurrent = "c.?observedGeneration.orValue(metadata.generation) == metadata.generation";
-  const table = JSON.stringify(problems);
-  const counts = `${isCurrent} && c.type in ${table}`;
+  const table = JSON.stringify(problemConditions);
+  const isRelevant = `${isCurrent} && c.type in ${table}`;
   const isProblem = `c.status == ${table}[c.type]`;
-  const mayEnd = `c.reason in ${JSON.stringify([...transientReasons, ...lackingTarget, lackingReference])}`;
+  const isTransient = `c.reason in ${JSON.stringify([...transientReasons, ...missingTargetReasons, missingReferenceReason])}`;
   // CEL cannot ask whether the variable `status` exists, and fails if it does not.
   const isUnwritten = `has(metadata.managedFields) && !metadata.managedFields.exists(f, f.?subresource.orValue("") == "status")`;
-  const isSettled = `${some(isCurrent)} && !${some(`${counts} && (c.status == "Unknown" || ${isProblem})`)}`;
+  const isSettled = `${anyCondition(isCurrent)} && !${anyCondition(`${isRelevant} && (c.status == "Unknown" || ${isProblem})`)}`;
   return {
-    failed: `!(${isUnwritten}) && ${some(`${counts} && ${isProblem} && !(${mayEnd})`)}`,
-    current: mayLackStatus.has(kind)
-      ? `${isUnwritten} || !${some("true")} || ${isSettled}`
+    failed: `!(${isUnwritten}) && ${anyCondition(`${isRelevant} && ${isProblem} && !(${isTransient})`)}`,
+    current: kindsWithOptionalStatus.has(kind)
+      ? `${isUnwritten} || !${anyCondition("true")} || ${isSettled}`
       : `!(${isUnwritten}) && ${isSettled}`,
   };
 }
 
-const patchOf = (comment: string, patch: object): string => `# ${comment}\n${stringify(patch, { lineWidth: 0 })}`;
+const commentedYaml = (comment: string, patch: object): string => `# ${comment}\n${stringify(patch, { lineWidth: 0 })}`;
 
 /** The files with the checks, by path. They have a folder of their own, since `kubectl apply` must not get them. */
 export const healthChecks = (): ReadonlyMap<string, string> =>
   new Map([
     [
       "health/argocd.yaml",
-      patchOf("A patch for Argo CD's ConfigMap argocd-cm, with health checks for Gatewright.", {
+      commentedYaml("A patch for Argo CD's ConfigMap argocd-cm, with health checks for Gatewright.", {
         apiVersion: "v1",
         kind: "ConfigMap",
         metadata: { name: "argocd-cm" },
         data: Object.fromEntries(
-          reportedKinds.map((kind) => [`resource.customizations.health.${kinds[kind].group}_${kind}`, luaFor(kind)]),
+          kindsWithWrittenStatus.map((kind) => [
+            `resource.customizations.health.${kinds[kind].group}_${kind}`,
+            argoHealthScript(kind),
+          ]),
         ),
       }),
     ],
     [
       "health/flux.yaml",
-      patchOf("A patch for the Kustomizations of Flux that apply Gateways, routes or filters.", {
+      commentedYaml("A patch for the Kustomizations of Flux that apply Gateways, routes or filters.", {
         apiVersion: "kustomize.toolkit.fluxcd.io/v1",
         kind: "Kustomization",
         metadata: { name: "any" },
         spec: {
           wait: true,
-          healthCheckExprs: reportedKinds.map((kind) => ({
+          healthCheckExprs: kindsWithWrittenStatus.map((kind) => ({
             apiVersion: kinds[kind].apiVersion,
             kind,
-            ...celFor(kind),
+            ...fluxHealthExpressions(kind),
           })),
         },
       }),

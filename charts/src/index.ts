@@ -10,7 +10,13 @@ export { Operator } from "./operator.ts";
 export { OperatorDashboard } from "./operator-dashboard.ts";
 export { OperatorGuard } from "./operator-guard.ts";
 export { type OperatorOptions } from "./operator-options.ts";
-export { madeKinds, MeshRoleBinding, OperatorRoles, readKinds, reportedKinds } from "./operator-roles.ts";
+export {
+  operatorCreatedKinds as madeKinds,
+  MeshRoleBinding,
+  OperatorRoles,
+  readKinds,
+  kindsWithWrittenStatus as reportedKinds,
+} from "./operator-roles.ts";
 export { type MonitoringOptions, OperatorAlerts, OperatorServiceMonitor } from "./operator-monitoring.ts";
 export { MeshNetworkPolicy, OperatorNetworkPolicy } from "./operator-network-policy.ts";
 export { OperatorWebhook } from "./operator-webhook.ts";

@@ -3,8 +3,8 @@ import { applyDefaults, type Schema, unknownFields, validate } from "@gatewright
 import { parseAllDocuments, type Tags } from "yaml";
 import type { AdjustingValues } from "./adjusting-values.ts";
 import { type Channel, channels, type Overlay, overlays } from "./crds.ts";
-import { parentValues, requiredValues, valuesOf } from "./helm/values.ts";
-import { isMapping, type Merged, merged } from "./mappings.ts";
+import { helmValueDefinitions, parentValues, requiredValues } from "./helm/values.ts";
+import { isMapping, type Merged, mergeHelmValues } from "./mappings.ts";
 import type { OperatorOptions } from "./operator-options.ts";
 
 /** What is installed beside the operator. */
@@ -63,16 +63,16 @@ export const installDefaults = { channel: "standard", namespace: "gatewright-sys
 
 export const isNamespaceName = (name: string): boolean => /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name);
 
-const definitions = Object.entries(valuesOf(""));
+const valueDefinitions = Object.entries(helmValueDefinitions(""));
 const schema: Schema = {
   type: "object",
   required: requiredValues,
-  properties: Object.fromEntries(definitions.map(([name, value]) => [name, value.schema])),
+  properties: Object.fromEntries(valueDefinitions.map(([name, value]) => [name, value.schema])),
 };
-const defaults = Object.fromEntries(definitions.map(([name, value]) => [name, value.default]));
+const defaults = Object.fromEntries(valueDefinitions.map(([name, value]) => [name, value.default]));
 
 /** Helm reads `yes` and `off` as booleans and dates as text, and takes the last of two equal keys. */
-const helmYaml = {
+const helmYamlOptions = {
   version: "1.1",
   uniqueKeys: false,
   customTags: (tags: Tags) => tags.filter((tag) => typeof tag === "string" || !tag.tag.endsWith(":timestamp")),
@@ -85,7 +85,7 @@ const helmYaml = {
 export function readValues(text: string, given: object = {}): InstallationProps | string {
   let documents: readonly unknown[];
   try {
-    documents = parseAllDocuments(text, helmYaml).map((document) => {
+    documents = parseAllDocuments(text, helmYamlOptions).map((document) => {
       if (document.errors[0] !== undefined) throw document.errors[0];
       return document.toJS() ?? {};
     });
@@ -93,7 +93,9 @@ export function readValues(text: string, given: object = {}): InstallationProps 
     return error instanceof Error ? error.message : String(error);
   }
   if (!documents.every(isMapping)) return "it must be a mapping of values";
-  const all = Object.entries([...documents, given].reduce<object>((under, over) => merged(under, over, "keep"), {}));
+  const all = Object.entries(
+    [...documents, given].reduce<object>((under, over) => mergeHelmValues(under, over, "keep"), {}),
+  );
   const values = Object.fromEntries(all.filter(([name]) => !Object.hasOwn(parentValues, name)));
   if ((values["image"] ?? "") === "") return "image is missing: set it, or pass --image";
   const complete = withDefaults(values);
@@ -104,20 +106,20 @@ export function readValues(text: string, given: object = {}): InstallationProps 
 }
 
 function withDefaults(given: object): Values | string {
-  const values = merged(defaults, given, "remove");
+  const values = mergeHelmValues(defaults, given, "remove");
   if (values["image"] === "") return "image is missing";
   const [problem] = [...unknownFields(schema, values), ...validate(schema, applyDefaults(schema, values))];
   if (problem !== undefined) return problem.message;
   // An empty string means unset.
-  const stated = Object.fromEntries(Object.entries(values).filter(([, value]) => value !== ""));
-  return isComplete(stated) ? stated : "image is missing";
+  const nonEmptyValues = Object.fromEntries(Object.entries(values).filter(([, value]) => value !== ""));
+  return isComplete(nonEmptyValues) ? nonEmptyValues : "image is missing";
 }
 
 /** The image has no default. The schema has already validated the values that are set. */
 const isComplete = (values: object): values is Values => "image" in values;
 
 /** Validates the props, and adds the defaults. Throws a TypeError that names a wrong prop. */
-export function optionsOf(props: InstallationProps): InstallOptions {
+export function resolveInstallOptions(props: InstallationProps): InstallOptions {
   const {
     namespace = installDefaults.namespace,
     crds = true,
@@ -126,14 +128,16 @@ export function optionsOf(props: InstallationProps): InstallOptions {
     extensionCrds,
     ...given
   } = props;
-  const wrong = (message: string) => new TypeError(`Installation: ${message}`);
-  if (!isNamespaceName(namespace)) throw wrong(`namespace ${JSON.stringify(namespace)} is not a valid name`);
-  if (!channels.includes(channel)) throw wrong(`channel must be one of ${channels.join(", ")}`);
-  if (overlay !== undefined && !overlays.includes(overlay)) throw wrong(`overlay must be ${overlays.join(" or ")}`);
-  if (overlay !== undefined && channel !== "experimental") throw wrong("overlay needs the channel experimental");
-  if (extensionCrds && !crds) throw wrong("extensionCrds and crds: false exclude each other");
+  const invalidPropError = (message: string) => new TypeError(`Installation: ${message}`);
+  if (!isNamespaceName(namespace)) throw invalidPropError(`namespace ${JSON.stringify(namespace)} is not a valid name`);
+  if (!channels.includes(channel)) throw invalidPropError(`channel must be one of ${channels.join(", ")}`);
+  if (overlay !== undefined && !overlays.includes(overlay))
+    throw invalidPropError(`overlay must be ${overlays.join(" or ")}`);
+  if (overlay !== undefined && channel !== "experimental")
+    throw invalidPropError("overlay needs the channel experimental");
+  if (extensionCrds && !crds) throw invalidPropError("extensionCrds and crds: false exclude each other");
   const values = withDefaults(given);
-  if (typeof values === "string") throw wrong(values);
+  if (typeof values === "string") throw invalidPropError(values);
   const {
     guard,
     webhook,

@@ -4,8 +4,8 @@ import { Chart, JsonPatch, Testing } from "cdk8s";
 import { parse } from "yaml";
 import { parseArguments } from "./arguments.ts";
 import { Installation, type InstallationProps } from "./index.ts";
-import { optionsOf } from "./install-options.ts";
-import { partsOf } from "./installation.ts";
+import { resolveInstallOptions } from "./install-options.ts";
+import { installationCharts } from "./installation.ts";
 
 const image = "example.com/operator:1";
 const install = (props: Partial<InstallationProps> = {}, scope?: Chart) =>
@@ -17,7 +17,7 @@ describe("Installation", () => {
   it("has the defaults of the command", () => {
     const parsed = parseArguments(["install", "--image", image]);
     assert.ok(parsed.kind === "install");
-    assert.deepEqual(optionsOf({ image }), optionsOf(parsed.props));
+    assert.deepEqual(resolveInstallOptions({ image }), resolveInstallOptions(parsed.props));
   });
 
   it("names no public image with the values of the guide for clusters without internet, which lists them all", () => {
@@ -32,8 +32,8 @@ describe("Installation", () => {
 
   it("has the objects of all parts unchanged and in their order, and no GatewayClass", () => {
     const props = { image, channel: "none", mesh: true, monitoring: true, rateLimit: true, dashboard: true } as const;
-    const options = optionsOf(props);
-    const parts = partsOf({ ...options, operator: { ...options.operator, operatorCreatesClass: true } });
+    const options = resolveInstallOptions(props);
+    const parts = installationCharts({ ...options, operator: { ...options.operator, operatorCreatesClass: true } });
     const objects = Testing.synth(install({ ...props, crds: true }));
     assert.deepEqual(
       objects,
@@ -66,8 +66,8 @@ describe("Installation", () => {
 
   it("takes the default for a prop that is undefined", () =>
     assert.deepEqual(
-      optionsOf(Object.assign({ image }, { replicas: undefined, guard: undefined } as object)),
-      optionsOf({ image }),
+      resolveInstallOptions(Object.assign({ image }, { replicas: undefined, guard: undefined } as object)),
+      resolveInstallOptions({ image }),
     ));
 
   it("names a wrong prop", () => {

@@ -1,9 +1,9 @@
 import { ApiObject, App, Chart, JsonPatch } from "cdk8s";
 import type { Construct } from "constructs";
-import { adjust, isSet, type Manifest, namingValues } from "./adjust.ts";
+import { adjust, isSet, type Manifest, withSetValuesAnnotation } from "./adjust.ts";
 import { ClassSettings } from "./class-settings.ts";
 import { Crds, ExtensionCrds } from "./crds.ts";
-import { type InstallationProps, type InstallOptions, optionsOf } from "./install-options.ts";
+import { type InstallationProps, type InstallOptions, resolveInstallOptions } from "./install-options.ts";
 import { MeshNodes } from "./mesh-nodes.ts";
 import { GrafanaDashboards } from "./monitoring/dashboards.ts";
 import { EnvoyPodMonitor } from "./monitoring/pod-monitor.ts";
@@ -27,12 +27,12 @@ export class Installation extends Chart {
   constructor(scope: Construct, id: string, props: InstallationProps) {
     super(scope, id);
     // cdk8s writes a file for each chart, also for a nested one. So the parts are drafted in an app of their own.
-    for (const object of objectsOf(props, { operatorCreatesClass: true })) {
+    for (const object of installationManifests(props, { operatorCreatesClass: true })) {
       const { namespace, name } = object.metadata;
       const added = new ApiObject(
         this,
         [object.kind, namespace ?? [], name].flat().join(" "),
-        namingValues(object, props),
+        withSetValuesAnnotation(object, props),
       );
       // cdk8s drops nulls, which the patches of a class need.
       if (object.kind === "MeshConfig") added.addJsonPatch(JsonPatch.replace("/spec", object.spec));
@@ -40,12 +40,12 @@ export class Installation extends Chart {
   }
 }
 
-export function objectsOf(
+export function installationManifests(
   props: InstallationProps,
-  more: { operatorCreatesClass?: boolean } = {},
+  operatorOverrides: { operatorCreatesClass?: boolean } = {},
 ): readonly Manifest[] {
-  const options = optionsOf(props);
-  const parts = partsOf({ ...options, operator: { ...options.operator, ...more } });
+  const options = resolveInstallOptions(props);
+  const parts = installationCharts({ ...options, operator: { ...options.operator, ...operatorOverrides } });
   // The props still have their nulls, which remove fields.
   return parts.flatMap((part) => part.toJson().map((object) => adjust(object, props)));
 }
@@ -54,7 +54,13 @@ export function objectsOf(
  * The charts of an installation, in the order in which to apply them: the namespace before its contents, and CRDs
  * before their objects.
  */
-export function partsOf({ channel, overlay, extensionCrds, operator, extras }: InstallOptions): readonly Chart[] {
+export function installationCharts({
+  channel,
+  overlay,
+  extensionCrds,
+  operator,
+  extras,
+}: InstallOptions): readonly Chart[] {
   const app = new App();
   return [
     ...(channel === undefined ? [] : [new Crds(app, "crds", channel, overlay)]),
@@ -71,11 +77,11 @@ export function partsOf({ channel, overlay, extensionCrds, operator, extras }: I
     ...(operator.mesh && watchesSomeNamespaces(operator) ? [new MeshRoleBinding(app, "mesh-role", operator)] : []),
     ...(operator.mesh && extras.networkPolicy ? [new MeshNetworkPolicy(app, "mesh-policy", operator)] : []),
     ...(extras.rateLimit ? [new RateLimitService(app, "rate-limit", operator)] : []),
-    ...monitoringOf(app, { operator, extras }),
+    ...monitoringCharts(app, { operator, extras }),
   ];
 }
 
-function monitoringOf(app: App, { operator, extras }: InstallOptions): readonly Chart[] {
+function monitoringCharts(app: App, { operator, extras }: InstallOptions): readonly Chart[] {
   const monitoring = {
     ...operator,
     monitoringLabels: extras.monitoringLabels,

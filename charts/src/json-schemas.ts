@@ -26,15 +26,15 @@ const isCrd = <Definition extends { readonly kind: string }>(definition: Definit
 
 const $schema = "http://json-schema.org/draft-07/schema#";
 
-const texts = { type: "object", additionalProperties: { type: "string" } };
+const stringMapSchema = { type: "object", additionalProperties: { type: "string" } };
 const metadata = {
   type: "object",
   properties: {
     ...Object.fromEntries(
       ["name", "generateName", "namespace", "uid", "resourceVersion"].map((name) => [name, { type: "string" }]),
     ),
-    labels: texts,
-    annotations: texts,
+    labels: stringMapSchema,
+    annotations: stringMapSchema,
     ...Object.fromEntries(
       ["generation", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds", "selfLink"]
         .concat("finalizers", "ownerReferences", "managedFields")
@@ -47,21 +47,23 @@ const metadata = {
  * Turns the schema of a CRD into a JSON schema that rejects unknown fields:
  * https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/#specifying-a-structural-schema
  */
-export function strict(schema: Schema): Schema {
+export function toStrictJsonSchema(schema: Schema): Schema {
   const { properties, additionalProperties, items, required } = schema;
   const isOpen = schema["x-kubernetes-preserve-unknown-fields"] === true;
-  const isKubernetes = ([keyword, value]: readonly [string, unknown]) =>
+  const isKubernetesKeyword = ([keyword, value]: readonly [string, unknown]) =>
     keyword.startsWith("x-kubernetes-") || (keyword === "format" && String(value).startsWith("int"));
   return {
-    ...Object.fromEntries(Object.entries(schema).filter((entry) => !isKubernetes(entry))),
+    ...Object.fromEntries(Object.entries(schema).filter((entry) => !isKubernetesKeyword(entry))),
     ...(properties && {
-      properties: Object.fromEntries(Object.entries(properties).map(([name, each]) => [name, strict(each)])),
+      properties: Object.fromEntries(
+        Object.entries(properties).map(([name, each]) => [name, toStrictJsonSchema(each)]),
+      ),
       additionalProperties: isOpen,
     }),
     // A field with a default is not required, because the API server sets defaults before it validates.
     ...(required && { required: required.filter((name) => properties?.[name]?.["default"] === undefined) }),
-    ...(typeof additionalProperties === "object" && { additionalProperties: strict(additionalProperties) }),
-    ...(items && { items: strict(items) }),
+    ...(typeof additionalProperties === "object" && { additionalProperties: toStrictJsonSchema(additionalProperties) }),
+    ...(items && { items: toStrictJsonSchema(items) }),
   };
 }
 
@@ -77,7 +79,7 @@ export function jsonSchemas(channel: Channel, overlay?: Overlay): ReadonlyMap<st
       const root = schema.openAPIV3Schema;
       kinds.set(`${spec.group}/${spec.names.kind.toLowerCase()}_${name}.json`, {
         identity,
-        schema: strict({ ...root, properties: { ...root.properties, ...identity, metadata } }),
+        schema: toStrictJsonSchema({ ...root, properties: { ...root.properties, ...identity, metadata } }),
       });
     }
   const allOf = [...kinds].map(([$ref, { identity }]) => ({
@@ -93,9 +95,9 @@ export function jsonSchemas(channel: Channel, overlay?: Overlay): ReadonlyMap<st
 }
 
 /** Makes each field of a schema's mappings nullable, since a null in Helm's values removes the field. */
-export function withNulls(schema: Schema): Schema {
+export function withNullableFields(schema: Schema): Schema {
   const { properties, additionalProperties } = schema;
-  const orNull = (each: Schema): Schema => ({ if: { type: "null" }, else: withNulls(each) });
+  const orNull = (each: Schema): Schema => ({ if: { type: "null" }, else: withNullableFields(each) });
   return {
     ...schema,
     ...(properties && {

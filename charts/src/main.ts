@@ -5,7 +5,7 @@ import { parseArguments, usage } from "./arguments.ts";
 import { Crds, ExtensionCrds } from "./crds.ts";
 import { Installation } from "./installation.ts";
 import { jsonSchemas } from "./json-schemas.ts";
-import { release, toYaml, writeFiles, writeRelease } from "./release.ts";
+import { buildReleaseFiles, toYaml, writeFiles, writeRelease } from "./release.ts";
 import { UserRoles } from "./user-roles.ts";
 
 function main(): number {
@@ -32,12 +32,12 @@ function main(): number {
       process.stdout.write(toYaml([new Installation(new App(), "gatewright", parsed.props)]));
       return 0;
     case "release":
-      return write("the release", () => {
-        writeRelease(parsed.output, release(parsed));
+      return runAndReport("the release", () => {
+        writeRelease(parsed.output, buildReleaseFiles(parsed));
         return `${parsed.output}: gateway-api-crds.yaml, gateway-api-experimental-crds.yaml, extension-crds.yaml, base.yaml, install.yaml, health, gatewright-chart (the Helm chart ${parsed.version})`;
       });
     case "schemas":
-      return write("the schemas", () => {
+      return runAndReport("the schemas", () => {
         const files = jsonSchemas(parsed.channel, parsed.overlay);
         writeFiles(parsed.output, files);
         return `${parsed.output}: all.json, and ${files.size - 1} schemas as GROUP/KIND_VERSION.json`;
@@ -46,7 +46,7 @@ function main(): number {
 }
 
 /** Prints what `work` returns, and returns the exit code. */
-function write(what: string, work: () => string): number {
+function runAndReport(what: string, work: () => string): number {
   try {
     process.stdout.write(`${work()}\n`);
     return 0;

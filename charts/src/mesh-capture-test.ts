@@ -5,7 +5,7 @@ import { ApiObject } from "cdk8s";
 import { DaemonSet, EnvFieldPaths, EnvValue } from "cdk8s-plus-28";
 import type { Construct } from "constructs";
 import { meshNamespace, name as product, type OperatorOptions } from "./operator-options.ts";
-import { noCapabilities, probesAt, specOf } from "./workload.ts";
+import { buildWorkloadSpec, httpProbes, noCapabilities } from "./workload.ts";
 
 const name = "gatewright-capture-test";
 const selector = { "app.kubernetes.io/name": product, "app.kubernetes.io/component": "capture-test" };
@@ -27,7 +27,7 @@ export function addCaptureTest(
     kind: "DaemonSet",
     metadata,
     spec: {
-      ...specOf((draft) => daemonSet(draft, options, port), options, {
+      ...buildWorkloadSpec((draft) => draftDaemonSet(draft, options, port), options, {
         selector,
         labels,
         annotations: {},
@@ -41,7 +41,7 @@ export function addCaptureTest(
   });
 }
 
-const daemonSet = (scope: Construct, options: OperatorOptions, port: number): DaemonSet =>
+const draftDaemonSet = (scope: Construct, options: OperatorOptions, port: number): DaemonSet =>
   new DaemonSet(scope, "daemon-set", {
     automountServiceAccountToken: false,
     containers: [
@@ -55,7 +55,7 @@ const daemonSet = (scope: Construct, options: OperatorOptions, port: number): Da
           ...(options.logFormat === undefined ? [] : [`--log-format=${options.logFormat}`]),
         ],
         envVariables: { NODE_IP: EnvValue.fromFieldRef(EnvFieldPaths.NODE_IP) },
-        ...probesAt(port),
+        ...httpProbes(port),
         securityContext: { capabilities: noCapabilities },
       },
     ],

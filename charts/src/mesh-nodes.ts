@@ -17,8 +17,8 @@ import {
 import type { Construct } from "constructs";
 import { addCaptureTest, testServiceHost } from "./mesh-capture-test.ts";
 import { meshNamespace, name as product, type OperatorOptions, ports } from "./operator-options.ts";
-import { grant, resource } from "./roles.ts";
-import { livenessAt, noCapabilities, probesAt, specOf, startupTiming } from "./workload.ts";
+import { grantClusterRole, rbacResource } from "./roles.ts";
+import { buildWorkloadSpec, httpLivenessProbe, httpProbes, noCapabilities, startupTiming } from "./workload.ts";
 
 /** The name of the DaemonSet, and of the Secret that the operator writes for the nodes. */
 const name = "gatewright-node";
@@ -69,7 +69,7 @@ export class MeshNodes extends Chart {
       metadata: { name: namespace, labels: { ...labels, "pod-security.kubernetes.io/enforce": "privileged" } },
     });
     const annotations = { "prometheus.io/scrape": "true", "prometheus.io/port": String(hostPorts.metrics) };
-    const spec = specOf((draft) => daemonSet(draft, options), options, {
+    const spec = buildWorkloadSpec((draft) => draftDaemonSet(draft, options), options, {
       selector,
       labels,
       annotations,
@@ -82,7 +82,7 @@ export class MeshNodes extends Chart {
       metadata: { name, namespace, labels },
       spec: {
         ...spec,
-        template: withToken(spec.template),
+        template: withTokenVolume(spec.template),
         updateStrategy: { type: "RollingUpdate", rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
       },
     });
@@ -90,13 +90,13 @@ export class MeshNodes extends Chart {
     const subject = ServiceAccount.fromServiceAccountName(this, "operator", product, {
       namespaceName: options.namespace,
     });
-    grant(this, "operator-role", { metadata: { name: `${name}-${options.namespace}`, labels }, subject }, [
+    grantClusterRole(this, "operator-role", { metadata: { name: `${name}-${options.namespace}`, labels }, subject }, [
       { verbs: ["create"], resources: [ApiResource.TOKEN_REVIEWS] },
       // The operator needs this right to publish the mesh's roots in a ClusterTrustBundle.
-      { verbs: ["attest"], resources: [resource("certificates.k8s.io", "signers", "gatewright.dev/mesh")] },
+      { verbs: ["attest"], resources: [rbacResource("certificates.k8s.io", "signers", "gatewright.dev/mesh")] },
       {
         verbs: ["create", "delete", "patch"],
-        resources: [resource("certificates.k8s.io", "clustertrustbundles", "gatewright.dev:mesh:roots")],
+        resources: [rbacResource("certificates.k8s.io", "clustertrustbundles", "gatewright.dev:mesh:roots")],
       },
     ]);
   }
@@ -106,12 +106,12 @@ export class MeshNodes extends Chart {
  * Gives a pod template the projected volume with its token. cdk8s-plus has no projected volumes, so the template comes
  * with an empty volume in its place.
  */
-function withToken({ spec, ...template }: PodTemplateSpec): PodTemplateSpec {
+function withTokenVolume({ spec, ...template }: PodTemplateSpec): PodTemplateSpec {
   const volumes = spec?.volumes?.map((volume) => (volume.name === tokenVolume.name ? tokenVolume : volume));
   return { ...template, ...(spec && volumes && { spec: { ...spec, volumes } }) };
 }
 
-function daemonSet(scope: Construct, options: OperatorOptions): DaemonSet {
+function draftDaemonSet(scope: Construct, options: OperatorOptions): DaemonSet {
   const envoy = Volume.fromEmptyDir(scope, "envoy", "envoy");
   return new DaemonSet(scope, "daemon-set", {
     hostNetwork: true,
@@ -121,12 +121,15 @@ function daemonSet(scope: Construct, options: OperatorOptions): DaemonSet {
     // The pod runs as root, because Kubernetes grants added capabilities only to that user. Its group is not root,
     // because processes of that group may reach enrolled ports without mTLS, and Envoy must not.
     securityContext: { ensureNonRoot: false, user: 0, group: 15_001 },
-    initContainers: [copyEnvoy(envoy, options)],
-    containers: [agent(scope, envoy, options)],
+    initContainers: [copyEnvoyContainer(envoy, options)],
+    containers: [agentContainer(scope, envoy, options)],
   });
 }
 
-const copyEnvoy = (envoy: Volume, { meshEnvoyImage = meshDefaults.envoyImage }: OperatorOptions): ContainerProps => ({
+const copyEnvoyContainer = (
+  envoy: Volume,
+  { meshEnvoyImage = meshDefaults.envoyImage }: OperatorOptions,
+): ContainerProps => ({
   name: "copy-envoy",
   image: meshEnvoyImage,
   command: ["cp", "/usr/local/bin/envoy", "/opt/envoy/envoy"],
@@ -137,7 +140,7 @@ const copyEnvoy = (envoy: Volume, { meshEnvoyImage = meshDefaults.envoyImage }: 
   volumeMounts: [{ volume: envoy, path: "/opt/envoy" }],
 });
 
-const agent = (scope: Construct, envoy: Volume, options: OperatorOptions): ContainerProps => ({
+const agentContainer = (scope: Construct, envoy: Volume, options: OperatorOptions): ContainerProps => ({
   name: "node",
   image: options.image,
   args: [
@@ -159,23 +162,23 @@ const agent = (scope: Construct, envoy: Volume, options: OperatorOptions): Conta
     // cdk8s-plus has no helper for `status.hostIPs`.
     NODE_IPS: { valueFrom: { fieldRef: { fieldPath: "status.hostIPs" } } },
   },
-  ...probesAt(hostPorts.health),
+  ...httpProbes(hostPorts.health),
   // During an update, the old pod answers on the ports, so the probe looks for a file instead. `ip` is the image's
   // smallest program that can tell whether this empty file exists.
   startup: Probe.fromCommand(["ip", "-batch", "/tmp/gatewright-node/started"], startupTiming(5)),
   // The liveness probe is delayed, because the startup probe's file outlasts a restart of the container. The startup
   // probe then passes at once, and the kubelet would kill a slowly starting container again and again.
-  liveness: livenessAt(hostPorts.health, Duration.minutes(5)),
+  liveness: httpLivenessProbe(hostPorts.health, Duration.minutes(5)),
   securityContext: { ensureNonRoot: false, capabilities: { ...noCapabilities, add: [Capability.NET_ADMIN] } },
   volumeMounts: [
     { volume: envoy, path: "/opt/envoy", readOnly: true },
-    { volume: identity(scope), path: "/etc/gatewright/identity", readOnly: true },
+    { volume: identityVolume(scope), path: "/etc/gatewright/identity", readOnly: true },
     { volume: Volume.fromEmptyDir(scope, "token", tokenVolume.name), path: tokenFolder, readOnly: true },
     { volume: Volume.fromEmptyDir(scope, "work", "work"), path: "/tmp" },
   ],
 });
 
-const identity = (scope: Construct) =>
+const identityVolume = (scope: Construct) =>
   Volume.fromSecret(scope, "identity", Secret.fromSecretName(scope, "secret", name), {
     name: "identity",
     defaultMode: 0o400,

@@ -3,40 +3,41 @@ import { Chart } from "cdk8s";
 import { ApiResource, type ISubject, ServiceAccount } from "cdk8s-plus-28";
 import type { Construct } from "constructs";
 import { labels, name, type OperatorOptions } from "./operator-options.ts";
-import { reportedKinds } from "./operator-roles.ts";
-import { grant, resource, resourcesOf, role, type Rule } from "./roles.ts";
+import { kindsWithWrittenStatus } from "./operator-roles.ts";
+import { createRole, grantClusterRole, rbacResource, rbacResourcesOf, type Rule } from "./roles.ts";
 
-const viewer = "gatewright-viewer";
+const viewerName = "gatewright-viewer";
 
 /** The rights that an operator with `dashboard: true` needs, and two Roles that an admin can bind to its users. */
 export class OperatorDashboard extends Chart {
   constructor(scope: Construct, id: string, { namespace }: Pick<OperatorOptions, "namespace">) {
     super(scope, id);
-    const allow = (subject: ISubject, what: string, rule: Rule) =>
-      grant(this, what, { metadata: { name: `${what}-${namespace}`, labels }, subject }, [rule]);
-    const offer = (what: string, rules: readonly Rule[]) => role(this, what, { name: what, namespace, labels }, rules);
+    const grantClusterWide = (subject: ISubject, roleName: string, rule: Rule) =>
+      grantClusterRole(this, roleName, { metadata: { name: `${roleName}-${namespace}`, labels }, subject }, [rule]);
+    const addUnboundRole = (roleName: string, rules: readonly Rule[]) =>
+      createRole(this, roleName, { name: roleName, namespace, labels }, rules);
 
     const operator = ServiceAccount.fromServiceAccountName(this, "operator", name, { namespaceName: namespace });
-    allow(operator, "gatewright-dashboard", {
+    grantClusterWide(operator, "gatewright-dashboard", {
       verbs: ["create"],
       resources: [ApiResource.TOKEN_REVIEWS, ApiResource.SUBJECT_ACCESS_REVIEWS],
     });
-    const metadata = { name: viewer, namespace, labels };
-    allow(new ServiceAccount(this, "viewer", { metadata, automountToken: false }), viewer, {
+    const metadata = { name: viewerName, namespace, labels };
+    grantClusterWide(new ServiceAccount(this, "viewer", { metadata, automountToken: false }), viewerName, {
       verbs: ["list"],
-      resources: resourcesOf([...reportedKinds, "EndpointSlice", "ReferenceGrant", "Service"]),
+      resources: rbacResourcesOf([...kindsWithWrittenStatus, "EndpointSlice", "ReferenceGrant", "Service"]),
     });
 
-    const connect = [
+    const portForwardRules = [
       { verbs: ["list"], resources: [ApiResource.PODS] },
       // Port forwarding needs both verbs: a WebSocket starts as a GET, and newer API servers also ask for `create`.
-      { verbs: ["create", "get"], resources: [resource("", "pods/portforward")] },
-      { verbs: ["get"], resources: [resource("", "configmaps", "gatewright-dashboard")] },
+      { verbs: ["create", "get"], resources: [rbacResource("", "pods/portforward")] },
+      { verbs: ["get"], resources: [rbacResource("", "configmaps", "gatewright-dashboard")] },
     ];
-    offer("gatewright-dashboard-user", connect);
-    offer("gatewright-dashboard-viewer", [
-      ...connect,
-      { verbs: ["create"], resources: [resource("", "serviceaccounts/token", viewer)] },
+    addUnboundRole("gatewright-dashboard-user", portForwardRules);
+    addUnboundRole("gatewright-dashboard-viewer", [
+      ...portForwardRules,
+      { verbs: ["create"], resources: [rbacResource("", "serviceaccounts/token", viewerName)] },
     ]);
   }
 }

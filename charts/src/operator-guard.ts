@@ -2,21 +2,21 @@
 import { kinds } from "@gatewright/crd-types";
 import { ApiObject, Chart } from "cdk8s";
 import type { Construct } from "constructs";
-import { clusterName, labels, name, type OperatorOptions } from "./operator-options.ts";
-import { madeKinds } from "./operator-roles.ts";
+import { clusterScopedName, labels, name, type OperatorOptions } from "./operator-options.ts";
+import { operatorCreatedKinds } from "./operator-roles.ts";
 import { versionCondition } from "./version-condition.ts";
 
-const label = "app.kubernetes.io/managed-by";
+const managedByLabel = "app.kubernetes.io/managed-by";
 
 /** A CEL expression for whether an object has our label, which RBAC cannot test. */
-const hasOurLabel = (object: string) => `${object}.metadata.?labels['${label}'].orValue('') == 'gatewright'`;
+const hasOurLabel = (object: string) => `${object}.metadata.?labels['${managedByLabel}'].orValue('') == 'gatewright'`;
 /**
  * A CEL expression for whether an object belongs to this controller. One without the annotation does, since release 0.1
  * did not write it.
  */
 const hasController = (object: string, controllerName: string) =>
   `${object}.metadata.?annotations['gatewright.dev/controller'].orValue('${controllerName}') == '${controllerName}'`;
-const isApplied = (object: string) =>
+const hasOurFieldManager = (object: string) =>
   `${object}.metadata.?managedFields.orValue([]).exists(entry, entry.?manager.orValue('') == 'gatewright')`;
 
 /**
@@ -27,8 +27,8 @@ export class OperatorGuard extends Chart {
   constructor(scope: Construct, id: string, options: OperatorOptions) {
     super(scope, id);
     const { namespace, controllerName } = options;
-    const metadata = { name: clusterName(options), labels };
-    const resourceRules = [...madeKinds, "Pod" as const].map((each) => ({
+    const metadata = { name: clusterScopedName(options), labels };
+    const resourceRules = [...operatorCreatedKinds, "Pod" as const].map((each) => ({
       apiGroups: [kinds[each].group],
       apiVersions: ["*"],
       resources: [kinds[each].plural],
@@ -51,12 +51,12 @@ export class OperatorGuard extends Chart {
         validations: [
           {
             expression: `request.operation == 'DELETE' || ${hasOurLabel("object")}`,
-            message: `Gatewright may only write objects with the label ${label}: gatewright`,
+            message: `Gatewright may only write objects with the label ${managedByLabel}: gatewright`,
           },
           {
             // An object that the operator has applied passes even without our label, so that the operator can restore a
             // label that someone removed.
-            expression: `request.operation == 'CREATE' || ${hasOurLabel("oldObject")} || ${isApplied("oldObject")}`,
+            expression: `request.operation == 'CREATE' || ${hasOurLabel("oldObject")} || ${hasOurFieldManager("oldObject")}`,
             message: "Gatewright may only change objects that it has created",
           },
           {

@@ -1,7 +1,7 @@
 // The Prometheus alerts for the operator and its Envoys, and the ServiceMonitor that scrapes the operator.
 import { ApiObject, Chart } from "cdk8s";
 import type { Construct } from "constructs";
-import { errorShare, ofBackends } from "./monitoring/queries.ts";
+import { backendClusterSelector, errorRatioQuery } from "./monitoring/queries.ts";
 import { labels, name, type OperatorOptions, selectorLabels } from "./operator-options.ts";
 
 const apiVersion = "monitoring.coreos.com/v1";
@@ -99,7 +99,7 @@ const alerts: readonly Alert[] = [
     name: "GatewrightRouteFails",
     severity: "warning",
     for: "5m",
-    expression: `${errorShare("5m").replaceAll("OF", 'route!=""')} > 0.05`,
+    expression: `${errorRatioQuery("5m").replaceAll("OF", 'route!=""')} > 0.05`,
     summary:
       "Rule {{ $labels.rule }} of {{ $labels.route_namespace }}/{{ $labels.route_name }} fails at {{ $labels.gateway }}",
     description: "{{ $value | humanizePercentage }} of its requests get 5xx, or a server error of gRPC.",
@@ -111,7 +111,7 @@ const alerts: readonly Alert[] = [
     // A Gateway's backend raises the alert as soon as it has no healthy endpoint. A backend of the mesh raises it only
     // if it also gets requests, because the mesh has backends that nobody calls.
     expression: [
-      `max by (envoy_cluster_name) (envoy_cluster_membership_healthy{gateway=~".+/.+", ${ofBackends}}) == 0`,
+      `max by (envoy_cluster_name) (envoy_cluster_membership_healthy{gateway=~".+/.+", ${backendClusterSelector}}) == 0`,
       `sum by (envoy_cluster_name) (rate(envoy_cluster_upstream_cx_none_healthy{gateway="mesh"}[5m])) > 0`,
     ].join(" or "),
     summary: "The backend {{ $labels.envoy_cluster_name }} has no healthy endpoint",

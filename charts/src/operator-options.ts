@@ -77,7 +77,7 @@ export const classDescription = "Envoy, deployed and configured by Gatewright";
 export const name = "gatewright";
 
 /** The name of cluster-scoped objects. Operators in different namespaces get different names. */
-export const clusterName = ({ namespace }: Pick<OperatorOptions, "namespace">): string =>
+export const clusterScopedName = ({ namespace }: Pick<OperatorOptions, "namespace">): string =>
   `gatewright-operator-${namespace}`;
 
 export const watchesSomeNamespaces = ({ watchNamespaces = [], watchNamespaceLabel }: OperatorOptions): boolean =>
@@ -98,7 +98,7 @@ export const selectorLabels = { "app.kubernetes.io/name": name, "app.kubernetes.
  * The annotation that lets Cluster Autoscaler discard a pod's `emptyDir`. Without it, the pod's node is never removed:
  * https://github.com/kubernetes/autoscaler/blob/master/cluster-autoscaler/FAQ.md#what-types-of-pods-can-prevent-ca-from-removing-a-node
  */
-export const discardable = (volume: string) => ({
+export const safeToEvictAnnotation = (volume: string) => ({
   "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes": volume,
 });
 

@@ -6,14 +6,22 @@ import { ApiResource, ClusterRole, RoleBinding, ServiceAccount } from "cdk8s-plu
 import type { Construct } from "constructs";
 import {
   classToCreate,
-  clusterName,
+  clusterScopedName,
   labels,
   meshNamespace,
   name,
   type OperatorOptions,
   watchesSomeNamespaces,
 } from "./operator-options.ts";
-import { grant, read, referenceTo, resource, resourcesOf, role, type Rule } from "./roles.ts";
+import {
+  asBindableRole,
+  createRole,
+  grantClusterRole,
+  rbacResource,
+  rbacResourcesOf,
+  readVerbs,
+  type Rule,
+} from "./roles.ts";
 
 /** What the operator reads: Gateways, and whatever they and their routes may refer to. */
 export const readKinds: readonly KindName[] = [
@@ -48,7 +56,7 @@ export const readKinds: readonly KindName[] = [
 ];
 
 /** The kinds whose status the operator writes. */
-export const reportedKinds: readonly KindName[] = [
+export const kindsWithWrittenStatus: readonly KindName[] = [
   "BackendTLSPolicy",
   "EnvoyFilter",
   "Gateway",
@@ -71,7 +79,7 @@ export const reportedKinds: readonly KindName[] = [
 ];
 
 /** The kinds that the operator creates in a Gateway's namespace. `OperatorGuard` limits which objects it may change. */
-export const madeKinds: readonly KindName[] = [
+export const operatorCreatedKinds: readonly KindName[] = [
   "ConfigMap",
   "DaemonSet",
   "Deployment",
@@ -85,23 +93,26 @@ export const madeKinds: readonly KindName[] = [
 /** The rights for the kinds that the operator reads, reports on and creates. */
 function rulesFor(isIncluded: (kind: KindName) => boolean): readonly Rule[] {
   return [
-    { verbs: read, resources: resourcesOf([...new Set([...readKinds, ...madeKinds])].filter(isIncluded)) },
-    { verbs: ["patch"], resources: resourcesOf(reportedKinds.filter(isIncluded), "/status") },
+    {
+      verbs: readVerbs,
+      resources: rbacResourcesOf([...new Set([...readKinds, ...operatorCreatedKinds])].filter(isIncluded)),
+    },
+    { verbs: ["patch"], resources: rbacResourcesOf(kindsWithWrittenStatus.filter(isIncluded), "/status") },
     // Server-side apply needs both create and patch.
-    { verbs: ["create", "delete", "patch"], resources: resourcesOf(madeKinds.filter(isIncluded)) },
+    { verbs: ["create", "delete", "patch"], resources: rbacResourcesOf(operatorCreatedKinds.filter(isIncluded)) },
   ].filter(({ resources }) => resources.length > 0);
 }
 
 const isNamespaced = (kind: KindName) => kinds[kind].scope !== "Cluster";
 
-const namespacedRole = (options: OperatorOptions) => `${clusterName(options)}-namespaced`;
+const namespacedRoleName = (options: OperatorOptions) => `${clusterScopedName(options)}-namespaced`;
 
 /** Gives the operator its rights in one namespace. Only an operator that does not watch all namespaces needs this. */
-function bindIn(scope: Construct, options: OperatorOptions, namespace: string, suffix = ""): void {
+function addNamespaceBinding(scope: Construct, options: OperatorOptions, namespace: string, suffix = ""): void {
   const id = `${namespace} ${suffix}`;
   new RoleBinding(scope, id, {
-    metadata: { name: `${clusterName(options)}${suffix}`, namespace, labels },
-    role: ClusterRole.fromClusterRoleName(scope, `${id} role`, namespacedRole(options)),
+    metadata: { name: `${clusterScopedName(options)}${suffix}`, namespace, labels },
+    role: ClusterRole.fromClusterRoleName(scope, `${id} role`, namespacedRoleName(options)),
   }).addSubjects(
     ServiceAccount.fromServiceAccountName(scope, `${id} account`, name, { namespaceName: options.namespace }),
   );
@@ -111,7 +122,7 @@ function bindIn(scope: Construct, options: OperatorOptions, namespace: string, s
 export class MeshRoleBinding extends Chart {
   constructor(scope: Construct, id: string, options: OperatorOptions) {
     super(scope, id);
-    bindIn(this, options, meshNamespace(options), "-mesh");
+    addNamespaceBinding(this, options, meshNamespace(options), "-mesh");
   }
 }
 
@@ -131,46 +142,54 @@ export class OperatorRoles extends Chart {
     });
     const subject = new ServiceAccount(this, "account", { metadata: inNamespace, automountToken: true });
     const isLimited = watchesSomeNamespaces(options);
-    grant(this, "cluster-role", { metadata: { name: clusterName(options), labels }, subject }, [
+    grantClusterRole(this, "cluster-role", { metadata: { name: clusterScopedName(options), labels }, subject }, [
       ...rulesFor((kind) => !(isLimited && isNamespaced(kind))),
       // The operator puts a finalizer on each GatewayClass that Gateways use, and restores its lost settings.
       {
         verbs: classToCreate(options) === undefined ? ["patch"] : ["create", "patch"],
-        resources: resourcesOf(["GatewayClass"]),
+        resources: rbacResourcesOf(["GatewayClass"]),
       },
       // Detects an operator with the same controller name in another namespace: they would undo each other's writes.
       { verbs: ["list", "watch"], resources: [ApiResource.LEASES] },
       // Node addresses, for Gateways with a NodePort Service.
-      { verbs: read, resources: [ApiResource.NODES] },
+      { verbs: readVerbs, resources: [ApiResource.NODES] },
       // Events on objects with problems. A repeated event increments a count.
-      { verbs: ["create", "patch"], resources: [resource("events.k8s.io", "events")] },
+      { verbs: ["create", "patch"], resources: [rbacResource("events.k8s.io", "events")] },
       // The operator fills in the webhook configuration, which is installed with it.
       {
-        verbs: [...read, "patch"],
-        resources: [resource("admissionregistration.k8s.io", "validatingwebhookconfigurations", clusterName(options))],
+        verbs: [...readVerbs, "patch"],
+        resources: [
+          rbacResource("admissionregistration.k8s.io", "validatingwebhookconfigurations", clusterScopedName(options)),
+        ],
       },
       // Discovers the installed kinds. Only the names of CRDs are used.
-      { verbs: read, resources: [ApiResource.CUSTOM_RESOURCE_DEFINITIONS] },
+      { verbs: readVerbs, resources: [ApiResource.CUSTOM_RESOURCE_DEFINITIONS] },
     ]);
-    const own = role(this, "role", inNamespace, [
+    const ownNamespaceRole = createRole(this, "role", inNamespace, [
       // Elects the replica that writes.
       { verbs: ["create", "get", "update"], resources: [ApiResource.LEASES] },
       // Creates the settings of a new installation.
-      { verbs: ["create"], resources: resourcesOf(["MeshConfig"]) },
+      { verbs: ["create"], resources: rbacResourcesOf(["MeshConfig"]) },
       // With many HTTPFilters, the operator writes to this marker to confirm that its watch of them is up to date.
-      { verbs: ["create", "patch"], resources: [resource(kinds.HTTPFilter.group, "httpfilters", "gatewright-marker")] },
+      {
+        verbs: ["create", "patch"],
+        resources: [rbacResource(kinds.HTTPFilter.group, "httpfilters", "gatewright-marker")],
+      },
       // Renews the CA that the operator and proxies trust. The other verbs are granted above.
       { verbs: ["update"], resources: [ApiResource.SECRETS] },
       // Tests a module in a pod before Envoys get it, and reads the pod's log if it fails.
       { verbs: ["create", "delete"], resources: [ApiResource.PODS] },
-      { verbs: ["get"], resources: resourcesOf(["Pod"], "/log") },
+      { verbs: ["get"], resources: rbacResourcesOf(["Pod"], "/log") },
     ]);
-    new RoleBinding(this, "role-binding", { metadata: inNamespace, role: referenceTo(own) }).addSubjects(subject);
+    new RoleBinding(this, "role-binding", {
+      metadata: inNamespace,
+      role: asBindableRole(ownNamespaceRole),
+    }).addSubjects(subject);
     if (!isLimited) return;
-    const namespaced = new ClusterRole(this, "namespaced", { metadata: { name: namespacedRole(options), labels } });
+    const namespaced = new ClusterRole(this, "namespaced", { metadata: { name: namespacedRoleName(options), labels } });
     for (const { verbs, resources } of rulesFor(isNamespaced)) namespaced.allow([...verbs], ...resources);
     // This binding has a name of its own, because `watchNamespaces` may list this namespace too.
-    bindIn(this, options, namespace, "-own");
-    for (const each of options.watchNamespaces ?? []) bindIn(this, options, each);
+    addNamespaceBinding(this, options, namespace, "-own");
+    for (const each of options.watchNamespaces ?? []) addNamespaceBinding(this, options, each);
   }
 }

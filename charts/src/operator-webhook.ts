@@ -1,6 +1,6 @@
 import { ApiObject, Chart } from "cdk8s";
 import type { Construct } from "constructs";
-import { clusterName, labels, type OperatorOptions } from "./operator-options.ts";
+import { clusterScopedName, labels, type OperatorOptions } from "./operator-options.ts";
 
 /**
  * The webhook configuration for HTTPFilters and MeshConfigs, which the operator fills in. It stays empty until the
@@ -13,7 +13,7 @@ export class OperatorWebhook extends Chart {
     new ApiObject(this, "configuration", {
       apiVersion: "admissionregistration.k8s.io/v1",
       kind: "ValidatingWebhookConfiguration",
-      metadata: { name: clusterName(options), labels },
+      metadata: { name: clusterScopedName(options), labels },
     });
   }
 }

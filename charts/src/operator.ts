@@ -17,15 +17,15 @@ import type { AdjustingValues } from "./adjusting-values.ts";
 import {
   classDescription,
   classToCreate,
-  discardable,
   labels,
   meshNamespace,
   name,
   type OperatorOptions,
   ports,
+  safeToEvictAnnotation,
   selectorLabels,
 } from "./operator-options.ts";
-import { noCapabilities, probesAt, specOf } from "./workload.ts";
+import { buildWorkloadSpec, httpProbes, noCapabilities } from "./workload.ts";
 
 /** An installation passes on all its values. */
 type Options = OperatorOptions & AdjustingValues;
@@ -33,7 +33,7 @@ type Options = OperatorOptions & AdjustingValues;
 export const defaultResources = { requests: { cpu: "100m", memory: "256Mi" }, limits: { memory: "1Gi" } } as const;
 
 /** Selects the operator's pods of one revision, so that old pods do not count during an update. */
-const ownRevision = { labelSelector: { matchLabels: selectorLabels }, matchLabelKeys: ["pod-template-hash"] };
+const sameRevisionSelector = { labelSelector: { matchLabels: selectorLabels }, matchLabelKeys: ["pod-template-hash"] };
 
 /**
  * Spreads the replicas over zones. A spread constraint cannot do that, because the scheduler would then ignore the
@@ -42,7 +42,7 @@ const ownRevision = { labelSelector: { matchLabels: selectorLabels }, matchLabel
 export const defaultAffinity = {
   podAntiAffinity: {
     preferredDuringSchedulingIgnoredDuringExecution: [
-      { weight: 100, podAffinityTerm: { topologyKey: "topology.kubernetes.io/zone", ...ownRevision } },
+      { weight: 100, podAffinityTerm: { topologyKey: "topology.kubernetes.io/zone", ...sameRevisionSelector } },
     ],
   },
 };
@@ -67,17 +67,17 @@ export class Operator extends Chart {
     });
     new Deployment(this, "deployment", {
       metadata,
-      spec: specOf((draft) => deployment(draft, options), options, {
+      spec: buildWorkloadSpec((draft) => draftDeployment(draft, options), options, {
         selector: selectorLabels,
         labels,
         annotations: {
           "prometheus.io/scrape": "true",
           "prometheus.io/port": String(ports.metrics),
           "prometheus.io/path": "/metrics",
-          ...discardable("work"),
+          ...safeToEvictAnnotation("work"),
           ...options.podAnnotations,
         },
-        pod: placement(options),
+        pod: schedulingFields(options),
         resources: options.resources ?? defaultResources,
       }),
     });
@@ -100,7 +100,7 @@ export class Operator extends Chart {
   }
 }
 
-const deployment = (scope: Construct, options: OperatorOptions) =>
+const draftDeployment = (scope: Construct, options: OperatorOptions) =>
   new DraftDeployment(scope, "deployment", {
     replicas: options.replicas,
     strategy: DeploymentStrategy.rollingUpdate({
@@ -109,21 +109,26 @@ const deployment = (scope: Construct, options: OperatorOptions) =>
     }),
     serviceAccount: ServiceAccount.fromServiceAccountName(scope, "account", name),
     automountServiceAccountToken: true,
-    containers: [operator(scope, options)],
+    containers: [operatorContainer(scope, options)],
   });
 
 const isEmpty = (tree: object) => Object.keys(tree).length === 0;
 
-const placement = ({ nodeSelector = {}, tolerations = [], affinity = defaultAffinity }: OperatorOptions) => ({
+const schedulingFields = ({ nodeSelector = {}, tolerations = [], affinity = defaultAffinity }: OperatorOptions) => ({
   ...(!isEmpty(nodeSelector) && { nodeSelector }),
   ...(!isEmpty(tolerations) && { tolerations }),
   ...(!isEmpty(affinity) && { affinity: { ...defaultAffinity, ...affinity } }),
   topologySpreadConstraints: [
-    { topologyKey: "kubernetes.io/hostname", maxSkew: 1, whenUnsatisfiable: "ScheduleAnyway" as const, ...ownRevision },
+    {
+      topologyKey: "kubernetes.io/hostname",
+      maxSkew: 1,
+      whenUnsatisfiable: "ScheduleAnyway" as const,
+      ...sameRevisionSelector,
+    },
   ],
 });
 
-const argumentsOf = ({
+const operatorFlags = ({
   namespace,
   controllerName,
   image,
@@ -152,12 +157,12 @@ const argumentsOf = ({
     ...(dashboard === true && { "--dashboard-port": ports.dashboard }),
   }).map(([option, value]) => `${option}=${value}`);
 
-const operator = (scope: Construct, options: Options): ContainerProps => ({
+const operatorContainer = (scope: Construct, options: Options): ContainerProps => ({
   name: "operator",
   image: options.image,
   args: [
     "operator",
-    ...argumentsOf(options),
+    ...operatorFlags(options),
     ...[classToCreate(options) ?? []].flat().map((each) => `--gateway-class=${each}`),
     ...(options.monitoring === true ? ["--route-metrics"] : []),
     ...(options.watchNamespaces ?? []).map((each) => `--watch-namespaces=${each}`),
@@ -174,7 +179,7 @@ const operator = (scope: Construct, options: Options): ContainerProps => ({
   ports: (["ads", "health", "metrics", "webhook"] as const).map((port) => ({ name: port, number: ports[port] })),
   // The startup probe waits for /readyz. The operator answers /healthz earlier, but may then be too busy translating
   // all routes to pass a liveness probe.
-  ...probesAt(ports.health, "/readyz"),
+  ...httpProbes(ports.health, "/readyz"),
   securityContext: { capabilities: noCapabilities },
   volumeMounts: [{ volume: Volume.fromEmptyDir(scope, "work", "work"), path: "/tmp" }],
 });

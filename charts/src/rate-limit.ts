@@ -3,7 +3,7 @@
 import type { Container } from "@gatewright/crd-types/core/v1";
 import { ApiObject, Chart } from "cdk8s";
 import type { Construct } from "constructs";
-import { discardable, name as product, type OperatorOptions } from "./operator-options.ts";
+import { name as product, type OperatorOptions, safeToEvictAnnotation } from "./operator-options.ts";
 
 export const rateLimitDefaults = {
   image: "docker.io/envoyproxy/ratelimit:1e50889b",
@@ -17,14 +17,14 @@ export const rateLimitDefaults = {
 export const rateLimitUser = 65_532;
 
 /** The operator looks for this Service and port, unless a MeshConfig names others. */
-const [service, grpcPort] = ["ratelimit", 8081];
-const [store, storePort] = ["ratelimit-store", 6379];
+const [serviceComponent, grpcPort] = ["ratelimit", 8081];
+const [storeComponent, storePort] = ["ratelimit-store", 6379];
 const healthPort = 8080;
 
 /**
  * The operator generates this password when it sees the store's Service.
  */
-const password = { secretKeyRef: { name: `${product}-${store}`, key: "password" } };
+const password = { secretKeyRef: { name: `${product}-${storeComponent}`, key: "password" } };
 
 /**
  * The configuration of the rate limit service. Envoy sends the limit with each call, so the file only declares our
@@ -57,7 +57,7 @@ const selectorOf = (component: string) => ({
   "app.kubernetes.io/component": component,
 });
 
-type Part = {
+type ComponentSpec = {
   readonly replicas: number;
   readonly minReadySeconds?: number;
   /** Further labels of the pods, which the Service also selects by. */
@@ -75,9 +75,9 @@ export class RateLimitService extends Chart {
     super(scope, id);
     this.#options = options;
     const { rateLimitImage = rateLimitDefaults.image, rateLimitStoreImage = rateLimitDefaults.storeImage } = options;
-    const environment = rateLimitEnvironment("/etc/ratelimit", `${product}-${store}:${storePort}`);
-    this.#add("v1", "ConfigMap", service, { data: rateLimitFiles });
-    this.#run(service, {
+    const environment = rateLimitEnvironment("/etc/ratelimit", `${product}-${storeComponent}:${storePort}`);
+    this.#addObject("v1", "ConfigMap", serviceComponent, { data: rateLimitFiles });
+    this.#addDeploymentAndService(serviceComponent, {
       replicas: 2,
       port: { name: "grpc", port: grpcPort },
       container: {
@@ -91,9 +91,9 @@ export class RateLimitService extends Chart {
         // Envoys keep calling a terminating pod until they get the new endpoints. Those calls would time out.
         lifecycle: { preStop: { sleep: { seconds: 5 } } },
       },
-      volume: { mountPath: "/etc/ratelimit/config", source: { configMap: { name: `${product}-${service}` } } },
+      volume: { mountPath: "/etc/ratelimit/config", source: { configMap: { name: `${product}-${serviceComponent}` } } },
     });
-    this.#run(store, {
+    this.#addDeploymentAndService(storeComponent, {
       replicas: 1,
       // The old Valkey keeps serving its open connections while new pods of the rate limit service start.
       minReadySeconds: 20,
@@ -112,25 +112,31 @@ export class RateLimitService extends Chart {
     });
     // Any source may reach the rate limit service, because Envoys run in any namespace and in the network of nodes. The
     // service itself asks for no credentials.
-    this.#admit(service, { ports: [{ port: grpcPort }] });
-    this.#admit(store, { from: [{ podSelector: { matchLabels: selectorOf(service) } }], ports: [{ port: storePort }] });
+    this.#addNetworkPolicy(serviceComponent, { ports: [{ port: grpcPort }] });
+    this.#addNetworkPolicy(storeComponent, {
+      from: [{ podSelector: { matchLabels: selectorOf(serviceComponent) } }],
+      ports: [{ port: storePort }],
+    });
   }
 
-  #add(apiVersion: string, kind: string, component: string, rest: object): void {
+  #addObject(apiVersion: string, kind: string, component: string, rest: object): void {
     const labels = { ...selectorOf(component), "app.kubernetes.io/part-of": product };
     const metadata = { name: `${product}-${component}`, namespace: this.#options.namespace, labels };
     new ApiObject(this, `${component}-${kind}`, { apiVersion, kind, metadata, ...rest });
   }
 
-  #admit(component: string, ingress: object): void {
+  #addNetworkPolicy(component: string, ingress: object): void {
     const spec = { podSelector: { matchLabels: selectorOf(component) }, policyTypes: ["Ingress"], ingress: [ingress] };
-    this.#add("networking.k8s.io/v1", "NetworkPolicy", component, { spec });
+    this.#addObject("networking.k8s.io/v1", "NetworkPolicy", component, { spec });
   }
 
-  #run(component: string, { replicas, minReadySeconds, marks, port, container, volume }: Part): void {
+  #addDeploymentAndService(
+    component: string,
+    { replicas, minReadySeconds, marks: extraLabels, port, container, volume }: ComponentSpec,
+  ): void {
     const { imagePullSecrets = [], nodeSelector = {}, tolerations = [], priorityClassName } = this.#options;
-    const labels = { ...selectorOf(component), ...marks };
-    const metadata = { labels, ...("emptyDir" in volume.source && { annotations: discardable("files") }) };
+    const labels = { ...selectorOf(component), ...extraLabels };
+    const metadata = { labels, ...("emptyDir" in volume.source && { annotations: safeToEvictAnnotation("files") }) };
     const pod = {
       automountServiceAccountToken: false,
       enableServiceLinks: false,
@@ -159,7 +165,7 @@ export class RateLimitService extends Chart {
       ],
       volumes: [{ name: "files", ...volume.source }],
     };
-    this.#add("apps/v1", "Deployment", component, {
+    this.#addObject("apps/v1", "Deployment", component, {
       spec: {
         replicas,
         ...(minReadySeconds !== undefined && { minReadySeconds }),
@@ -168,6 +174,6 @@ export class RateLimitService extends Chart {
         template: { metadata, spec: pod },
       },
     });
-    this.#add("v1", "Service", component, { spec: { selector: labels, ports: [port] } });
+    this.#addObject("v1", "Service", component, { spec: { selector: labels, ports: [port] } });
   }
 }

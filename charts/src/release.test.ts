@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { temporaryFolder } from "../../test/support/temporary-folder.ts";
-import { release, writeRelease } from "./release.ts";
+import { buildReleaseFiles, writeRelease } from "./release.ts";
 
 const chartWith = (template: string) =>
   new Map([
@@ -12,7 +12,7 @@ const chartWith = (template: string) =>
 
 describe("release()", () => {
   it("leaves the GatewayClass to the operator, except in Helm's charts", () => {
-    const files = release({ version: "1.0.0", image: "operator" });
+    const files = buildReleaseFiles({ version: "1.0.0", image: "operator" });
     const having = (pattern: RegExp) => [...files].flatMap(([name, text]) => (pattern.test(text) ? name : []));
     assert.deepEqual(having(/^kind: GatewayClass$/m), [
       "gatewright-chart/templates/operator.yaml",

@@ -18,7 +18,7 @@ const objectsOf = (charts: readonly Chart[]): readonly { readonly kind: string }
 export const toYaml = (charts: readonly Chart[]): string => Yaml.stringify(...objectsOf(charts));
 
 /** The files of a release, by path. Deleting the objects of install.yaml uninstalls Gatewright and keeps users' objects. */
-export function release({ version, image }: ReleaseOptions): ReadonlyMap<string, string> {
+export function buildReleaseFiles({ version, image }: ReleaseOptions): ReadonlyMap<string, string> {
   const objects = objectsOf([new Installation(new App(), "gatewright", { image, channel: "none" })]);
   return new Map([
     ["gateway-api-crds.yaml", toYaml([new GatewayApiCrds(new App(), "crds", "standard")])],

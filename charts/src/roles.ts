@@ -16,25 +16,25 @@ type Resource = IApiResource & IApiEndpoint;
 
 export type Rule = { readonly verbs: readonly string[]; readonly resources: readonly Resource[] };
 
-export const read = ["get", "list", "watch"];
+export const readVerbs = ["get", "list", "watch"];
 
 /** A resource for a role's rule. Unlike `ApiResource.custom`, it can name one object. */
-export function resource(apiGroup: string, resourceType: string, resourceName?: string): Resource {
+export function rbacResource(apiGroup: string, resourceType: string, resourceName?: string): Resource {
   const api = { apiGroup, resourceType, ...(resourceName !== undefined && { resourceName }) };
   return { ...api, asApiResource: () => api, asNonApiResource: () => undefined };
 }
 
-export const resourcesOf = (names: readonly KindName[], subresource = ""): readonly Resource[] =>
-  names.map((name) => resource(kinds[name].group, `${kinds[name].plural}${subresource}`));
+export const rbacResourcesOf = (names: readonly KindName[], subresource = ""): readonly Resource[] =>
+  names.map((name) => rbacResource(kinds[name].group, `${kinds[name].plural}${subresource}`));
 
-export function role(scope: Construct, id: string, metadata: ApiObjectMetadata, rules: readonly Rule[]): Role {
+export function createRole(scope: Construct, id: string, metadata: ApiObjectMetadata, rules: readonly Rule[]): Role {
   const created = new Role(scope, id, { metadata });
   for (const { verbs, resources } of rules) created.allow([...verbs], ...resources);
   return created;
 }
 
 /** A ClusterRole, and a binding of the same name. */
-export function grant(
+export function grantClusterRole(
   scope: Construct,
   id: string,
   { metadata, subject }: { readonly metadata: ApiObjectMetadata; readonly subject: ISubject },
@@ -42,9 +42,9 @@ export function grant(
 ): void {
   const granted = new ClusterRole(scope, id, { metadata });
   for (const { verbs, resources } of rules) granted.allow([...verbs], ...resources);
-  new ClusterRoleBinding(scope, `${id}-binding`, { metadata, role: referenceTo(granted) }).addSubjects(subject);
+  new ClusterRoleBinding(scope, `${id}-binding`, { metadata, role: asBindableRole(granted) }).addSubjects(subject);
 }
 
 /** With `exactOptionalPropertyTypes`, the roles of cdk8s-plus do not fit its own bindings. */
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only optional properties differ
-export const referenceTo = (bound: Role | ClusterRole) => bound as IRole;
+export const asBindableRole = (bound: Role | ClusterRole) => bound as IRole;

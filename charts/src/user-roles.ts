@@ -2,10 +2,10 @@ import type { KindName } from "@gatewright/crd-types";
 import { Chart } from "cdk8s";
 import { ClusterRole } from "cdk8s-plus-28";
 import type { Construct } from "constructs";
-import { read, resourcesOf } from "./roles.ts";
+import { rbacResourcesOf, readVerbs } from "./roles.ts";
 
-const write = ["create", "delete", "deletecollection", "patch", "update"];
-const ownKinds: readonly KindName[] = ["HTTPFilter", "ServicePolicy"];
+const writeVerbs = ["create", "delete", "deletecollection", "patch", "update"];
+const gatewrightKinds: readonly KindName[] = ["HTTPFilter", "ServicePolicy"];
 const teamKinds: readonly KindName[] = [
   "HTTPRoute",
   "GRPCRoute",
@@ -32,7 +32,7 @@ export class UserRoles extends Chart {
       ["view", "edit", "admin"],
       ["edit", "admin"],
     ];
-    const add = (
+    const addClusterRole = (
       name: string,
       aggregateTo: readonly string[],
       verbs: readonly string[],
@@ -40,11 +40,14 @@ export class UserRoles extends Chart {
     ) => {
       const labels = aggregateTo.map((role) => [`rbac.authorization.k8s.io/aggregate-to-${role}`, "true"]);
       const role = new ClusterRole(this, name, { metadata: { name, labels: Object.fromEntries(labels) } });
-      role.allow([...verbs], ...resourcesOf(kinds));
+      role.allow([...verbs], ...rbacResourcesOf(kinds));
     };
-    add("gatewright-view", viewers, read, ownKinds);
-    add("gatewright-edit", editors, write, ownKinds);
-    add("gatewright-routes-view", aggregateRoutes ? viewers : [], read, [...teamKinds, ...platformKinds]);
-    add("gatewright-routes-edit", aggregateRoutes ? editors : [], [...read, ...write], teamKinds);
+    addClusterRole("gatewright-view", viewers, readVerbs, gatewrightKinds);
+    addClusterRole("gatewright-edit", editors, writeVerbs, gatewrightKinds);
+    addClusterRole("gatewright-routes-view", aggregateRoutes ? viewers : [], readVerbs, [
+      ...teamKinds,
+      ...platformKinds,
+    ]);
+    addClusterRole("gatewright-routes-edit", aggregateRoutes ? editors : [], [...readVerbs, ...writeVerbs], teamKinds);
   }
 }

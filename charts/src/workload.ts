@@ -17,18 +17,18 @@ export const startupTiming = (periodSeconds: number) => ({
 });
 
 /** The liveness probe is tolerant: a restarted operator reads everything again, and a node ends its connections. */
-export const probesAt = (port: number, startedPath: "/healthz" | "/readyz" = "/healthz") => ({
+export const httpProbes = (port: number, startedPath: "/healthz" | "/readyz" = "/healthz") => ({
   startup: Probe.fromHttpGet(startedPath, { port, ...startupTiming(1) }),
   readiness: Probe.fromHttpGet("/readyz", {
     port,
     periodSeconds: Duration.seconds(5),
     timeoutSeconds: Duration.seconds(2),
   }),
-  liveness: livenessAt(port),
+  liveness: httpLivenessProbe(port),
 });
 
-/** The liveness probe of `probesAt`. It begins `delay` after the container's start, at the earliest. */
-export const livenessAt = (port: number, delay?: Duration): Probe =>
+/** The liveness probe of `httpProbes`. It begins `delay` after the container's start, at the earliest. */
+export const httpLivenessProbe = (port: number, delay?: Duration): Probe =>
   Probe.fromHttpGet("/healthz", {
     port,
     ...(delay && { initialDelaySeconds: delay }),
@@ -56,7 +56,7 @@ type WorkloadExtras = {
  * and the options that users give in Kubernetes' own format. The draft is synthesized in a separate app, because
  * cdk8s-plus would drop quantities and newer fields from any patch, whether ours or our users'.
  */
-export function specOf(
+export function buildWorkloadSpec(
   draft: (scope: Construct) => Workload,
   { imagePullPolicy, imagePullSecrets = [], priorityClassName }: OperatorOptions,
   { selector, labels, annotations, pod, resources }: WorkloadExtras,
@@ -75,9 +75,9 @@ export function specOf(
         securityContext: { ...drafted.securityContext, seccompProfile: { type: "RuntimeDefault" } },
         ...(priorityClassName !== undefined && { priorityClassName }),
         ...(imagePullSecrets.length > 0 && { imagePullSecrets }),
-        ...(drafted.initContainers && { initContainers: drafted.initContainers.map(withoutDefaults) }),
+        ...(drafted.initContainers && { initContainers: drafted.initContainers.map(withoutCdk8sDefaults) }),
         containers: drafted.containers.map((container) => ({
-          ...withoutDefaults(container),
+          ...withoutCdk8sDefaults(container),
           ...(imagePullPolicy !== undefined && { imagePullPolicy }),
           resources,
         })),
@@ -88,4 +88,5 @@ export function specOf(
 }
 
 /** cdk8s-plus would request a whole CPU and always pull, which fails for an image that is only on the node. */
-const withoutDefaults = ({ imagePullPolicy: _policy, resources: _resources, ...rest }: Container): Container => rest;
+const withoutCdk8sDefaults = ({ imagePullPolicy: _policy, resources: _resources, ...rest }: Container): Container =>
+  rest;

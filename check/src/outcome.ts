@@ -22,7 +22,7 @@ function parseId(object: string): ObjectId {
 }
 
 /** The rule in a text such as `demo/shop/cart/0`. */
-function ruleIn(route = ""): { readonly rule?: string | number } {
+function parseRuleId(route = ""): { readonly rule?: string | number } {
   const rule = route.split("/")[2];
   return rule === undefined ? {} : { rule: /^\d+$/.test(rule) ? Number(rule) : rule };
 }
@@ -36,27 +36,32 @@ const options: ExplainOptions = {
 export function outcomeOf(
   tables: TranslationTables,
   { url, headers = {}, ...request }: Request,
-  place: (kind: string, key: string) => string | undefined,
+  locateObject: (kind: string, key: string) => string | undefined,
   notes: readonly string[],
 ): Outcome {
   if (!/^[a-z]+:\/\//i.test(url)) throw new TypeError(`${url} is no URL such as https://shop.example.com/cart`);
   const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}`);
   const question = parseQuestion(url, { ...request, headers: lines });
-  const answer = question.kind === "invalid" ? question : explain(tables, question, { ...options, place });
-  if (answer.kind !== "request")
-    throw new TypeError(`${url}: ${answer.kind === "invalid" ? answer.message : "no URL"}`);
-  const { object = "", route, response, backends, path, certainty } = answer;
-  const [status, ...others] = new Set((response ? [response] : backends).map((each) => each.status));
+  const explanation =
+    question.kind === "invalid" ? question : explain(tables, question, { ...options, place: locateObject });
+  if (explanation.kind !== "request")
+    throw new TypeError(`${url}: ${explanation.kind === "invalid" ? explanation.message : "no URL"}`);
+  const { object = "", route, response, backends, path, certainty } = explanation;
+  const [status, ...otherStatuses] = new Set((response ? [response] : backends).map((each) => each.status));
   return {
     isKnown: certainty !== "unknown",
-    ...(/^\w+Route /.test(object) && { route: parseId(object), ...ruleIn(route) }),
-    backends: backendShares(tables, answer).map(({ kind, key, ...share }) => ({ ...idOf(kind, key), ...share })),
-    filters: appliedFilters(tables, answer).map(({ kind, key }) => idOf(kind, key)),
-    ...(status !== undefined && others.length === 0 && { status }),
+    ...(/^\w+Route /.test(object) && { route: parseId(object), ...parseRuleId(route) }),
+    backends: backendShares(tables, explanation).map(({ kind, key, ...share }) => ({ ...idOf(kind, key), ...share })),
+    filters: appliedFilters(tables, explanation).map(({ kind, key }) => idOf(kind, key)),
+    ...(status !== undefined && otherStatuses.length === 0 && { status }),
     ...(response?.location !== undefined && { location: response.location }),
     ...(path !== undefined && { path }),
-    alternatives: answer.branches.map(({ text }) => text),
-    lost: answer.lost.map((each) => ({ route: parseId(each.object ?? ""), ...ruleIn(each.route), reason: each.text })),
-    text: formatExplanation({ ...answer, lost: [], moreLost: 0, notes: [...answer.notes, ...notes] }),
+    alternatives: explanation.branches.map(({ text }) => text),
+    lost: explanation.lost.map((each) => ({
+      route: parseId(each.object ?? ""),
+      ...parseRuleId(each.route),
+      reason: each.text,
+    })),
+    text: formatExplanation({ ...explanation, lost: [], moreLost: 0, notes: [...explanation.notes, ...notes] }),
   };
 }

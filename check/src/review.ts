@@ -10,30 +10,33 @@ const withoutStubSecret = (version: review.ReviewVersion): review.ReviewVersion 
   assumed: new Set([...version.assumed].filter((name) => !name.endsWith(`/${madeUpSecret}`))),
 });
 
-const gapsOf = ({ gaps }: review.Diff | review.Exposure): readonly string[] =>
+const gapMessages = ({ gaps }: review.Diff | review.Exposure): readonly string[] =>
   gaps.map(({ object, text }) => (object === undefined ? text : `${object}: ${text}`));
 
-const adviceOn = ({ gaps }: review.Diff | review.Exposure) =>
+const gapAdvice = ({ gaps }: review.Diff | review.Exposure) =>
   review.adviceForGaps(gaps, "the setting `values`", "the setting `accept`");
 
-const notesOn = (outside: Iterable<string>): readonly string[] =>
+const stubGatewayNotes = (outside: Iterable<string>): readonly string[] =>
   [...outside].map(
     (key) => `Gateway ${key} is not among the objects, and is assumed to serve ports 80 and 443 without guards.`,
   );
 
 export function exposureOf(
-  given: readonly api.NamedObject[],
+  inputObjects: readonly api.NamedObject[],
   options: review.ReviewOptions,
   allowed?: readonly api.Allowed[],
 ): api.Exposure {
   const list = review.parseAllowList(allowed);
   if (list.kind === "invalid") throw new TypeError(`the list of what may be open: ${list.message}`);
-  const { objects, outside } = withOutsideGateways(given, options.gatewayClass);
+  const { objects, outside } = withOutsideGateways(inputObjects, options.gatewayClass);
   const version = withoutStubSecret(review.translateVersion(review.readSource(inputsOf(objects), options), options));
   const found = review.computeExposure(version, Infinity, allowed && list.entries);
   const { lines, partlyGuarded, sharedHosts, notAllowed = [], notes } = found;
-  const text = review.exposureAsText({ ...found, notes: [...adviceOn(found), ...notesOn(outside), ...notes] });
-  return { lines, partlyGuarded, sharedHosts, notAllowed, gaps: gapsOf(found), text };
+  const text = review.exposureAsText({
+    ...found,
+    notes: [...gapAdvice(found), ...stubGatewayNotes(outside), ...notes],
+  });
+  return { lines, partlyGuarded, sharedHosts, notAllowed, gaps: gapMessages(found), text };
 }
 
 /** The most groups of equally handled requests that a diff describes. */
@@ -60,10 +63,10 @@ export function diffOf(
   return {
     kinds: review.changeKinds.filter((kind) => kind in found.counts),
     changes: found.changes.filter(({ isMinor }) => !isMinor),
-    gaps: gapsOf(found),
+    gaps: gapMessages(found),
     text: review.diffAsText({
       ...found,
-      notes: [...adviceOn(found), ...notesOn(isAssumed ? outside : []), ...found.notes],
+      notes: [...gapAdvice(found), ...stubGatewayNotes(isAssumed ? outside : []), ...found.notes],
     }),
   };
 }

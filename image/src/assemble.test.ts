@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { mkdir, readdir, readFile, readlink, rm, stat, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { temporaryFolder } from "../../test/support/temporary-folder.ts";
-import { type AssembleOptions, assembleImage, type BuiltImage, type Contents } from "./assemble.ts";
+import { assembleImage, type AssembleOptions, type BuiltImage, type LayerContents } from "./assemble.ts";
 import { readPins } from "./debian/pins.ts";
 import { sha256 } from "./download.ts";
 import { file, folder, link } from "./entry.ts";
@@ -16,7 +16,7 @@ const system = { kind: "debian", release, packages: packages.amd64, entries } as
 const locked = (await readLock()).packages;
 const bundled = ["pino", "@peculiar/x509"].map((name) => `${name}@${locked[`node_modules/${name}`]?.version}`);
 
-const contents: Contents = {
+const contents: LayerContents = {
   node: [file("usr/local/bin/node", "node", 0o755)],
   dependencies: [
     file("app/node_modules/long/package.json", "{}"),
@@ -30,7 +30,7 @@ describe("an image", () => {
 
   let count = 0;
   /** Assembles an image in a new folder with a cache of its own. */
-  async function assemble(changes: Partial<Contents> = {}, more: Partial<AssembleOptions> = {}) {
+  async function assemble(changes: Partial<LayerContents> = {}, more: Partial<AssembleOptions> = {}) {
     const output = path.join(work, `layout-${count++}`);
     const all = { ...contents, ...changes };
     const image = await assembleImage({

@@ -5,15 +5,19 @@ import { type Entry, file } from "./entry.ts";
 import { createLayout, type Descriptor, type Layer, makeLayer, mediaTypes } from "./layout.ts";
 import { environment, launcherPath, sbomPath } from "./places.ts";
 import type { Architecture } from "./platform.ts";
-import type { LockFile, Manifest, Source } from "./project.ts";
+import type { LockFile, Manifest, SourceRevision } from "./project.ts";
 import { buildSbom } from "./sbom.ts";
 import type { System } from "./system.ts";
 
 /** The layers above the system, ordered from the least to the most often changed. */
 export const layerNames = ["node", "dependencies", "gatewright"] as const;
-export type Contents = Readonly<Record<(typeof layerNames)[number], readonly Entry[]>>;
+export type LayerContents = Readonly<Record<(typeof layerNames)[number], readonly Entry[]>>;
 
-export type Platform = { readonly architecture: Architecture; readonly system: System; readonly contents: Contents };
+export type Platform = {
+  readonly architecture: Architecture;
+  readonly system: System;
+  readonly contents: LayerContents;
+};
 
 export type AssembleOptions = {
   /** The folder to which the image is written, as an OCI image layout. An earlier layout is replaced. */
@@ -24,7 +28,7 @@ export type AssembleOptions = {
   readonly lock: LockFile;
   /** The packages inside the operator's bundle, as `name@version`. */
   readonly bundled: readonly string[];
-  readonly source: Source;
+  readonly source: SourceRevision;
   readonly report: (line: string) => void;
 };
 
@@ -64,23 +68,23 @@ export async function assembleImage(options: AssembleOptions): Promise<BuiltImag
         report(`linux/${architecture}: layer ${name}`);
         layers.push(await makeLayer(name, content, { store: layout, cache }));
       }
-      const described = await layout.putJson(mediaTypes.manifest, {
+      const manifestDescriptor = await layout.putJson(mediaTypes.manifest, {
         schemaVersion: 2,
         mediaType: mediaTypes.manifest,
         config: await layout.putJson(mediaTypes.config, imageConfig({ architecture, layers, manifest, source, base })),
         layers: layers.map(({ descriptor }) => descriptor),
         annotations: {
-          ...labels(manifest, source),
+          ...ociLabels(manifest, source),
           ...(base && {
             "org.opencontainers.image.base.name": base.name,
             "org.opencontainers.image.base.digest": base.digest,
           }),
         },
       });
-      referrers.push(await attachSbom(layout, described, sbomBytes, source));
+      referrers.push(await attachSbom(layout, manifestDescriptor, sbomBytes, source));
       platforms.push({
         architecture,
-        manifest: { ...described, platform: { architecture, os: "linux" } },
+        manifest: { ...manifestDescriptor, platform: { architecture, os: "linux" } },
         layers,
       });
     }
@@ -88,7 +92,7 @@ export async function assembleImage(options: AssembleOptions): Promise<BuiltImag
       schemaVersion: 2,
       mediaType: mediaTypes.index,
       manifests: platforms.map((platform) => platform.manifest),
-      annotations: labels(manifest, source),
+      annotations: ociLabels(manifest, source),
     });
     const name = { "org.opencontainers.image.ref.name": manifest.version };
     await layout.finish([{ ...index, annotations: name }, ...referrers]);
@@ -109,7 +113,7 @@ export function imageConfig({
   readonly architecture: Architecture;
   readonly layers: readonly Layer[];
   readonly manifest: Manifest;
-  readonly source: Source;
+  readonly source: SourceRevision;
   readonly base?: BaseImage | undefined;
 }) {
   const inherited = base?.environment.filter((each) => !Object.hasOwn(environment, each.split("=")[0] ?? "")) ?? [];
@@ -124,7 +128,7 @@ export function imageConfig({
       Entrypoint: [`/${launcherPath}`],
       Cmd: ["operator"],
       WorkingDir: "/",
-      Labels: labels(manifest, source),
+      Labels: ociLabels(manifest, source),
     },
     rootfs: { type: "layers", diff_ids: layers.map(({ diffId }) => diffId) },
     history: layers.map(({ name }) => ({ created, created_by: `npm run image: ${name}` })),
@@ -132,7 +136,7 @@ export function imageConfig({
 }
 
 /** The image's labels: https://github.com/opencontainers/image-spec/blob/main/annotations.md */
-const labels = (manifest: Manifest, { created, revision }: Source): Readonly<Record<string, string>> => ({
+const ociLabels = (manifest: Manifest, { created, revision }: SourceRevision): Readonly<Record<string, string>> => ({
   "org.opencontainers.image.created": created.toISOString(),
   "org.opencontainers.image.description": manifest.description,
   "org.opencontainers.image.licenses": manifest.license,
@@ -150,10 +154,10 @@ async function attachSbom(
   layout: Awaited<ReturnType<typeof createLayout>>,
   subject: Descriptor,
   sbom: Uint8Array,
-  { created }: Source,
+  { created }: SourceRevision,
 ): Promise<Descriptor> {
   const annotations = { "org.opencontainers.image.created": created.toISOString() };
-  const described = await layout.putJson(mediaTypes.manifest, {
+  const manifestDescriptor = await layout.putJson(mediaTypes.manifest, {
     schemaVersion: 2,
     mediaType: mediaTypes.manifest,
     artifactType: mediaTypes.spdx,
@@ -162,5 +166,5 @@ async function attachSbom(
     subject,
     annotations,
   });
-  return { ...described, artifactType: mediaTypes.spdx, annotations };
+  return { ...manifestDescriptor, artifactType: mediaTypes.spdx, annotations };
 }

@@ -12,7 +12,7 @@ import {
 } from "../../operator/src/modules/oci/index.ts";
 import { readTar } from "./archive/tar.ts";
 import { cachedDownload, sha256 } from "./download.ts";
-import { type Entry, flatten } from "./entry.ts";
+import { type Entry, flattenLayers } from "./entry.ts";
 import { ImageError, messageOf } from "./image-error.ts";
 import { meshPrograms } from "./places.ts";
 import type { Architecture } from "./platform.ts";
@@ -41,20 +41,22 @@ const librariesOfNode = ["libc.so.6", "libstdc++.so.6", "libgcc_s.so.1"];
 
 export async function pullBase(name: string, options: BaseOptions): Promise<BaseImage> {
   const { architecture, needsMesh, report } = options;
-  const unusable = (why: string) => new ImageError(`cannot build on ${name}: ${why}. Name another image with --base.`);
+  const unusableBaseError = (why: string) =>
+    new ImageError(`cannot build on ${name}: ${why}. Name another image with --base.`);
   report(`pulling ${name} for linux/${architecture}`);
-  const { digest, config, layers } = await download(name, options).catch((error: unknown) => {
-    throw unusable(messageOf(error));
+  const { digest, config, layers } = await downloadImage(name, options).catch((error: unknown) => {
+    throw unusableBaseError(messageOf(error));
   });
   const platform = `${textOf(fieldOf(config, "os"))}/${textOf(fieldOf(config, "architecture"))}`;
-  if (platform !== `linux/${architecture}`) throw unusable(`it is for ${platform}, not for linux/${architecture}`);
+  if (platform !== `linux/${architecture}`)
+    throw unusableBaseError(`it is for ${platform}, not for linux/${architecture}`);
 
-  const files = flatten(layers.map(({ tar }) => readTar(tar)));
-  const libraries = lacking(librariesOfNode, files);
-  if (libraries !== "") throw unusable(`it lacks ${libraries}, which Node needs`);
-  const programs = lacking(Object.values(meshPrograms), files);
-  if (programs !== "" && needsMesh) throw unusable(`it lacks ${programs}, which the mesh needs`);
-  if (programs !== "") report(`this base lacks ${programs}, so the image cannot run the optional mesh`);
+  const files = flattenLayers(layers.map(({ tar }) => readTar(tar)));
+  const missingLibraries = missingFileNames(librariesOfNode, files);
+  if (missingLibraries !== "") throw unusableBaseError(`it lacks ${missingLibraries}, which Node needs`);
+  const missingPrograms = missingFileNames(Object.values(meshPrograms), files);
+  if (missingPrograms !== "" && needsMesh) throw unusableBaseError(`it lacks ${missingPrograms}, which the mesh needs`);
+  if (missingPrograms !== "") report(`this base lacks ${missingPrograms}, so the image cannot run the optional mesh`);
   return {
     kind: "base",
     name,
@@ -64,16 +66,19 @@ export async function pullBase(name: string, options: BaseOptions): Promise<Base
   };
 }
 
-/** Lists the wanted files that no folder has. Each distribution has its own folders for them. */
-function lacking(wanted: readonly string[], files: readonly Entry[]): string {
+/**
+ * Returns the names of the required files that no folder has, joined by commas. Only names are compared, since each
+ * distribution has its own folders for them.
+ */
+function missingFileNames(requiredPaths: readonly string[], files: readonly Entry[]): string {
   const present = new Set(files.filter(({ kind }) => kind !== "folder").map(({ path }) => posix.basename(path)));
-  return wanted
+  return requiredPaths
     .map((path) => posix.basename(path))
     .filter((name) => !present.has(name))
     .join(", ");
 }
 
-async function download(name: string, { architecture, downloads, isInsecure, env, report }: BaseOptions) {
+async function downloadImage(name: string, { architecture, downloads, isInsecure, env, report }: BaseOptions) {
   const reference = parseImageReference(name);
   const onLoginFailure = (error: unknown): undefined => {
     report(`pulling without credentials, since ${messageOf(error)}`);

@@ -7,9 +7,9 @@ import type { Mirrors } from "./debian/mirror.ts";
 import { readPins } from "./debian/pins.ts";
 import { dependencyEntries } from "./dependencies.ts";
 import { nodeEntries } from "./node-layer.ts";
-import { buildOwnPackages, ownEntries, readBundleContents } from "./own-packages.ts";
+import { buildOwnPackages, operatorLayerEntries, readBundleContents } from "./own-packages.ts";
 import { type Architecture, ownArchitecture } from "./platform.ts";
-import { readLock, readManifest, readSource } from "./project.ts";
+import { readLock, readManifest, readSourceRevision } from "./project.ts";
 import { findSystem, type SystemOptions } from "./system.ts";
 
 export type BuildOptions = Pick<SystemOptions, "base" | "insecureHost" | "needsMesh"> & {
@@ -30,7 +30,12 @@ export async function buildImage(options: BuildOptions): Promise<BuiltImage> {
   const { output, architectures, mirrors = {}, offline = false, env = process.env, report } = options;
   const cache = options.cache ?? defaultCache(env);
   const downloads = path.join(cache, "downloads");
-  const [manifest, lock, pins, source] = [await readManifest(), await readLock(), await readPins(), readSource(env)];
+  const [manifest, lock, pins, source] = [
+    await readManifest(),
+    await readLock(),
+    await readPins(),
+    readSourceRevision(env),
+  ];
   // The system layers are prepared first, so that the user learns of a wrong mirror or base before the slow steps.
   const systems = [];
   for (const architecture of architectures) {
@@ -41,7 +46,7 @@ export async function buildImage(options: BuildOptions): Promise<BuiltImage> {
   await buildOwnPackages();
   const bundle = await readBundleContents();
   const dependencies = await dependencyEntries(bundle.imports, lock);
-  const own = await ownEntries(bundle);
+  const own = await operatorLayerEntries(bundle);
   const platforms: Platform[] = [];
   for (const { architecture, system } of systems) {
     const node = await nodeEntries({ architecture, downloads, offline, report, lock });

@@ -4,14 +4,14 @@ import { readdirSync, readFileSync } from "node:fs";
 import { enableCompileCache, registerHooks } from "node:module";
 import path from "node:path";
 
-const [folder = "", base = "", cache] = process.argv.slice(2);
+const [folder = "", baseUrl = "", cache] = process.argv.slice(2);
 /** Thrown at a module's first import, to keep the module from running. Node has already compiled it by then. */
-const compiled = new Error("compiled");
+const stopAfterCompile = new Error("compiled");
 
 enableCompileCache(cache);
 registerHooks({
   resolve: (url) => {
-    if (!url.startsWith(base)) throw compiled;
+    if (!url.startsWith(baseUrl)) throw stopAfterCompile;
     return { url, shortCircuit: true };
   },
   load: (url) => ({
@@ -21,6 +21,6 @@ registerHooks({
   }),
 });
 for (const name of readdirSync(folder).toSorted())
-  await import(`${base}/${name}`).catch((error: unknown) => {
-    if (error !== compiled) throw error;
+  await import(`${baseUrl}/${name}`).catch((error: unknown) => {
+    if (error !== stopAfterCompile) throw error;
   });

@@ -16,10 +16,10 @@ export async function dependencyEntries(names: readonly string[], lock: LockFile
       throw new ImageError(`${folder} is not version ${version}, which package-lock.json names: run npm ci`);
     for (const name of Object.keys(dependencies))
       if (!name.startsWith("@types/")) folders.add(resolvePackage(name, folder, lock));
-    for (const name of (await filesIn(path.join(projectRoot, folder))).filter(isNeeded))
+    for (const name of (await filesIn(path.join(projectRoot, folder))).filter(isRuntimeFile))
       entries.push(file(`${appFolder}/${folder}/${name}`, await readFile(path.join(projectRoot, folder, name))));
   }
-  checkPortable(entries);
+  assertNoNativeCode(entries);
   return entries;
 }
 
@@ -40,17 +40,18 @@ export async function filesIn(folder: string): Promise<readonly string[]> {
 }
 
 /** Omits nested packages, and files that are only for compilers, debuggers or readers. Keeps licences. */
-function isNeeded(name: string): boolean {
+function isRuntimeFile(name: string): boolean {
   if (name.startsWith("node_modules/")) return false;
   return /(^|\/)(licen[cs]e|notice|copying)[^/]*$/i.test(name) || !/\.([cm]?ts|map|md|markdown)$/.test(name);
 }
 
 /** Checks that the dependencies contain no native code, since all architectures share them. */
-function checkPortable(entries: readonly Entry[]): void {
-  const isProgram = ({ content }: { readonly content: Uint8Array }) =>
+function assertNoNativeCode(entries: readonly Entry[]): void {
+  const isElfBinary = ({ content }: { readonly content: Uint8Array }) =>
     Buffer.from(content.buffer, content.byteOffset, 4).equals(Buffer.from("\x7fELF"));
   const native = entries.filter(
-    (entry) => entry.kind === "file" && entry.content.length > 4 && (entry.path.endsWith(".node") || isProgram(entry)),
+    (entry) =>
+      entry.kind === "file" && entry.content.length > 4 && (entry.path.endsWith(".node") || isElfBinary(entry)),
   );
   if (native.length > 0)
     throw new ImageError(

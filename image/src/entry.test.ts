@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { type Entry, file, flatten, link } from "./entry.ts";
+import { type Entry, file, flattenLayers, link } from "./entry.ts";
 
 describe("the file system of several layers", () => {
   const listed = (...layers: readonly (readonly Entry[])[]) =>
-    flatten(layers).map(({ kind, path }) => `${kind} ${path}`);
+    flattenLayers(layers).map(({ kind, path }) => `${kind} ${path}`);
 
   it("lacks what a later layer deletes or replaces", () => {
     const first = [file("a/old", ""), file("b/old", ""), file("c/old", "")];

@@ -22,9 +22,9 @@ export const folder = (path: string, mode = folderMode): Entry => ({ kind: "fold
 export const link = (path: string, target: string): Entry => ({ kind: "link", path, mode: 0o777, target });
 
 /** All entries and their parent folders, sorted by path. The last entry for a path wins. */
-export function complete(entries: readonly Entry[]): readonly Entry[] {
+export function withParentFolders(entries: readonly Entry[]): readonly Entry[] {
   const all = new Map<string, Entry>();
-  for (const { path } of entries) for (const parent of parents(path)) all.set(parent, folder(parent));
+  for (const { path } of entries) for (const parent of parentPathsOf(path)) all.set(parent, folder(parent));
   for (const entry of entries) all.set(entry.path, entry);
   return [...all.values()].toSorted((a, b) => (a.path < b.path ? -1 : a.path > b.path ? 1 : 0));
 }
@@ -33,7 +33,7 @@ export function complete(entries: readonly Entry[]): readonly Entry[] {
  * The file system that results from applying the layers. No entry in it is below a symbolic link.
  * https://github.com/opencontainers/image-spec/blob/v1.1.1/layer.md#applying-changesets
  */
-export function flatten(layers: readonly (readonly Entry[])[]): readonly Entry[] {
+export function flattenLayers(layers: readonly (readonly Entry[])[]): readonly Entry[] {
   const all = new Map<string, Entry>();
   const removeBelow = (prefix: string) => {
     for (const path of all.keys()) if (path.startsWith(prefix)) all.delete(path);
@@ -51,15 +51,15 @@ export function flatten(layers: readonly (readonly Entry[])[]): readonly Entry[]
     }
     for (const entry of layer.filter(({ path }) => !whiteout.test(path))) {
       const path = posix.normalize(entry.path);
-      for (const parent of parents(path)) if (all.get(parent)?.kind !== "folder") all.set(parent, folder(parent));
+      for (const parent of parentPathsOf(path)) if (all.get(parent)?.kind !== "folder") all.set(parent, folder(parent));
       if (entry.kind !== "folder") remove(path);
       all.set(path, { ...entry, path });
     }
   }
-  return complete([...all.values()]);
+  return withParentFolders([...all.values()]);
 }
 
-function parents(path: string): readonly string[] {
+function parentPathsOf(path: string): readonly string[] {
   const parts = path.split("/").slice(0, -1);
   return parts.map((_, i) => parts.slice(0, i + 1).join("/"));
 }

@@ -4,7 +4,7 @@ import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { writeTar } from "./archive/tar.ts";
 import { sha256 } from "./download.ts";
-import { complete, type Entry } from "./entry.ts";
+import { type Entry, withParentFolders } from "./entry.ts";
 import { ImageError } from "./image-error.ts";
 import type { Architecture } from "./platform.ts";
 
@@ -96,7 +96,7 @@ export async function makeLayer(
   entries: readonly Entry[],
   { store, cache }: { readonly store: BlobStore; readonly cache: string },
 ): Promise<Layer> {
-  const tar = writeTar(complete(entries));
+  const tar = writeTar(withParentFolders(entries));
   const diffId = sha256(tar);
   const folder = path.join(cache, "layers");
   // The cache key includes zlib's version, because other versions may compress differently.

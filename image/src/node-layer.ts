@@ -34,7 +34,7 @@ export async function nodeEntries({ lock, architecture, downloads, offline, repo
   const archive = await cachedDownload(downloads, digestOf(lock, name), what, async () => {
     if (offline) throw new ImageError(`${what} is not in the cache, and --offline fetches nothing`);
     report(`fetching ${what}`);
-    return await pack(`${name}@${nodeVersion(lock, architecture)}`);
+    return await npmPack(`${name}@${nodeVersion(lock, architecture)}`);
   });
   const all = readTar(gunzipSync(archive));
   const content = (name_: string): Uint8Array => {
@@ -53,7 +53,7 @@ function digestOf(lock: LockFile, name: string): Digest {
 }
 
 /** Downloads a package through npm, which has the registry's address and credentials. */
-async function pack(specifier: string): Promise<Uint8Array> {
+async function npmPack(specifier: string): Promise<Uint8Array> {
   const work = await mkdtemp(path.join(tmpdir(), "gatewright-pack-"));
   try {
     await mustRun(["npm", "pack", specifier, "--silent", "--pack-destination", work], work);

@@ -16,13 +16,13 @@ export const buildOwnPackages = (): Promise<string> => buildPackages(["crd-types
 
 export const readBundleContents = (): Promise<BundleContents> => readJson("operator/dist", contentsFile);
 
-export async function ownEntries({ outputs }: BundleContents): Promise<readonly Entry[]> {
+export async function operatorLayerEntries({ outputs }: BundleContents): Promise<readonly Entry[]> {
   const needed = new Set(["operator/dist/main.js", ...outputs.map((name) => `operator/${name}`)]);
   const names = [
     "LICENSE",
     "NOTICE",
     "operator/package.json",
-    ...(await pathsIn("operator/dist")).filter((name) => needed.has(name) || isData(name)),
+    ...(await pathsIn("operator/dist")).filter((name) => needed.has(name) || isAssetFile(name)),
     // The bundle finds these through the exports of `crd-types`.
     "crd-types/package.json",
     "crd-types/src/generated/proto/descriptors.binpb",
@@ -41,7 +41,7 @@ const pathsIn = async (folder: string) =>
   (await filesIn(path.join(projectRoot, folder))).map((name) => `${folder}/${name}`);
 
 /** Whether a file of `dist` is not the compiler's output: Lua scripts, templates, the dashboard's page, licences. */
-function isData(name: string): boolean {
+function isAssetFile(name: string): boolean {
   const source = name.replace("/dist/", "/src/").replace(/\.(js|d\.ts)$/, ".ts");
   return !source.endsWith(".ts") || !existsSync(path.join(projectRoot, source));
 }

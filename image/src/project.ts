@@ -32,7 +32,7 @@ export async function readJson<T>(...parts: readonly string[]): Promise<T> {
 export const readLock = (): Promise<LockFile> => readJson("package-lock.json");
 export const readManifest = (folder = "."): Promise<Manifest> => readJson(folder, "package.json");
 
-export type Source = {
+export type SourceRevision = {
   /** The image's creation time: `$SOURCE_DATE_EPOCH`, or else the commit time. */
   readonly created: Date;
   /** The commit; undefined if the work tree has changes. */
@@ -40,7 +40,7 @@ export type Source = {
 };
 
 /** Reads the commit and the time that the image records: https://reproducible-builds.org/docs/source-date-epoch/ */
-export function readSource(env: NodeJS.ProcessEnv): Source {
+export function readSourceRevision(env: NodeJS.ProcessEnv): SourceRevision {
   const git = (...args: readonly string[]) => {
     const { status, stdout } = spawnSync("git", args, { cwd: projectRoot, encoding: "utf8" });
     return status === 0 ? stdout.trim() : undefined;

@@ -10,8 +10,8 @@ import { channels } from "../../operator/src/inspect/check/index.ts";
 import { temporaryFolder } from "../../test/support/temporary-folder.ts";
 import { compileCacheEntries } from "./compile-cache.ts";
 import { dependencyEntries, filesIn } from "./dependencies.ts";
-import { complete } from "./entry.ts";
-import { buildOwnPackages, ownEntries, readBundleContents } from "./own-packages.ts";
+import { withParentFolders } from "./entry.ts";
+import { buildOwnPackages, operatorLayerEntries, readBundleContents } from "./own-packages.ts";
 import { appFolder, environment, launcherPath } from "./places.ts";
 import { projectRoot, readLock, readManifest } from "./project.ts";
 import { writeEntries } from "./unpack.ts";
@@ -25,7 +25,7 @@ describe("Gatewright in the image", function () {
     await buildOwnPackages();
     const bundle = await readBundleContents();
     const dependencies = await dependencyEntries(bundle.imports, await readLock());
-    await writeEntries(root, complete([...dependencies, ...(await ownEntries(bundle))]));
+    await writeEntries(root, withParentFolders([...dependencies, ...(await operatorLayerEntries(bundle))]));
   });
   after(() => rm(root, { recursive: true }));
 
@@ -115,7 +115,7 @@ describe("Gatewright in the image", function () {
   it("uses its reproducible compile cache at the first start", async () => {
     const entries = await compileCacheEntries(root);
     assert.ok(isDeepStrictEqual(await compileCacheEntries(root), entries), "two builds differ");
-    await writeEntries(root, complete(entries));
+    await writeEntries(root, withParentFolders(entries));
     const launcher = path.join(root, launcherPath);
     await writeFile(launcher, (await readFile(launcher, "utf8")).replaceAll('"/app/', `"${root}/app/`));
     const { stderr } = await promisify(execFile)(process.execPath, ["--use-system-ca", launcher, "--help"], {

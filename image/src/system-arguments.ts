@@ -23,18 +23,18 @@ export type SystemArguments = {
 
 /** Returns an error message if the options contradict each other. */
 export function parseSystemArguments(
-  given: Readonly<
+  flags: Readonly<
     Partial<
       Record<"base" | "mirror" | "security-mirror" | "registry", string> & Record<"insecure" | "offline", boolean>
     >
   >,
 ): SystemArguments | string {
-  const { base, mirror, "security-mirror": security } = given;
-  const other = (["mirror", "security-mirror", "offline"] as const).find((name) => given[name]);
+  const { base, mirror, "security-mirror": security } = flags;
+  const other = (["mirror", "security-mirror", "offline"] as const).find((name) => flags[name]);
   if (base !== undefined && other !== undefined) return `give either --base or --${other}`;
   const mirrors = {
     ...(mirror !== undefined && { debian: mirror }),
     ...(security !== undefined && { "debian-security": security }),
   };
-  return { base, mirrors, insecureHost: given.insecure ? (given.registry ?? base)?.split("/")[0] : undefined };
+  return { base, mirrors, insecureHost: flags.insecure ? (flags.registry ?? base)?.split("/")[0] : undefined };
 }

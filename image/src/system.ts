@@ -1,6 +1,6 @@
 // Chooses the system below our layers: Debian's packages if this machine can download them, and otherwise a base image.
 import { type BaseImage, pullBase } from "./base-image.ts";
-import { type DebianOptions, type DebianSystem, debianSystem } from "./debian/debian-layer.ts";
+import { buildDebianSystem, type DebianOptions, type DebianSystem } from "./debian/debian-layer.ts";
 import { ImageError, NoDebianError } from "./image-error.ts";
 
 export type System = DebianSystem | BaseImage;
@@ -22,7 +22,7 @@ export async function findSystem(options: SystemOptions): Promise<System> {
   const pull = (name: string) => pullBase(name, { ...options, isInsecure: name.split("/")[0] === insecureHost });
   if (base !== undefined) return await pull(base);
   try {
-    return await debianSystem(options);
+    return await buildDebianSystem(options);
   } catch (error) {
     if (!(error instanceof NoDebianError) || offline) throw error;
     if (needsMesh) throw new ImageError(`the mesh needs Debian's packages, but ${error.message}. ${error.advice}`);

@@ -4,7 +4,7 @@ import { chmod, mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { gunzipSync } from "node:zlib";
 import { readTar } from "./archive/tar.ts";
-import { type Entry, flatten } from "./entry.ts";
+import { type Entry, flattenLayers } from "./entry.ts";
 import { ImageError } from "./image-error.ts";
 import { readBlob, readImage } from "./layout.ts";
 import type { Architecture } from "./platform.ts";
@@ -29,7 +29,7 @@ export async function unpackImage(layout: string, architecture: Architecture, fo
   await mkdir(root, { recursive: true });
   await writeFile(config, await readBlob(layout, image.config));
   const layers = await Promise.all(image.layers.map((layer) => readBlob(layout, layer)));
-  await writeEntries(root, flatten(layers.map((layer) => readTar(gunzipSync(layer)))));
+  await writeEntries(root, flattenLayers(layers.map((layer) => readTar(gunzipSync(layer)))));
   return { root, config };
 }
 

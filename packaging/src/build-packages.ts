@@ -15,8 +15,8 @@ const packages = ["crd-types", "codegen", "check", "constructs", "charts", "midd
 
 export type PackageName = (typeof packages)[number];
 
-/** The bundles of these two contain the operator's code. */
-const bundled = [
+/** The inputs of `check` and `operator`, whose bundles contain the operator's code. */
+const bundleInputs = [
   "crd-types",
   "check",
   "constructs",
@@ -30,11 +30,11 @@ const bundled = [
 const inputs: Readonly<Record<PackageName, readonly string[]>> = {
   "crd-types": ["crd-types"],
   codegen: ["crd-types", "codegen", "operator"],
-  check: bundled,
+  check: bundleInputs,
   constructs: ["crd-types", "check", "constructs"],
   charts: ["crd-types", "check", "constructs", "charts"],
   middleware: ["crd-types", "middleware"],
-  operator: bundled,
+  operator: bundleInputs,
 };
 
 const inputsOf = (names: readonly PackageName[]) => [
@@ -49,13 +49,13 @@ export function buildPackages(names: readonly PackageName[] = packages): Promise
     generateCode();
     const hashes = new Map<string, string>();
     for (const input of inputsOf(names)) hashes.set(input, await hashSources([input]));
-    const sourcesOf = (...some: readonly PackageName[]) =>
+    const sourceHashOf = (...packageNames: readonly PackageName[]) =>
       createHash("sha256")
-        .update(String(inputsOf(some).map((input) => hashes.get(input))))
+        .update(String(inputsOf(packageNames).map((input) => hashes.get(input))))
         .digest("hex");
     for (const name of packages.filter((each) => names.includes(each)))
-      await unlessCurrent(name, sourcesOf(name), `${name}/dist`, () => npm("build", `--workspace=${name}`));
-    return sourcesOf(...names);
+      await rebuildIfStale(name, sourceHashOf(name), `${name}/dist`, () => npm("build", `--workspace=${name}`));
+    return sourceHashOf(...names);
   });
 }
 
@@ -70,7 +70,7 @@ export const withBuildLock = <T>(work: () => Promise<T>): Promise<T> =>
  * Calls `write`, unless `output`, a path in the repository, is unchanged since `write` produced it from the same
  * sources.
  */
-export async function unlessCurrent(step: string, sources: string, output: string, write: () => unknown) {
+export async function rebuildIfStale(step: string, sources: string, output: string, write: () => unknown) {
   const stateFile = path.join(stateFolder, `${step}.state`);
   const state = async () => `sources ${sources}\noutputs ${await hashFiles(root, [output])}\n`;
   if ((await readFile(stateFile, "utf8").catch(() => "")) === (await state())) return;

@@ -16,14 +16,16 @@ export type BundleContents = {
 };
 
 /** esbuild only runs from the sources, and `ws` works without its native add-ons. */
-const optional = new Set(["esbuild", "bufferutil", "utf-8-validate"]);
+const optionalImports = new Set(["esbuild", "bufferutil", "utf-8-validate"]);
 
 export function writeBundleContents(folder: string, command: Bundle, page: Bundle): void {
   const imports = Object.values(command.outputs)
     .flatMap((output) => output.imports)
-    .flatMap(({ path: name, external }) => (external === true && !isBuiltin(name) && !optional.has(name) ? name : []));
-  const packages = [...bundledFilesByPackage(folder, [command, page]).keys()].map((home) => {
-    const { name, version } = JSON.parse(readFileSync(path.join(home, "package.json"), "utf8"));
+    .flatMap(({ path: name, external }) =>
+      external === true && !isBuiltin(name) && !optionalImports.has(name) ? name : [],
+    );
+  const packages = [...bundledFilesByPackage(folder, [command, page]).keys()].map((packageFolder) => {
+    const { name, version } = JSON.parse(readFileSync(path.join(packageFolder, "package.json"), "utf8"));
     return `${name}@${version}`;
   });
   const contents: BundleContents = {

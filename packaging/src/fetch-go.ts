@@ -7,7 +7,7 @@ import { goToolchain } from "../../codegen/src/go/go.ts";
 import { zipEntries } from "./unzip.ts";
 
 /** The hashes from sum.golang.org. */
-const sums: Readonly<Record<string, string>> = {
+const toolchainHashes: Readonly<Record<string, string>> = {
   "darwin-amd64": "h1:lNZeEEL2d/WCVokXuF1aGUU66U7zkfcDLoxktzPJdQY=",
   "darwin-arm64": "h1:yCdfDZ+GhmDNz9efAMlsprJWmFX/baYtnSkwvgeWipA=",
   "linux-amd64": "h1:r0ub+FnqzZxoWm/dSUOI9DcIqYWn/mNYGFJcv7PyBzs=",
@@ -17,13 +17,13 @@ const sums: Readonly<Record<string, string>> = {
 /** Installs Go in a folder and returns the folder of its binaries. */
 export async function fetchGo(folder: string): Promise<string> {
   const platform = `${process.platform}-${process.arch === "x64" ? "amd64" : process.arch}`;
-  const sum = sums[platform];
+  const sum = toolchainHashes[platform];
   if (sum === undefined)
     throw new Error(`Go was not found, and there is no download for ${platform}. Install Go (https://go.dev/dl/).`);
   const name = `v0.0.1-${goToolchain}.${platform}`;
-  const url = `${proxyOf(process.env["GOPROXY"])}/golang.org/toolchain/@v/${name}.zip`;
+  const url = `${firstGoProxy(process.env["GOPROXY"])}/golang.org/toolchain/@v/${name}.zip`;
   const archive = await download(url);
-  if (sumOf(archive) !== sum) throw new Error(`${url} does not have the expected hash.`);
+  if (goModuleHash(archive) !== sum) throw new Error(`${url} does not have the expected hash.`);
   for (const entry of zipEntries(archive)) {
     const file = entry.name.slice(`golang.org/toolchain@${name}/`.length);
     const target = path.join(folder, file);
@@ -35,7 +35,7 @@ export async function fetchGo(folder: string): Promise<string> {
 }
 
 /** The first proxy in a GOPROXY list. */
-export const proxyOf = (list = ""): string =>
+export const firstGoProxy = (list = ""): string =>
   list
     .split(/[,|]/)
     .find((entry) => entry.startsWith("http"))
@@ -55,7 +55,7 @@ async function download(url: string): Promise<Buffer> {
 }
 
 /** The hash of a module: https://pkg.go.dev/golang.org/x/mod/sumdb/dirhash#Hash1 */
-export function sumOf(archive: Buffer): string {
+export function goModuleHash(archive: Buffer): string {
   const lines = [...zipEntries(archive)].map(({ name, content }) => {
     const hash = createHash("sha256").update(content()).digest("hex");
     return { name, line: `${hash}  ${name}\n` };

@@ -5,7 +5,7 @@ import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync,
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { hashFiles } from "../../codegen/src/run/hash.ts";
-import { buildPackages, unlessCurrent, withBuildLock } from "./build-packages.ts";
+import { buildPackages, rebuildIfStale, withBuildLock } from "./build-packages.ts";
 import { fetchGo } from "./fetch-go.ts";
 import { type Manifest, publishedManifest } from "./published-manifest.ts";
 
@@ -25,7 +25,7 @@ if (command === "installed" && !hasGo()) {
   process.env["PATH"] = `${programs}${path.delimiter}${process.env["PATH"]}`;
 }
 await buildPackages();
-if (command === "installed") for (const name of packages) writePublished(name, path.join(root, name));
+if (command === "installed") for (const name of packages) prepareForPublication(name, path.join(root, name));
 if (command === "tarballs")
   for (const name of packages) await withBuildLock(() => pack(name, path.resolve(destination)));
 
@@ -49,7 +49,7 @@ function manifestOf(name: string): string {
 }
 
 /** Prepares a package's folder, or a copy of it, for publication. */
-function writePublished(name: string, folder: string): void {
+function prepareForPublication(name: string, folder: string): void {
   writeFileSync(path.join(folder, "package.json"), manifestOf(name));
   for (const file of licences) copyFileSync(path.join(root, file), path.join(folder, file));
 }
@@ -60,18 +60,18 @@ async function pack(name: string, folder: string): Promise<void> {
     .map((part) => path.join(name, part))
     .filter((part) => existsSync(path.join(root, part)));
   const content = (await hashFiles(root, [...parts, ...licences, "packaging/src/main.ts"])) + manifestOf(name);
-  const kept = `.cache/build/tarballs/${name}`;
-  await unlessCurrent(`${name}.tarball`, content, kept, () => {
-    rmSync(path.join(root, kept), { recursive: true, force: true });
-    mkdirSync(path.join(root, kept), { recursive: true });
-    const work = mkdtempSync(path.join(tmpdir(), "gatewright-pack-"));
+  const cacheFolder = `.cache/build/tarballs/${name}`;
+  await rebuildIfStale(`${name}.tarball`, content, cacheFolder, () => {
+    rmSync(path.join(root, cacheFolder), { recursive: true, force: true });
+    mkdirSync(path.join(root, cacheFolder), { recursive: true });
+    const tempFolder = mkdtempSync(path.join(tmpdir(), "gatewright-pack-"));
     try {
-      for (const part of parts) cpSync(path.join(root, part), path.join(work, part), { recursive: true });
-      writePublished(name, path.join(work, name));
-      npm(["pack", "--silent", `--pack-destination=${path.join(root, kept)}`], path.join(work, name));
+      for (const part of parts) cpSync(path.join(root, part), path.join(tempFolder, part), { recursive: true });
+      prepareForPublication(name, path.join(tempFolder, name));
+      npm(["pack", "--silent", `--pack-destination=${path.join(root, cacheFolder)}`], path.join(tempFolder, name));
     } finally {
-      rmSync(work, { recursive: true, force: true });
+      rmSync(tempFolder, { recursive: true, force: true });
     }
   });
-  cpSync(path.join(root, kept), folder, { recursive: true });
+  cpSync(path.join(root, cacheFolder), folder, { recursive: true });
 }

@@ -5,7 +5,7 @@ export type Manifest = {
   readonly [field: string]: unknown;
 };
 
-const ofDevelopment = new Set(["//", "devDependencies", "scripts"]);
+const developmentFields = new Set(["//", "devDependencies", "scripts"]);
 /**
  * Whether `operator/bundle.ts` has bundled a dependency into the package. We bundle Sigstore's libraries because they
  * declare a newer Node than we require, which fails installations with `engine-strict`.
@@ -17,7 +17,7 @@ const isBundled = (dependency: string): boolean => dependency.startsWith("@sigst
  * files are not published, and other projects use the same name.
  */
 export function publishedManifest(manifest: Manifest): Manifest {
-  const kept = Object.fromEntries(Object.entries(manifest).filter(([field]) => !ofDevelopment.has(field)));
+  const kept = Object.fromEntries(Object.entries(manifest).filter(([field]) => !developmentFields.has(field)));
   return JSON.parse(JSON.stringify(kept), (key, value: unknown) =>
     key === "source" || isBundled(key) ? undefined : value,
   );

@@ -1,6 +1,6 @@
 // mTLS as the charts install it, in a lab with two nodes. Clients run on the second node; the backend and the Gateway on the first.
 import assert from "node:assert/strict";
-import { type CaTrust, createTrust, formatTrust } from "../../operator/src/cluster/identity/trust.ts";
+import { type CaTrust, createTrust, trustToSecretData } from "../../operator/src/cluster/identity/trust.ts";
 import { installGatewright } from "../conformance/installation.ts";
 import { httpFilter, stamp } from "../e2e/support/filters.ts";
 import { mustRun } from "../lab/index.ts";
@@ -220,9 +220,9 @@ function describeMtls(): void {
     const [before, old, next] = [await hashes(), await published(), await createTrust(Date.now())];
     const both: CaTrust = { ...next, bundle: old + next.bundle };
     const statuses = await statusesDuring(async () => {
-      await store({ "ca.crt": formatTrust(both)["ca.crt"] }, 2);
-      await store(formatTrust(both), 2);
-      await store(formatTrust(next), 1);
+      await store({ "ca.crt": trustToSecretData(both)["ca.crt"] }, 2);
+      await store(trustToSecretData(both), 2);
+      await store(trustToSecretData(next), 1);
       await poll("new keys", async () => (await hashes()).every((hash) => hash && !before.includes(hash)) || undefined);
     });
     assert.deepEqual(statuses, ["200 cart"]);

@@ -4,7 +4,7 @@ import * as config from "@gatewright/crd-types/config/v1";
 import * as experimental from "@gatewright/crd-types/gateway-x/v1alpha1";
 import * as gateway from "@gatewright/crd-types/gateway/v1";
 import * as inference from "@gatewright/crd-types/inference/v1";
-import { ownConditions } from "../../operator/src/cluster/writer/own-conditions.ts";
+import { ownConditionTypes } from "../../operator/src/cluster/writer/own-conditions.ts";
 import { failureReasons } from "../../operator/src/modules/types.ts";
 import { filesOf, read } from "./repository.ts";
 
@@ -76,7 +76,7 @@ describe("the lists of the reference", () => {
     assertLists(
       "statuses.md",
       "condition",
-      [...ownConditions].filter((type) => !unused.includes(type)),
+      [...ownConditionTypes].filter((type) => !unused.includes(type)),
     );
   });
 

@@ -19,11 +19,11 @@ import {
   type SecretData,
 } from "../../operator/src/cluster/identity/index.ts";
 import { createFakeApiServer, createRecorder } from "../../operator/src/cluster/kubernetes/testing/index.ts";
-import { askPeer, viewMethods } from "../../operator/src/commands/operator/peer-view.ts";
+import { isPeerViewCurrent, peerViewHandlers } from "../../operator/src/commands/operator/peer-view.ts";
 import { Sensitive, silentLogger } from "../../operator/src/core/lib/index.ts";
 import { receiveRequests } from "../../operator/src/inspect/dashboard/kubernetes/server.ts";
 import { requestNodeCertificate } from "../../operator/src/mesh/node-identity/request-certificate.ts";
-import { readAccess } from "../../operator/src/serve/agent/operator-access.ts";
+import { readOperatorAccess } from "../../operator/src/serve/agent/operator-access.ts";
 import { connectToOperator } from "../../operator/src/serve/agent/operator-client.ts";
 import { getFromMirror } from "../../operator/src/serve/delivery/index.ts";
 import { createReconciler, type Reconciler } from "../../operator/src/serve/reconcile/index.ts";
@@ -94,7 +94,7 @@ async function startOperator(port = 0, listenerPort = 0, authority?: SecretData)
   const ads = createAdsServer({
     logger: silentLogger,
     authorize: authorizeProxy,
-    methods: { ...logs.methods, ...viewMethods(() => true) },
+    methods: { ...logs.methods, ...peerViewHandlers(() => true) },
     findFile: async () => undefined,
   });
   const reconciler: Reconciler = createReconciler({
@@ -211,13 +211,13 @@ describe("operator and proxy", function () {
       await startEnvoy(proof, port);
       await until(isReady, 30_000);
 
-      const access = readAccess({
+      const access = readOperatorAccess({
         adsName: serverName,
         adsHost: "127.0.0.1",
         adsPort: port,
         identityFolder: join(folder, "secret"),
       });
-      assert.equal(await askPeer(access, identity), true, "another replica");
+      assert.equal(await isPeerViewCurrent(access, identity), true, "another replica");
       assert.equal((await getFromMirror(access, "/none", AbortSignal.timeout(10_000))).status, 404);
       const ended = Promise.withResolvers<string>();
       const agent = connectToOperator(access, ended.resolve);

@@ -1,7 +1,7 @@
 // A Gateway's default retry gives rules another variant of their clusters. The operator builds only those in use.
 import assert from "node:assert/strict";
 import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/internal";
-import { parseUseKey } from "../../operator/src/core/ir/index.ts";
+import { parseResourceUseKey } from "../../operator/src/core/ir/index.ts";
 import { createTranslation } from "../../operator/src/gatewayapi/index.ts";
 import { gatewayClass, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { manifest } from "../explain/support/tables.ts";
@@ -38,7 +38,7 @@ function clustersAfter(...edits: readonly string[]): readonly string[] {
   for (const name of ["retrying", "plain"]) place(`team-a/${name}`);
   for (const edit of edits) {
     apply(edit);
-    const used = new Set([...ir.clusterUses.keys()].map((key) => parseUseKey(key).name));
+    const used = new Set([...ir.clusterUses.keys()].map((key) => parseResourceUseKey(key).name));
     assert.deepEqual(new Set(ir.clusters.keys()), used);
   }
   return [...ir.clusters.keys()].toSorted();

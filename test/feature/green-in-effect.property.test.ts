@@ -1,7 +1,7 @@
 // Accepted or Programmed on a guard means that an Envoy applies it, or the condition says what is missing.
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { configurationOf, nodesConfiguration, parseUseKey } from "../../operator/src/core/ir/index.ts";
+import { configurationOf, nodesConfiguration, parseResourceUseKey } from "../../operator/src/core/ir/index.ts";
 import { createTranslation, type MeshNodes } from "../../operator/src/gatewayapi/index.ts";
 import { checkExtension, createXdsTables, xdsResourceTypes } from "../../operator/src/xds/index.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
@@ -156,7 +156,7 @@ function open(world: World) {
   const applying = xdsResourceTypes.flatMap((type) =>
     [...opened.xds[type].keys()]
       .filter((key) => Buffer.from(opened.xds[type].get(key)?.body ?? []).includes(mark))
-      .map((key) => parseUseKey(key).proxy),
+      .map((key) => parseResourceUseKey(key).proxy),
   );
   const { kind } = guardOf(world);
   return {

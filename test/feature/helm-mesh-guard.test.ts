@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { release } from "../../charts/src/release.ts";
+import { buildReleaseFiles } from "../../charts/src/release.ts";
 import { type HttpServer, startHttpServer } from "../../operator/src/cluster/kubernetes/testing/index.ts";
 import { findProgram } from "../lab/build.ts";
 import { helmProgram, runCommand } from "../lab/index.ts";
@@ -21,7 +21,7 @@ describe("A Helm upgrade without the value mesh", function () {
     helm = file;
     mkdirSync(path.join(folder, "templates"));
     writeFileSync(path.join(folder, "Chart.yaml"), "{apiVersion: v2, name: guard, version: 1.0.0}");
-    const template = release({ version: "0.1.0", image: "example.com/a" }).get(
+    const template = buildReleaseFiles({ version: "0.1.0", image: "example.com/a" }).get(
       "gatewright-chart/templates/mesh-guard.yaml",
     );
     writeFileSync(path.join(folder, "templates/guard.yaml"), template ?? "");

@@ -8,8 +8,8 @@ import { App, type Chart, Yaml } from "cdk8s";
 import { parseAllDocuments, stringify } from "yaml";
 import { parseArguments } from "../../charts/src/arguments.ts";
 import { Crds, ExtensionCrds, GatewayApiCrds } from "../../charts/src/crds.ts";
-import { objectsOf as typedObjects } from "../../charts/src/installation.ts";
-import { release, writeRelease } from "../../charts/src/release.ts";
+import { installationManifests as typedObjects } from "../../charts/src/installation.ts";
+import { buildReleaseFiles, writeRelease } from "../../charts/src/release.ts";
 import { findProgram } from "../lab/build.ts";
 import { helmProgram } from "../lab/index.ts";
 import { skipWithout } from "../support/needs.ts";
@@ -112,7 +112,7 @@ describe("the Helm chart", function () {
     const { path: file, built } = await findProgram(helmProgram);
     if (!built) skipWithout("the Helm that `npm run conformance -- --prepare` builds");
     program = file;
-    writeRelease(folder, release({ version: "0.1.0", image }));
+    writeRelease(folder, buildReleaseFiles({ version: "0.1.0", image }));
   });
 
   const helm = (...args: readonly string[]) => {

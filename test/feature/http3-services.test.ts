@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { Service } from "@gatewright/crd-types/core/v1";
 import { http3RefusedAnnotation } from "../../operator/src/core/lib/index.ts";
-import { withSafeHttp3 } from "../../operator/src/cluster/infra/index.ts";
+import { withServableHttp3Ports } from "../../operator/src/cluster/infra/index.ts";
 import { publicUdpOf } from "../../operator/src/cluster/writer/kubernetes/observed/public-udp.ts";
 import { balancerProblemOf } from "../../operator/src/cluster/writer/kubernetes/observed/proxy-placement.ts";
 import { healthy, openHealthyCluster } from "../support/healthy-cluster.ts";
@@ -30,7 +30,7 @@ describe("HTTP/3 in a cluster", () => {
   it("joins a load balancer that works, and leaves one that fails for good", () => {
     const proxy = clusterWith({}).ir.proxies.get("shop/web") ?? assert.fail();
     const outcome = (main: Service | undefined) => {
-      const { ports, deployment } = withSafeHttp3(proxy, main);
+      const { ports, deployment } = withServableHttp3Ports(proxy, main);
       if (deployment.service?.annotations?.[http3RefusedAnnotation]) return "refused";
       return ports.some(({ isForHttp3 }) => isForHttp3) ? "joins" : "waits";
     };
@@ -68,7 +68,7 @@ describe("HTTP/3 in a cluster", () => {
         ) as [Service, Service];
         for (const main of [alone, mixed]) {
           assert.equal(
-            withSafeHttp3(proxy, main).ports.some(({ isForHttp3 }) => isForHttp3),
+            withServableHttp3Ports(proxy, main).ports.some(({ isForHttp3 }) => isForHttp3),
             advice === undefined,
           );
           if (advice) assert.match(String(Reflect.get(publicUdpOf([main])[443] ?? {}, "message")), advice);

@@ -11,7 +11,7 @@ import {
 } from "@gatewright/charts";
 import { kinds } from "@gatewright/crd-types";
 import { Testing } from "cdk8s";
-import { configurationName, webhookService } from "../../operator/src/serve/admission/index.ts";
+import { webhookConfigurationName, webhookService } from "../../operator/src/serve/admission/index.ts";
 import type { DesiredStatus } from "../../operator/src/gatewayapi/index.ts";
 import { infraKinds } from "../../operator/src/cluster/infra/index.ts";
 import { storedKinds } from "../../operator/src/core/store/index.ts";
@@ -151,7 +151,7 @@ describe("the installer", () => {
 
   it("makes what the operator writes its webhook to, and where API servers find it", () => {
     const [configuration] = synth(OperatorWebhook, options);
-    const name = configurationName(options.namespace);
+    const name = webhookConfigurationName(options.namespace);
     assert.equal(configuration?.metadata.name, name);
     const rules = synth(OperatorRoles, options).flatMap((object) => object.rules ?? []);
     const ofWebhooks = rules.filter(({ resources }) => resources.includes("validatingwebhookconfigurations"));

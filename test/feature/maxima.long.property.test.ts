@@ -5,7 +5,7 @@ import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { formatPath } from "@gatewright/crd-types/schema";
 import { compareText, isFields, Sensitive } from "../../operator/src/core/lib/index.ts";
-import { initialBudget } from "../../operator/src/gatewayapi/namespace-budget.ts";
+import { defaultBudgetBytes } from "../../operator/src/gatewayapi/namespace-budget.ts";
 import { bytesIn, compiledBy, openPipeline, range } from "../support/costly-objects.ts";
 import { leavesOf, schemaAt, valueAt, withValue } from "../support/fields.ts";
 import { fuzzSettings } from "../support/fuzz.ts";
@@ -27,7 +27,7 @@ const aroundFilters = parseDocuments(
   .map((each) => admit(each))
   .map((each) =>
     each.kind === "MeshConfig"
-      ? withValue(each, ["spec", "namespaceBudget"], { configuration: initialBudget("configuration") })
+      ? withValue(each, ["spec", "namespaceBudget"], { configuration: defaultBudgetBytes("configuration") })
       : each,
   );
 const { specs = [], objects = [] } = Object.groupBy(
@@ -122,7 +122,7 @@ describe("A field at its maximum", function () {
           const estimate = budgets?.costs.get("shop/web|shop")?.bytes ?? 0;
           const counts = JSON.stringify({ compiled, computations, bytes, estimate });
           assert.ok(
-            compiled <= 500_000 && computations <= 20_000 && estimate <= initialBudget("configuration"),
+            compiled <= 500_000 && computations <= 20_000 && estimate <= defaultBudgetBytes("configuration"),
             counts,
           );
           // What the budget does not count, such as listeners and clusters, must stay small.

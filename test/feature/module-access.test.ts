@@ -8,10 +8,10 @@ import { until } from "../support/wait.ts";
 import { connectToOperator } from "../../operator/src/serve/agent/operator-client.ts";
 import {
   assignmentsMethod,
-  cachePath,
   createDelivery,
   encodeAgentReport,
   getFromMirror,
+  mirrorCachePath,
   type OperatorAccess,
 } from "../../operator/src/serve/delivery/index.ts";
 import { isReplicaCertificate } from "../../operator/src/cluster/identity/index.ts";
@@ -99,7 +99,7 @@ describe("Access to the operator's modules", function () {
     assert.equal(await statusOf(await accessOf(other), pathname), 404);
     for (const path of [
       pathname.replace(state.sha256, "0".repeat(64)),
-      cachePath(state.sha256, "file"),
+      mirrorCachePath(state.sha256, "file"),
       "/modules/../a",
       "/",
     ])

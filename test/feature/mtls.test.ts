@@ -4,11 +4,11 @@ import { X509Certificate } from "node:crypto";
 import { fromBinary } from "@bufbuild/protobuf";
 import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/secret_pb";
 import { createAuthority, validityFrom } from "../../operator/src/cluster/identity/index.ts";
-import { reportLeavingPorts } from "../../operator/src/commands/operator/leaving-events.ts";
+import { reportMtlsDisabling } from "../../operator/src/commands/operator/leaving-events.ts";
 import { type EnrolmentStep, filtersOfRoute, type NodeReport } from "../../operator/src/core/ir/index.ts";
 import { silentLogger } from "../../operator/src/core/lib/index.ts";
-import { createIssuedKeys } from "../../operator/src/mesh/keys/index.ts";
-import type { OwnSecrets } from "../../operator/src/serve/ads/index.ts";
+import { createMeshKeyIssuer } from "../../operator/src/mesh/keys/index.ts";
+import type { PerClientSecrets } from "../../operator/src/serve/ads/index.ts";
 import { createReconciler, type Reconciler } from "../../operator/src/serve/reconcile/index.ts";
 import { checkExtension, staticConfig, xdsResourceTypes } from "../../operator/src/xds/index.ts";
 import { brokenRules } from "../support/envoy-rules.ts";
@@ -503,7 +503,7 @@ describe("a ServicePolicy with mtls", () => {
       await start(slice("cart"), enrol("cart"));
       const told: string[] = [];
       reconciler.onRound(
-        reportLeavingPorts(reconciler, {
+        reportMtlsDisabling(reconciler, {
           tell: ({ key }, { reason, note }) => note.includes("port 80") && told.push(`${key} ${reason}`),
         }),
       );
@@ -534,11 +534,11 @@ describe("a ServicePolicy with mtls", () => {
     const [own, cart, web, ofService] = ["", "/ns/shop/sa/cart", "/ns/shop/sa/web", "/ns/shop/svc/cart"].map(
       (path) => `spiffe://cluster.local${path}`,
     );
-    let keys: ReturnType<typeof createIssuedKeys>;
+    let keys: ReturnType<typeof createMeshKeyIssuer>;
     let aheadMs: number;
     const open = (proxy: string, node?: string) => keys.open({ proxy, node, onChange: () => undefined });
 
-    function certificateOf(secrets: OwnSecrets, name = ""): X509Certificate | undefined {
+    function certificateOf(secrets: PerClientSecrets, name = ""): X509Certificate | undefined {
       const resource = secrets.get(name);
       assert.notEqual(resource, "leave");
       if (typeof resource !== "object") return undefined;
@@ -548,7 +548,7 @@ describe("a ServicePolicy with mtls", () => {
       );
     }
 
-    async function namesOf(secrets: OwnSecrets): Promise<readonly (string | undefined)[]> {
+    async function namesOf(secrets: PerClientSecrets): Promise<readonly (string | undefined)[]> {
       await keys.issued();
       return [own, cart, web, ofService].flatMap(
         (name) => certificateOf(secrets, name)?.subjectAltName?.slice(4) ?? [],
@@ -558,7 +558,7 @@ describe("a ServicePolicy with mtls", () => {
     beforeEach(async () => {
       await start();
       aheadMs = 0;
-      keys = createIssuedKeys({ logger: silentLogger, clock, now: () => Date.now() + aheadMs });
+      keys = createMeshKeyIssuer({ logger: silentLogger, clock, now: () => Date.now() + aheadMs });
       keys.follow(reconciler);
       keys.signWith(await createAuthority(validityFrom(Date.now(), 7 * 86_400_000)));
       await apply(enrol("cart"));

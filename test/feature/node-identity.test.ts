@@ -17,7 +17,7 @@ import type { ObjectEvent } from "../../operator/src/cluster/kubernetes/index.ts
 import { createFakeApiServer, type FakeApiServer } from "../../operator/src/cluster/kubernetes/testing/index.ts";
 import { nodeClusterOf, nodesConfiguration } from "../../operator/src/core/ir/index.ts";
 import { fieldOf, Sensitive, silentLogger, textOf } from "../../operator/src/core/lib/index.ts";
-import { createIssuedKeys, type IssuedKeys } from "../../operator/src/mesh/keys/index.ts";
+import { createMeshKeyIssuer, type MeshKeyIssuer } from "../../operator/src/mesh/keys/index.ts";
 import { requestNodeCertificate } from "../../operator/src/mesh/node-identity/request-certificate.ts";
 import { keepNodeIdentity, type NodeIdentity } from "../../operator/src/mesh/node-identity/index.ts";
 import {
@@ -63,7 +63,7 @@ describe("a node's identity", function () {
   let api: FakeApiServer;
   let identity: OperatorIdentity;
   let authorizer: NodeAuthorizer;
-  let keys: IssuedKeys;
+  let keys: MeshKeyIssuer;
   let ads: AdsServer | undefined;
   let node: NodeIdentity | undefined;
   let envoy: ChildProcess | undefined;
@@ -176,7 +176,7 @@ describe("a node's identity", function () {
         : { status: 201, body: { status } };
     });
     identity = await newAuthority("ca");
-    keys = createIssuedKeys({ logger: silentLogger, clock: createManualClock() });
+    keys = createMeshKeyIssuer({ logger: silentLogger, clock: createManualClock() });
     authorizer = createNodeAuthorizer(now);
     authorizer.observe([present("a", "current"), present("b", "current")]);
     await mkdir(join(folder, "secret"));

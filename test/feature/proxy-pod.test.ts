@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { text as textOf } from "node:stream/consumers";
 import type { Deployment } from "@gatewright/crd-types/apps/v1";
 import { desiredInfra } from "../../operator/src/cluster/infra/desired-infra.ts";
-import { bootstrapNeeds, managementPort, proxyFolders } from "../../operator/src/cluster/infra/index.ts";
+import { bootstrapRequirementsOf, managementPort, proxyFolders } from "../../operator/src/cluster/infra/index.ts";
 import { absoluteName } from "../../operator/src/core/lib/index.ts";
 import { proxyFiles } from "../../operator/src/commands/operator/proxy-files.ts";
 import type { Proxy } from "../../operator/src/core/ir/index.ts";
@@ -58,7 +58,7 @@ describe("Envoy in a Gateway's pod", function () {
     const probePort = await freePort();
     const here = (text: string) =>
       text
-        .replaceAll(bootstrapNeeds(proxy).admin.path, join(folder, "admin.sock"))
+        .replaceAll(bootstrapRequirementsOf(proxy).admin.path, join(folder, "admin.sock"))
         .replaceAll(proxyFolders.configFolder, folder)
         .replaceAll(proxyFolders.secretFolder, folder)
         .replaceAll(`:${managementPort}`, `:${probePort}`)

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { parse, parseAllDocuments } from "yaml";
 import { healthChecks, targetGraceSeconds } from "../../charts/src/health-checks.ts";
-import { reportedKinds } from "../../charts/src/operator-roles.ts";
+import { kindsWithWrittenStatus } from "../../charts/src/operator-roles.ts";
 import { charts } from "../conformance/charts-command.ts";
 import { applyManifests } from "../conformance/install-crds.ts";
 import { installGatewright, meshSettings } from "../conformance/installation.ts";
@@ -20,7 +20,7 @@ import { asDocuments, type Manifest, openFlux } from "./flux.ts";
 
 const written = await readFile(path.join(import.meta.dirname, "health.yaml"), "utf8");
 const objects: readonly Manifest[] = parseAllDocuments(`${written}---${meshSettings}`).map((each) => each.toJS());
-const judged = objects.filter(({ kind }) => reportedKinds.some((each) => each === kind));
+const judged = objects.filter(({ kind }) => kindsWithWrittenStatus.some((each) => each === kind));
 const isBroken = ({ metadata }: Manifest) => metadata.name.startsWith("broken");
 
 const expected = (healthy: string, broken: string, lacking = broken) =>
@@ -83,8 +83,8 @@ describe("the guide's patches for Kustomize", () => {
       const [{ data }, { spec }] = parseAllDocuments(await mustRun(["kubectl", "kustomize", folder])).map((each) =>
         each.toJS(),
       );
-      assert.deepEqual([data.url, Object.keys(data).length - 1], ["kept", reportedKinds.length]);
-      assert.deepEqual([spec.path, spec.healthCheckExprs.length], ["kept", reportedKinds.length]);
+      assert.deepEqual([data.url, Object.keys(data).length - 1], ["kept", kindsWithWrittenStatus.length]);
+      assert.deepEqual([spec.path, spec.healthCheckExprs.length], ["kept", kindsWithWrittenStatus.length]);
     }).timeout(60_000);
 });
 
@@ -160,7 +160,7 @@ describe("the health checks", function () {
 
   it("have a good and a broken object of each kind to judge", () => {
     for (const some of [judged.filter(isBroken), judged.filter((each) => !isBroken(each))])
-      assert.deepEqual(new Set(some.map(({ kind }) => kind)), new Set(reportedKinds));
+      assert.deepEqual(new Set(some.map(({ kind }) => kind)), new Set(kindsWithWrittenStatus));
   });
 
   it("tell them apart in Argo CD", () =>

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import {
   type CatalogRow,
-  catalogs,
+  fieldCatalogsByKind,
   fieldsOfRow,
   generalDifferences,
 } from "../../operator/src/commands/import/envoy-gateway/catalog/index.ts";
@@ -72,7 +72,7 @@ describe("import from Envoy Gateway", function () {
     // A row for some values of a field stays, if the row for its other values does.
     const needsRow = (ruling: CatalogRow, _: number, all: readonly CatalogRow[]) =>
       all.some((other) => !isExact(other) && topicsOf(other).some((topic) => topicsOf(ruling).includes(topic)));
-    const ofKinds = [...catalogs].map(([kind, { rulings }]) => [kind, rulings.filter(needsRow)] as const);
+    const ofKinds = [...fieldCatalogsByKind].map(([kind, { rulings }]) => [kind, rulings.filter(needsRow)] as const);
     const isShared = (ruling: CatalogRow) => ofKinds.filter(([, rulings]) => rulings.includes(ruling)).length > 1;
     const tables = [
       ["Several kinds", [...new Set(ofKinds.flatMap(([, rulings]) => rulings.filter(isShared)))]] as const,

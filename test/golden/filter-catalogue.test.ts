@@ -1,7 +1,7 @@
 // `npm run golden` writes the index of docs/reference/filters, and what each page says of Envoy's filter, from the
 // table of filters. field-reference.test.ts writes the fields of the typed forms.
 import { readFileSync } from "node:fs";
-import { needsOwnRoute, traitsOfName } from "../../operator/src/filters/index.ts";
+import { reroutesByRequestData, traitsOfName } from "../../operator/src/filters/index.ts";
 import { envoyVersion } from "../../operator/src/serve/envoy/index.ts";
 import { type KnownFilter, knownFilters, unavailableFilters } from "../../operator/src/xds/extension/index.ts";
 import { filterPage, isTypedForm, typedFormOf } from "../docs/filter-pages.ts";
@@ -28,7 +28,11 @@ function withFacts(text: string, filter: KnownFilter): string {
 
 function rowOf({ name, does, byDefault }: KnownFilter): string {
   const traits = traitsOfName(name);
-  const onService = needsOwnRoute(traits) ? "never" : traits.changesMessages && !traits.isCors ? "after" : "before";
+  const onService = reroutesByRequestData(traits)
+    ? "never"
+    : traits.changesMessages && !traits.isCors
+      ? "after"
+      : "before";
   const form = typedFormOf[short(name)];
   const purpose = form === undefined ? does : `as \`${form}\``;
   const link = form === undefined ? `${short(name)}.md` : `${form}.md#envoys-own-form`;

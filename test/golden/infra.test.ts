@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { meshDefaults } from "../../charts/src/mesh-nodes.ts";
 import { desiredInfra } from "../../operator/src/cluster/infra/desired-infra.ts";
-import { bootstrapNeeds, type DesiredObject } from "../../operator/src/cluster/infra/index.ts";
+import { bootstrapRequirementsOf, type DesiredObject } from "../../operator/src/cluster/infra/index.ts";
 import { proxyFiles } from "../../operator/src/commands/operator/proxy-files.ts";
 import type { Proxy } from "../../operator/src/core/ir/index.ts";
 import { envoyVersion } from "../../operator/src/serve/envoy/envoy-pin.ts";
@@ -10,7 +10,7 @@ import { checkGolden, checkOrphans, goldenCases } from "../support/golden.ts";
 import { openCase } from "../support/translation-case.ts";
 
 const shortFiles = (proxy: Proxy): ReturnType<typeof proxyFiles> => ({
-  "bootstrap.json": JSON.stringify(bootstrapNeeds(proxy)),
+  "bootstrap.json": JSON.stringify(bootstrapRequirementsOf(proxy)),
 });
 
 function infraOf(documents: readonly unknown[], filesOf = shortFiles): readonly DesiredObject[] {

@@ -1,7 +1,7 @@
 // `gatewright import` from Envoy Gateway as a command, and its output on a real Envoy.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
-import { readGateways } from "../../operator/src/commands/import/index.ts";
+import { readEnvoyGatewayObjects } from "../../operator/src/commands/import/index.ts";
 import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";
@@ -78,7 +78,7 @@ describe("gatewright import from Envoy Gateway", function () {
       "/api/v1/namespaces/infra/secrets/keys": named("keys"),
       "/api/v1/namespaces/infra/secrets/users": named("users"),
     };
-    const { objects } = await readGateways({
+    const { objects } = await readEnvoyGatewayObjects({
       request: async ({ path }) => ({ status: path in bodies ? 200 : 404, body: bodies[path] }),
     });
     assert.deepEqual(

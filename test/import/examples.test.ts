@@ -9,7 +9,7 @@ import {
   type Probe,
   type ProbeOutcome,
 } from "../../operator/src/commands/import/prove/proof.ts";
-import { withRig } from "../../operator/src/commands/import/prove/rig.ts";
+import { withTestRig } from "../../operator/src/commands/import/prove/rig.ts";
 import { createTestCertificates } from "../../operator/src/commands/import/prove/stand-ins.ts";
 import { planProof, type ProofPlan } from "../../operator/src/commands/import/prove/plan.ts";
 import { envoyBinary } from "../support/envoy.ts";
@@ -116,7 +116,7 @@ function describeExamples(
       await space.report();
       nginx = await startNginx(installation, users);
       const { ports } = await planOf(space.read("in.yaml"));
-      await withRig(
+      await withTestRig(
         parseObjects(space.result()),
         { envoy: await envoyBinary(), env: process.env, settings, ports },
         async ({ problems, send }) => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { importObjects } from "../../operator/src/commands/import/import.ts";
 import { type Probe, type ProbeOutcome, testLogin } from "../../operator/src/commands/import/prove/proof.ts";
-import { withRig } from "../../operator/src/commands/import/prove/rig.ts";
+import { withTestRig } from "../../operator/src/commands/import/prove/rig.ts";
 import type { Note } from "../../operator/src/commands/import/report/notes.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { basic, inside, posting, sending, signedIn, users } from "./support/example.ts";
@@ -177,11 +177,15 @@ describe("import: verdicts beside a real nginx", function () {
         settings,
         ports: { "shop/grpc:80": { name: "main" } },
       };
-      await withRig(parseObjects([...imported.files.values()].join("---\n")), options, async ({ problems, send }) => {
-        assert.deepEqual(problems, []);
-        const [old, now] = await Promise.all([nginx.send(probes), send("gatewright-ingress/nginx", probes)]);
-        for (const [index, probe] of probes.entries()) found.set(probe, differences(old[index], now[index]));
-      });
+      await withTestRig(
+        parseObjects([...imported.files.values()].join("---\n")),
+        options,
+        async ({ problems, send }) => {
+          assert.deepEqual(problems, []);
+          const [old, now] = await Promise.all([nginx.send(probes), send("gatewright-ingress/nginx", probes)]);
+          for (const [index, probe] of probes.entries()) found.set(probe, differences(old[index], now[index]));
+        },
+      );
     } finally {
       await nginx.stop();
     }

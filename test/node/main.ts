@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { release, writeRelease } from "../../charts/src/release.ts";
+import { buildReleaseFiles, writeRelease } from "../../charts/src/release.ts";
 import { buildImage } from "../../image/src/build-image.ts";
 import { ImageError } from "../../image/src/image-error.ts";
 import { projectRoot } from "../../image/src/project.ts";
@@ -42,7 +42,7 @@ async function prepare({ builds }: Run): Promise<void> {
       buildImage({ output: folders.layout, architectures: ["amd64"], needsMesh: true, report: note }),
     );
   await step("unpacking the images", writeImages);
-  writeRelease(folders.release, release({ version: "0.0.1", image: operatorImage }));
+  writeRelease(folders.release, buildReleaseFiles({ version: "0.0.1", image: operatorImage }));
 }
 
 async function clusterWith(family: Family): Promise<Namespace> {

@@ -8,10 +8,15 @@ import { assembleImage } from "../../image/src/assemble.ts";
 import { readPins } from "../../image/src/debian/pins.ts";
 import { file } from "../../image/src/entry.ts";
 import { architectures } from "../../image/src/platform.ts";
-import { readLock, readManifest, readSource } from "../../image/src/project.ts";
+import { readLock, readManifest, readSourceRevision } from "../../image/src/project.ts";
 import { completeRelease } from "../../packaging/src/release/build.ts";
 import { provenanceOf } from "../../packaging/src/release/provenance.ts";
-import { checksumsOf, fileIn, layoutIn, readRelease } from "../../packaging/src/release/release-folder.ts";
+import {
+  checksumsOf,
+  ociLayoutPath,
+  readRelease,
+  releaseAssetPath,
+} from "../../packaging/src/release/release-folder.ts";
 import { mustRun } from "../lab/run-command.ts";
 import { needProgram } from "../support/needs.ts";
 import { type Registry, startRegistry } from "../support/registry.ts";
@@ -37,13 +42,13 @@ async function buildSmallRelease(folder: string, registry: string): Promise<void
       gatewright: entries("c"),
     },
   }));
-  const inputs = { manifest, lock: await readLock(), source: readSource({}) };
-  const places = { output: layoutIn(folder), cache: path.join(folder, "cache") };
+  const inputs = { manifest, lock: await readLock(), source: readSourceRevision({}) };
+  const places = { output: ociLayoutPath(folder), cache: path.join(folder, "cache") };
   await assembleImage({ ...inputs, ...places, platforms, bundled: [], report: () => undefined });
-  mkdirSync(fileIn(folder));
+  mkdirSync(releaseAssetPath(folder));
   mkdirSync(path.join(folder, "package"));
   writeFileSync(path.join(folder, "package/package.json"), JSON.stringify({ name: "@gatewright/check", version }));
-  await mustRun(["tar", "czf", fileIn(folder, `gatewright-check-${version}.tgz`), "-C", folder, "package"]);
+  await mustRun(["tar", "czf", releaseAssetPath(folder, `gatewright-check-${version}.tgz`), "-C", folder, "package"]);
   await completeRelease({ folder, version, registry });
 }
 
@@ -64,9 +69,9 @@ describe("a release", function () {
   /** Returns the option for a copy of the release in which one file differs. */
   function changed(name: string, keepsChecksums: boolean): string {
     const copy = mkdtempSync(path.join(work, "copy-"));
-    cpSync(fileIn(folder), fileIn(copy), { recursive: true });
-    writeFileSync(fileIn(copy, name), "other");
-    if (!keepsChecksums) writeFileSync(fileIn(copy, "SHA256SUMS"), checksumsOf(copy));
+    cpSync(releaseAssetPath(folder), releaseAssetPath(copy), { recursive: true });
+    writeFileSync(releaseAssetPath(copy, name), "other");
+    if (!keepsChecksums) writeFileSync(releaseAssetPath(copy, "SHA256SUMS"), checksumsOf(copy));
     return `--folder=${copy}`;
   }
 
@@ -142,7 +147,7 @@ describe("a release", function () {
     const image = `${registry}/operator:${version}@${readRelease(folder).digest}`;
     const chart = [`oci://${registry}/charts/gatewright`, `--version=${version}`, "--plain-http"];
     assert.ok((await run("helm", "template", "gatewright", ...chart)).includes(image));
-    assert.ok(readFileSync(fileIn(folder, "install.yaml"), "utf8").includes(image));
+    assert.ok(readFileSync(releaseAssetPath(folder, "install.yaml"), "utf8").includes(image));
   });
 
   it("can be published again after a failure, but not with other content", async () => {

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import type { OIDC } from "@gatewright/crd-types/config/v1";
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import { Sensitive } from "../../operator/src/core/lib/index.ts";
-import { tryProvider } from "../../operator/src/inspect/doctor/logins/try-provider.ts";
+import { probeOidcProvider } from "../../operator/src/inspect/doctor/logins/try-provider.ts";
 import { launchBrowser } from "../dashboard/support/browser.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
@@ -167,7 +167,7 @@ function describeScenarios({ name: product, start, scopes, selectors, wrongSecre
   it("tells doctor of a wrong secret, scope and redirect URI", async () => {
     const policies = [{ allowedCIDRs: ["127.0.0.1"], insecureHosts: [new URL(provider.issuer).host] }];
     async function tried(secret: string | undefined, more: Partial<OIDC> = {}, host = "shop"): Promise<string> {
-      const results = await tryProvider({
+      const results = await probeOidcProvider({
         oidc: { issuer: provider.issuer, clientID: "app", ...more },
         secret: secret === undefined ? undefined : new Sensitive(secret),
         authorities: undefined,

@@ -2,7 +2,7 @@
 // random; these are the cases that it does not draw.
 import assert from "node:assert/strict";
 import { failsWith } from "../../constructs/src/strictness.ts";
-import { redactServed } from "../../operator/src/inspect/dashboard/exposure.ts";
+import { redactExposureEntry } from "../../operator/src/inspect/dashboard/exposure.ts";
 import { listExposureEntries } from "../../operator/src/inspect/review/index.ts";
 import { filterRef, manifestText } from "../support/manifest.ts";
 import { ask, askAbout, classWith, manifest, tablesOf } from "../explain/support/tables.ts";
@@ -98,7 +98,7 @@ describe("the cause of a closed rule", () => {
     );
     assert.deepEqual(
       listExposureEntries(tables).flatMap(
-        (each) => redactServed(each, (_, namespace) => namespace === "shop")?.line.causes,
+        (each) => redactExposureEntry(each, (_, namespace) => namespace === "shop")?.line.causes,
       ),
       ["an HTTPFilter of another namespace, which guards the listener, cannot be used; requests get 500"],
     );

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { hash } from "node:crypto";
-import { deriveChanges } from "../../operator/src/inspect/request-classes/index.ts";
+import { deriveChangedClasses } from "../../operator/src/inspect/request-classes/index.ts";
 import {
   diff,
   type Diff,
@@ -541,7 +541,7 @@ describe("diff", () => {
         site(rule("/"), rule("/a", "a")) + others.join(""),
         site(rule("/"), rule("/a", "b")) + others.join(""),
       );
-      return deriveChanges(before.configuration, after.configuration).searches;
+      return deriveChangedClasses(before.configuration, after.configuration).searches;
     };
     assert.ok(searches(30) <= searches(2) + 2, `${searches(30)} against ${searches(2)}`);
   });

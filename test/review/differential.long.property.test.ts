@@ -7,7 +7,11 @@ import { createServer } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import fc from "fast-check";
 import { coversHostname } from "../../operator/src/gatewayapi/index.ts";
-import { deriveChanges, holdsForSample, type ListenerHost } from "../../operator/src/inspect/request-classes/index.ts";
+import {
+  deriveChangedClasses,
+  holdsForSample,
+  type ListenerHost,
+} from "../../operator/src/inspect/request-classes/index.ts";
 import { diff, type DiffChange } from "../../operator/src/inspect/review/index.ts";
 import { joinDocuments, service } from "../e2e/support/manifests.ts";
 import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
@@ -160,7 +164,7 @@ describe(`diff against a real Envoy (seed ${seed})`, function () {
     const texts = [0, 1].map((side) => manifestsOf(pairs.flatMap((pair) => pair[side] ?? [])));
     const versions = versionsOf(texts[0] ?? "", texts[1] ?? "", true);
     const { changes, gaps } = diff(versions, Infinity);
-    const { classes } = deriveChanges(versions[0].configuration, versions[1].configuration);
+    const { classes } = deriveChangedClasses(versions[0].configuration, versions[1].configuration);
     assert.deepEqual([gaps, changes.length], [[], classes.length]);
     const examples = changes.filter(({ curl }) => curl !== undefined);
     // A curl command has no credentials, so it is also sent with them.

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import { redactServed } from "../../operator/src/inspect/dashboard/exposure.ts";
-import { deriveServed, testsIn } from "../../operator/src/inspect/request-classes/index.ts";
+import { redactExposureEntry } from "../../operator/src/inspect/dashboard/exposure.ts";
+import { deriveServedClasses, testsIn } from "../../operator/src/inspect/request-classes/index.ts";
 import {
   type AllowListEntry,
   diffAsText,
@@ -297,7 +297,7 @@ describe("exposure", () => {
       route("shop/shop", [rule("/")], "*.io") +
       route("blog/own", [rule("/a")], "blog.io");
     const visible = listExposureEntries(versionsOf(manifests, manifests)[0].configuration).flatMap(
-      (each) => redactServed(each, (_, namespace) => namespace === "shop")?.line ?? [],
+      (each) => redactExposureEntry(each, (_, namespace) => namespace === "shop")?.line ?? [],
     );
     assert.deepEqual(
       visible.map(({ guards }) => guards),
@@ -309,7 +309,7 @@ describe("exposure", () => {
   it("compares a rule only with those that can take its requests", () => {
     const rules = (index: number) => [rule({ headers: [{ name: "x-tenant", value: `t${index}` }] })];
     const text = gateway + Array.from({ length: 20 }, (_, index) => route(`shop/r${index}`, rules(index))).join("");
-    const { classes } = deriveServed(versionsOf(text, text)[0].configuration);
+    const { classes } = deriveServedClasses(versionsOf(text, text)[0].configuration);
     const sizes = classes.flatMap(({ outcomes, when }) => (outcomes[1]?.rule ? testsIn(when).length : []));
     assert.equal(sizes.length, 20);
     assert.equal(new Set(sizes).size, 1);

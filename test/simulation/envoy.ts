@@ -11,7 +11,7 @@ import {
 import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { isFields } from "../../operator/src/core/lib/index.ts";
 import { messageToJson } from "../../operator/src/core/proto/index.ts";
-import { perType, type ResourceType, typeTraits } from "../../operator/src/serve/ads/resource-types.ts";
+import { byResourceType, type ResourceType, typeTraits } from "../../operator/src/serve/ads/resource-types.ts";
 import { methodPaths } from "../../operator/src/serve/ads/request.ts";
 import { decodeWireResponse } from "../../operator/src/serve/ads/testing/wire.ts";
 import { envoyVersion } from "../../operator/src/serve/envoy/envoy-pin.ts";
@@ -44,7 +44,7 @@ export class SimulatedEnvoy {
   misses = 0;
   #replica: Replica | undefined;
   readonly #options: EnvoyOptions;
-  readonly #held = perType(() => new Map<string, Held>());
+  readonly #held = byResourceType(() => new Map<string, Held>());
   /** The subscriptions of the current connection. */
   #subscribed = new Map<ResourceType, ReadonlySet<string>>();
   #send: (message: Buffer) => void = () => undefined;

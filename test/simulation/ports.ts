@@ -5,13 +5,13 @@ import type { Http2Session } from "node:http2";
 import type { PeerCertificate } from "node:tls";
 import type * as kubernetes from "../../operator/src/cluster/kubernetes/connect.ts";
 import type * as peers from "../../operator/src/commands/operator/peer-view.ts";
-import { viewMethod } from "../../operator/src/commands/operator/peer-view.ts";
+import { isCurrentMethodPath } from "../../operator/src/commands/operator/peer-view.ts";
 import type * as endpoints from "../../operator/src/core/telemetry/endpoints.ts";
 import type { ReadinessCheck } from "../../operator/src/core/telemetry/health.ts";
 import type { GrpcCall } from "../../operator/src/serve/ads/grpc/call.ts";
 import type { TlsCredentials } from "../../operator/src/serve/ads/grpc/credentials.ts";
 import { unframeMessage } from "../../operator/src/serve/ads/grpc/framing.ts";
-import { keepAlive, silenceOf } from "../../operator/src/serve/ads/grpc/keepalive.ts";
+import { keepAlive, unansweredPingMs } from "../../operator/src/serve/ads/grpc/keepalive.ts";
 import type * as grpc from "../../operator/src/serve/ads/grpc/server.ts";
 import { grpcStatus, type GrpcStatus } from "../../operator/src/serve/ads/grpc/status.ts";
 import type { SimulatedApiServer } from "./api-server.ts";
@@ -57,7 +57,7 @@ export const createGrpcServer: typeof grpc.createGrpcServer = (options) => ({
   close: () => Promise.resolve(),
 });
 
-export const askPeer: typeof peers.askPeer = async (_, identity) => {
+export const askPeer: typeof peers.isPeerViewCurrent = async (_, identity) => {
   const host = replica();
   host.certificate ??= identity.replicaCertificate().then(({ certificate }) => readCertificate(certificate));
   const certificate = await host.certificate;
@@ -67,7 +67,7 @@ export const askPeer: typeof peers.askPeer = async (_, identity) => {
   after(3_000, () => resolve(false));
   const onEnd = (code?: GrpcStatus) => resolve(code === grpcStatus.ok);
   const caller = { host, certificate, patienceMs: pingMs, onMessage: () => undefined, onEnd };
-  call(host.cluster.network, caller, server, viewMethod)(Buffer.of());
+  call(host.cluster.network, caller, server, isCurrentMethodPath)(Buffer.of());
   return await promise;
 };
 
@@ -129,7 +129,7 @@ export function call(network: Network, caller: Caller, server: Replica, path: st
       after(0, () => onTaken(framed.length));
       down.send(() => isOver || caller.onMessage(Buffer.from(unframeMessage(framed))));
     },
-    silentMs: () => silenceOf(session),
+    silentMs: () => unansweredPingMs(session),
     pause: () => undefined,
     resume: () => undefined,
     end: (code, details) => end(details, code),

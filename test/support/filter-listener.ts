@@ -1,7 +1,7 @@
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import type { ExtensionConfig, Route } from "../../operator/src/core/ir/index.ts";
 import { earlierLayout } from "../../operator/src/compat/earlier-layout.ts";
-import { currentLayout } from "../../operator/src/xds/filters/index.ts";
+import { createFilterLayout } from "../../operator/src/xds/filters/index.ts";
 import { messageToJson } from "../../operator/src/core/proto/index.ts";
 import type { StaticConfig } from "./envoy-validate.ts";
 
@@ -41,7 +41,7 @@ export function listenerWithFilter(filter: string, config: ExtensionConfig): Sta
     action: { kind: "respond", status: 404 },
     extensions: [stated],
   };
-  const layout = currentLayout({ proxy: "infra/gw", routeTable: "test", host: "*", routes: [route] });
+  const layout = createFilterLayout({ proxy: "infra/gw", routeTable: "test", host: "*", routes: [route] });
   const all = {
     ...layout.listener([stated]).configs,
     ...earlierLayout.route(route, []).configs,

@@ -7,7 +7,7 @@ import { classFiltersOf, requestFilterOf } from "../../operator/src/gatewayapi/f
 import { checkListenerFilters } from "../../operator/src/gatewayapi/gateway/listener-filters.ts";
 import { withLimitsAfterRouting } from "../../operator/src/gatewayapi/order/index.ts";
 import { withGuardedHeaders } from "../../operator/src/gatewayapi/routes/guards/guarded-headers.ts";
-import { inRunningOrder, type References, routeForClass } from "../../operator/src/gatewayapi/routes/index.ts";
+import { type References, routeForClass, withFiltersInRunOrder } from "../../operator/src/gatewayapi/routes/index.ts";
 import { translateRule } from "../../operator/src/gatewayapi/routes/rules/rule.ts";
 import type { ClassFilters, FilterView } from "../../operator/src/gatewayapi/views.ts";
 
@@ -42,7 +42,7 @@ export function filterPlaces(kinds: ReadonlyMap<string, FilterView>): Readonly<R
     const stated = { filters: refsTo(ofRule), backendRefs: [{ ...backendRef, filters: refsTo(ofRef) }] };
     const rule = translateRule(stated, { kind: "HTTPRoute", namespace: "a", route: "a", index: 0 }, references);
     const routes = rule.routes.map(({ route }) =>
-      inRunningOrder(routeForClass(at, rule, route, "HTTPRoute"), [], () => at),
+      withFiltersInRunOrder(routeForClass(at, rule, route, "HTTPRoute"), [], () => at),
     );
     return withGuardedHeaders({ ...host, routes }, false).routes[0] ?? unknown("route");
   }

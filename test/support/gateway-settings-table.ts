@@ -3,7 +3,7 @@ import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { Path } from "@gatewright/crd-types/schema";
 import { fieldsNeedingHostAccess } from "../../operator/src/gatewayapi/gateway/host-access.ts";
 import { deploymentOf } from "../../operator/src/gatewayapi/gateway/parameters.ts";
-import { classFieldsOf } from "../../operator/src/gatewayapi/mesh-config.ts";
+import { classOnlyFieldsOf } from "../../operator/src/gatewayapi/mesh-config.ts";
 import { leavesOf, schemaAt, valuesOf } from "./fields.ts";
 
 /** MeshConfigs that each set only one field, to each of its sample values. */
@@ -22,7 +22,7 @@ const listOf = (fields: Iterable<string>): string =>
 /** A table of Markdown. */
 export function gatewaySettingsTable(): string {
   const configs = leavesOf(schemaAt("MeshConfig", ["spec"]), ["spec"]).flatMap(configsWith);
-  const ofClass = new Set(configs.flatMap(classFieldsOf));
+  const ofClass = new Set(configs.flatMap(classOnlyFieldsOf));
   const all = Object.keys(schemaAt("MeshConfig", ["spec"]).properties ?? {}).map((name) => `spec.${name}`);
   const ungranted = (proxy: object) =>
     configs.flatMap((config) =>

@@ -7,18 +7,18 @@ import {
   type Ir,
   type Listener,
   listenerKey,
-  parseUseKey,
+  parseResourceUseKey,
   type Proxy,
   type RequestFilter,
+  resourceUseKey,
   type RouteTable,
   routeTableKeyOf,
   type TlsCertificate,
-  useKey,
   type VirtualHost,
   virtualHostKey,
 } from "../../operator/src/core/ir/index.ts";
 import { createClusterUses } from "../../operator/src/gatewayapi/gateway/index.ts";
-import { clusterNamesOf, serversCalledBy } from "../../operator/src/gatewayapi/routes/index.ts";
+import { clusterNamesOf, clustersCalledBy } from "../../operator/src/gatewayapi/routes/index.ts";
 import { deepEqual, type Graph, isFields, Sensitive, type SourceTable } from "../../operator/src/core/lib/index.ts";
 import { protoRegistry } from "../../operator/src/core/proto/index.ts";
 
@@ -43,19 +43,21 @@ export function createIrSources(graph: Graph): { readonly ir: Ir; readonly apply
   const secrets = source<TlsCertificate>("secrets");
   const clusterUses = createClusterUses(
     graph,
-    graph.index("hostClusterUses", virtualHosts, (host) => clustersOf(host).map((name) => useKey(host.proxy, name))),
+    graph.index("hostClusterUses", virtualHosts, (host) =>
+      clustersOf(host).map((name) => resourceUseKey(host.proxy, name)),
+    ),
     listeners,
   );
   const shownCertificates = graph.join<string>("shownCertificates", {
     keysOf: [clusterUses],
     compute: (key) => {
-      const { proxy, name } = parseUseKey(key);
+      const { proxy, name } = parseResourceUseKey(key);
       const shown = clusters.get(name)?.tls?.clientCertificate;
-      return shown === undefined ? undefined : useKey(proxy, shown);
+      return shown === undefined ? undefined : resourceUseKey(proxy, shown);
     },
   });
   const usesByListeners = graph.index("secretUsesByListeners", listeners, ({ proxy, filterChains }) =>
-    filterChains.flatMap(({ tls }) => (tls?.certificates ?? []).map((name) => useKey(proxy, name))),
+    filterChains.flatMap(({ tls }) => (tls?.certificates ?? []).map((name) => resourceUseKey(proxy, name))),
   );
   const usesByClusters = graph.index("secretUsesByClusters", shownCertificates, (use) => [use]);
   const ir: Ir = {
@@ -93,7 +95,7 @@ function replace<V>(source: SourceTable<V>, values: readonly V[] | undefined, ke
 
 const clustersOf = ({ routes, filters = [] }: VirtualHost): readonly string[] => [
   ...routes.flatMap(clusterNamesOf),
-  ...serversCalledBy(filters),
+  ...clustersCalledBy(filters),
 ];
 
 /** Converts a fragment from YAML, where private keys are plain strings and extension configurations are JSON with `@type`. */

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createAdsServer } from "../../operator/src/serve/ads/index.ts";
-import { parseUseKey, type ConfigurationKey } from "../../operator/src/core/ir/index.ts";
+import { type ConfigurationKey, parseResourceUseKey } from "../../operator/src/core/ir/index.ts";
 import { createGraph, silentLogger } from "../../operator/src/core/lib/index.ts";
 import { buildBootstrap, createXdsTables, xdsResourceTypes } from "../../operator/src/xds/index.ts";
 import { createIrSources, type IrFragment } from "./ir-fragment.ts";
@@ -36,7 +36,7 @@ export async function openXdsWorld(proxy: ConfigurationKey, fragment: IrFragment
     apply(next);
     graph.settle();
     const changes = watches.flatMap(([type, watch]) =>
-      [...watch.take()].map((key) => ({ type, name: parseUseKey(key).name, resource: tables[type].get(key) })),
+      [...watch.take()].map((key) => ({ type, name: parseResourceUseKey(key).name, resource: tables[type].get(key) })),
     );
     ads.publish(proxy, changes);
   };

@@ -1,15 +1,15 @@
 // Generates the Helm templates that patch the chart's values, such as `extraEnv`, into the rendered manifests, by the
 // table in ../adjustments.ts. A template cannot return a value, so these change mappings in place.
-import { unsetValues } from "../adjust.ts";
+import { unsetValueJsons } from "../adjust.ts";
 import { adjustments } from "../adjustments.ts";
 
 /** The functions that the templates share. Sprig's own `mergeOverwrite` cannot remove a key. */
-const helpers = `{{- define "gatewright.value" }}
+const helperTemplates = `{{- define "gatewright.value" }}
   {{- $at := toJson (first .) | fromJson }}
   {{- range splitList "." (last .) }}
     {{- if kindIs "map" $at }}{{ $at = get $at . }}{{ else }}{{ $at = "" }}{{ end }}
   {{- end }}
-  {{- if not (has (toJson $at) (list ${unsetValues.map((each) => JSON.stringify(each)).join(" ")})) }}{{ toJson (list $at) }}{{ end }}
+  {{- if not (has (toJson $at) (list ${unsetValueJsons.map((each) => JSON.stringify(each)).join(" ")})) }}{{ toJson (list $at) }}{{ end }}
 {{- end }}
 
 {{- define "gatewright.put" }}
@@ -72,10 +72,10 @@ const helpers = `{{- define "gatewright.value" }}
 `;
 
 export const adjustmentFiles = [
-  ["templates/_adjust.tpl", helpers],
+  ["templates/_adjust.tpl", helperTemplates],
   ["adjustments.json", `[\n${adjustments.map((each) => JSON.stringify(each)).join(",\n")}\n]\n`],
 ] as const;
 
 /** A template that renders the objects of `text` with the `adjustments`. */
-export const adjusted = (name: string, text: string): string =>
+export const wrapWithAdjustments = (name: string, text: string): string =>
   `{{- define "gatewright.${name}" }}\n${text}{{ end }}\n{{- include "gatewright.adjusted" (list . "gatewright.${name}") }}\n`;

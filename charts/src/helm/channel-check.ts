@@ -1,4 +1,4 @@
-const lookUp = (name: string) => `lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "${name}"`;
+const lookupCrd = (name: string) => `lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" "${name}"`;
 
 const message = [
   "Helm has just replaced the experimental CRDs of the Gateway API with the standard ones, so Gatewright was not installed.",
@@ -17,8 +17,8 @@ const message = [
 export const channelCheck = `{{- if eq (toString .Values.sharedCrds) "false" }}
 {{- fail "This deprecated chart cannot leave out CRDs. For sharedCrds=false, use gatewright-chart." }}
 {{- end }}
-{{- if and .Release.IsInstall (${lookUp("xmeshes.gateway.networking.x-k8s.io")}) }}
-{{- $crd := (${lookUp("httproutes.gateway.networking.k8s.io")}).metadata | default dict }}
+{{- if and .Release.IsInstall (${lookupCrd("xmeshes.gateway.networking.x-k8s.io")}) }}
+{{- $crd := (${lookupCrd("httproutes.gateway.networking.k8s.io")}).metadata | default dict }}
 {{- if and (gt (int $crd.generation) 1) (eq (dig "annotations" "gateway.networking.k8s.io/channel" "" $crd) "standard") }}
 {{- range $crd.managedFields }}
 {{- if and (eq .manager "helm") (eq .operation "Apply") .time }}

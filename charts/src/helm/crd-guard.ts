@@ -26,21 +26,21 @@ const message = "The cluster has another version of this CRD. To keep it, repeat
  * The annotation on this chart's copy of a shared CRD. The guard rejects only such copies, so if it is left behind in a
  * cluster, it stops no other chart.
  */
-const marker = "gatewright.dev/install";
+const guardAnnotation = "gatewright.dev/install";
 
 export type Manifest = {
   readonly metadata: { readonly name: string; readonly annotations?: Readonly<Record<string, string>> };
 };
 
-export const guarded = (crd: Manifest): Manifest => ({
+export const withGuardAnnotation = (crd: Manifest): Manifest => ({
   ...crd,
-  metadata: { ...crd.metadata, annotations: { ...crd.metadata.annotations, [marker]: "if-absent" } },
+  metadata: { ...crd.metadata, annotations: { ...crd.metadata.annotations, [guardAnnotation]: "if-absent" } },
 });
 
-const loses = (field: string) =>
+const changesMetadataExpression = (field: string) =>
   `oldObject.metadata.?${field}.orValue({}).exists(key, object.metadata.?${field}[?key] != oldObject.metadata.${field}[?key])`;
 
-const conditions = {
+const guardMatchConditions = {
   // The guard also checks the version of Kubernetes, because Helm checks `kubeVersion` only after it has installed the
   // CRDs.
   [versionCondition.name]: versionCondition.expression,
@@ -51,9 +51,9 @@ const conditions = {
   // but Helm's ownership of it cannot.
   "from-this-chart": [
     "object.metadata.?managedFields.orValue([]).exists(entry, entry.manager == 'helm' && entry.operation == 'Apply'",
-    `entry.?fieldsV1[?'f:metadata'][?'f:annotations'][?'f:${marker}'].hasValue())`,
+    `entry.?fieldsV1[?'f:metadata'][?'f:annotations'][?'f:${guardAnnotation}'].hasValue())`,
   ].join(" && "),
-  "changes-the-crd": `object.metadata.generation != oldObject.metadata.generation || ${loses("labels")} || ${loses("annotations")}`,
+  "changes-the-crd": `object.metadata.generation != oldObject.metadata.generation || ${changesMetadataExpression("labels")} || ${changesMetadataExpression("annotations")}`,
   // This expression always fails, because no object has this field. So unless another condition is false, the API
   // server rejects the request and quotes the expression:
   // https://kubernetes.io/docs/reference/access-authn-authz/extensible-admission-controllers/#matching-requests-matchconditions
@@ -81,7 +81,10 @@ export const crdGuard = {
           scope: "Cluster",
         },
       ],
-      matchConditions: Object.entries(conditions).map(([condition, expression]) => ({ name: condition, expression })),
+      matchConditions: Object.entries(guardMatchConditions).map(([condition, expression]) => ({
+        name: condition,
+        expression,
+      })),
       failurePolicy: "Fail",
       sideEffects: "None",
       admissionReviewVersions: ["v1"],

@@ -4,7 +4,7 @@ import { App, type Chart } from "cdk8s";
 import { stringify } from "yaml";
 import { ClassSettings } from "../class-settings.ts";
 import { Crds, ExtensionCrds, GatewayApiCrds } from "../crds.ts";
-import { strict, withNulls } from "../json-schemas.ts";
+import { toStrictJsonSchema, withNullableFields } from "../json-schemas.ts";
 import { MeshNodes } from "../mesh-nodes.ts";
 import { GrafanaDashboards } from "../monitoring/dashboards.ts";
 import { EnvoyPodMonitor } from "../monitoring/pod-monitor.ts";
@@ -17,11 +17,11 @@ import { OperatorWebhook } from "../operator-webhook.ts";
 import { Operator } from "../operator.ts";
 import { RateLimitService } from "../rate-limit.ts";
 import { UserRoles } from "../user-roles.ts";
-import { adjusted, adjustmentFiles } from "./adjust-template.ts";
+import { adjustmentFiles, wrapWithAdjustments } from "./adjust-template.ts";
 import { channelCheck } from "./channel-check.ts";
-import { crdGuard, crdGuardRemoval, guarded, type Manifest } from "./crd-guard.ts";
-import { markedOptions, templateOf } from "./template.ts";
-import { parentValues, requiredValues, valuesOf } from "./values.ts";
+import { crdGuard, crdGuardRemoval, type Manifest, withGuardAnnotation } from "./crd-guard.ts";
+import { helmTemplateOf, placeholderOptions } from "./template.ts";
+import { helmValueDefinitions, parentValues, requiredValues } from "./values.ts";
 import { meshGuard } from "./mesh-guard.ts";
 import { settingsGuard } from "./settings-guard.ts";
 
@@ -34,7 +34,7 @@ type ChartCrds = { readonly own: readonly Manifest[]; readonly shared: readonly 
 export const subcharts = ["shared-crds", "crds"] as const;
 
 /** The files in which our two Helm charts differ, by each chart's folder. crd-guard.ts says why there are two. */
-const layouts: Readonly<Record<string, (version: string, crds: ChartCrds) => readonly File[]>> = {
+const filesByChartFolder: Readonly<Record<string, (version: string, crds: ChartCrds) => readonly File[]>> = {
   "gatewright-chart": (version, { own, shared }) => [
     // Helm installs the subcharts in this order, so our CRDs are not left behind if it fails at a shared one.
     chartFile(version, {
@@ -47,7 +47,7 @@ const layouts: Readonly<Record<string, (version: string, crds: ChartCrds) => rea
     // The CRDs and their guard are in subcharts, because `helm lint` would reject the guard in the chart's own `crds/`.
     ...subcharts.map((name): File => [`charts/${name}/Chart.yaml`, stringify({ apiVersion: "v2", name, version })]),
     crdFile(crdGuard, "charts/shared-crds/crds/0-"),
-    ...shared.map((crd) => crdFile(guarded(crd), "charts/shared-crds/crds/")),
+    ...shared.map((crd) => crdFile(withGuardAnnotation(crd), "charts/shared-crds/crds/")),
     ...own.map((crd) => crdFile(crd, "charts/crds/crds/")),
   ],
   // The earlier layout of the chart, which stays because existing scripts use its paths.
@@ -58,15 +58,15 @@ const layouts: Readonly<Record<string, (version: string, crds: ChartCrds) => rea
   ],
 };
 
-export const chartFolders: readonly string[] = Object.keys(layouts);
+export const chartFolders: readonly string[] = Object.keys(filesByChartFolder);
 
-type Synthesized = {
+type SynthesizedObject = {
   readonly kind: string;
   readonly metadata: { readonly name?: string; readonly annotations?: object };
 };
 
 /** The template conditions for the kinds of objects that are rendered only for certain values. */
-const conditions: Readonly<Record<string, string>> = {
+const conditionsByKind: Readonly<Record<string, string>> = {
   PodDisruptionBudget: 'dig "enabled" (gt (int .Values.replicas) 1) (.Values.podDisruptionBudget | default dict)',
   GatewayClass: ".Values.gatewayClass",
 };
@@ -78,7 +78,7 @@ const wrapInIf = (condition: string | undefined, text: string) =>
  * Marks the objects that must outlast an uninstall. A class that Gateways use has a finalizer, so without the operator
  * its deletion would never finish.
  */
-const withKeepPolicy = (object: Synthesized): Synthesized =>
+const withKeepPolicy = (object: SynthesizedObject): SynthesizedObject =>
   object.kind === "GatewayClass"
     ? {
         ...object,
@@ -89,11 +89,11 @@ const withKeepPolicy = (object: Synthesized): Synthesized =>
       }
     : object;
 
-function templateOfChart(chart: Chart, condition?: string, byKind = conditions): string {
-  const objects = (chart.toJson() as readonly Synthesized[])
+function templateOfChart(chart: Chart, condition?: string, byKind = conditionsByKind): string {
+  const objects = (chart.toJson() as readonly SynthesizedObject[])
     // Helm creates the namespace or uses an existing one.
-    .filter(({ kind, metadata }) => kind !== "Namespace" || metadata.name !== markedOptions.namespace)
-    .map((object) => wrapInIf(byKind[object.kind], templateOf(withKeepPolicy(object))));
+    .filter(({ kind, metadata }) => kind !== "Namespace" || metadata.name !== placeholderOptions.namespace)
+    .map((object) => wrapInIf(byKind[object.kind], helmTemplateOf(withKeepPolicy(object))));
   return wrapInIf(condition, objects.join(""));
 }
 
@@ -106,7 +106,7 @@ export function helmCharts({ version, image }: HelmChartOptions): readonly File[
       (chart) => chart.toJson(),
     ),
   };
-  return Object.entries(layouts).flatMap(([folder, layout]) =>
+  return Object.entries(filesByChartFolder).flatMap(([folder, layout]) =>
     [...layout(version, crds), ...common].map(([name, text]): File => [`${folder}/${name}`, text]),
   );
 }
@@ -114,7 +114,7 @@ export function helmCharts({ version, image }: HelmChartOptions): readonly File[
 /** The objects of the cdk8s charts, templated with Helm values. */
 function commonFiles(app: App, image: string): readonly File[] {
   const isLimited = "(or .Values.watchNamespaces .Values.watchNamespaceLabel)";
-  const { watchNamespaces: _, watchNamespaceLabel: __, ...unlimited } = markedOptions;
+  const { watchNamespaces: _, watchNamespaceLabel: __, ...unlimited } = placeholderOptions;
   const templates: Readonly<Record<string, string>> = {
     "user-roles": templateOfChart(
       new UserRoles(app, "user-roles"),
@@ -125,46 +125,66 @@ function commonFiles(app: App, image: string): readonly File[] {
       "and .Values.userRoles .Values.aggregateRoutes",
     ),
     "operator-roles": templateOfChart(new OperatorRoles(app, "operator-roles", unlimited), `not ${isLimited}`),
-    "operator-roles-limited": templateOfChart(new OperatorRoles(app, "limited-roles", markedOptions), isLimited),
-    "operator-guard": templateOfChart(new OperatorGuard(app, "operator-guard", markedOptions), ".Values.guard"),
-    "operator-webhook": templateOfChart(new OperatorWebhook(app, "operator-webhook", markedOptions), ".Values.webhook"),
-    "operator-dashboard": templateOfChart(new OperatorDashboard(app, "dashboard", markedOptions), ".Values.dashboard"),
-    operator: templateOfChart(new Operator(app, "operator", markedOptions), undefined, {
-      ...conditions,
+    "operator-roles-limited": templateOfChart(new OperatorRoles(app, "limited-roles", placeholderOptions), isLimited),
+    "operator-guard": templateOfChart(new OperatorGuard(app, "operator-guard", placeholderOptions), ".Values.guard"),
+    "operator-webhook": templateOfChart(
+      new OperatorWebhook(app, "operator-webhook", placeholderOptions),
+      ".Values.webhook",
+    ),
+    "operator-dashboard": templateOfChart(
+      new OperatorDashboard(app, "dashboard", placeholderOptions),
+      ".Values.dashboard",
+    ),
+    operator: templateOfChart(new Operator(app, "operator", placeholderOptions), undefined, {
+      ...conditionsByKind,
       GatewayClass: "and .Values.gatewayClass (not .Values.meshConfig)",
     }),
-    "class-settings": templateOfChart(new ClassSettings(app, "class-settings", markedOptions), ".Values.meshConfig"),
-    "network-policy": templateOfChart(new OperatorNetworkPolicy(app, "policy", markedOptions), ".Values.networkPolicy"),
-    "mesh-nodes": templateOfChart(new MeshNodes(app, "mesh-nodes", markedOptions), ".Values.mesh"),
-    "mesh-role": templateOfChart(new MeshRoleBinding(app, "mesh-role", markedOptions), `and .Values.mesh ${isLimited}`),
+    "class-settings": templateOfChart(
+      new ClassSettings(app, "class-settings", placeholderOptions),
+      ".Values.meshConfig",
+    ),
+    "network-policy": templateOfChart(
+      new OperatorNetworkPolicy(app, "policy", placeholderOptions),
+      ".Values.networkPolicy",
+    ),
+    "mesh-nodes": templateOfChart(new MeshNodes(app, "mesh-nodes", placeholderOptions), ".Values.mesh"),
+    "mesh-role": templateOfChart(
+      new MeshRoleBinding(app, "mesh-role", placeholderOptions),
+      `and .Values.mesh ${isLimited}`,
+    ),
     "mesh-policy": templateOfChart(
-      new MeshNetworkPolicy(app, "mesh-policy", markedOptions),
+      new MeshNetworkPolicy(app, "mesh-policy", placeholderOptions),
       "and .Values.mesh .Values.networkPolicy",
     ),
-    "rate-limit": templateOfChart(new RateLimitService(app, "rate-limit", markedOptions), ".Values.rateLimit"),
+    "rate-limit": templateOfChart(new RateLimitService(app, "rate-limit", placeholderOptions), ".Values.rateLimit"),
     "service-monitor": templateOfChart(
-      new OperatorServiceMonitor(app, "monitor", markedOptions),
+      new OperatorServiceMonitor(app, "monitor", placeholderOptions),
       "or .Values.monitoring .Values.serviceMonitor",
     ),
-    alerts: templateOfChart(new OperatorAlerts(app, "alerts", markedOptions), "or .Values.monitoring .Values.alerts"),
+    alerts: templateOfChart(
+      new OperatorAlerts(app, "alerts", placeholderOptions),
+      "or .Values.monitoring .Values.alerts",
+    ),
     "pod-monitor": templateOfChart(
-      new EnvoyPodMonitor(app, "pod-monitor", markedOptions),
+      new EnvoyPodMonitor(app, "pod-monitor", placeholderOptions),
       "and .Values.monitoring (not .Values.fewerSeries)",
     ),
     "pod-monitor-fewer-series": templateOfChart(
-      new EnvoyPodMonitor(app, "fewer-series", { ...markedOptions, fewerSeries: true }),
+      new EnvoyPodMonitor(app, "fewer-series", { ...placeholderOptions, fewerSeries: true }),
       "and .Values.monitoring .Values.fewerSeries",
     ),
-    grafana: templateOfChart(new GrafanaDashboards(app, "grafana", markedOptions), ".Values.monitoring"),
+    grafana: templateOfChart(new GrafanaDashboards(app, "grafana", placeholderOptions), ".Values.monitoring"),
   };
   return [
     ["values.yaml", valuesFile(image)],
     ["values.schema.json", `${JSON.stringify(valuesSchema(image), undefined, 2)}\n`],
-    ...Object.entries(templates).map(([name, text]) => [`templates/${name}.yaml`, adjusted(name, text)] as const),
+    ...Object.entries(templates).map(
+      ([name, text]) => [`templates/${name}.yaml`, wrapWithAdjustments(name, text)] as const,
+    ),
     ...adjustmentFiles,
     ["templates/mesh-guard.yaml", meshGuard],
     ["templates/settings-guard.yaml", settingsGuard],
-    ["templates/NOTES.txt", notes],
+    ["templates/NOTES.txt", installNotes],
   ];
 }
 
@@ -193,7 +213,7 @@ const chartFile = (version: string, fields: object): File => [
 ];
 
 function valuesFile(image: string): string {
-  return Object.entries(valuesOf(image))
+  return Object.entries(helmValueDefinitions(image))
     .map(([name, { default: value, description }]) => `# ${description}\n${stringify({ [name]: value })}`)
     .join("\n");
 }
@@ -213,9 +233,12 @@ const valuesSchema = (image: string) => ({
       ]),
     ),
     ...Object.fromEntries(
-      Object.entries(valuesOf(image)).map(([name, { schema, description }]) => [
+      Object.entries(helmValueDefinitions(image)).map(([name, { schema, description }]) => [
         name,
-        { description, ...(name === "meshConfig" ? withNulls(strict(schema)) : strict(schema)) },
+        {
+          description,
+          ...(name === "meshConfig" ? withNullableFields(toStrictJsonSchema(schema)) : toStrictJsonSchema(schema)),
+        },
       ]),
     ),
   },
@@ -223,7 +246,7 @@ const valuesSchema = (image: string) => ({
 
 // The text that Helm prints after an installation. The example is not indented, because a shell would then not find
 // `EOF`, and kubectl would not find `---`.
-const notes = `{{- $example := first (.Values.watchNamespaces | default (list "default")) -}}
+const installNotes = `{{- $example := first (.Values.watchNamespaces | default (list "default")) -}}
 Gatewright serves Gateways of the class {{ .Values.gatewayClass | default "that you create" }}.
 
   kubectl --namespace {{ .Release.Namespace }} rollout status deployment gatewright

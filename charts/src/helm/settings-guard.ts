@@ -1,6 +1,6 @@
 // A Helm template that fails a release which would drop the GatewayClass's MeshConfig, or not apply `meshConfig`.
 import { formerSettings } from "@gatewright/crd-types/internal";
-import { settingsName } from "../class-settings.ts";
+import { chartMeshConfigName } from "../class-settings.ts";
 
 const fail = (message: string, values: string) => `{{- fail (printf ${JSON.stringify(message)} ${values}) }}`;
 
@@ -9,7 +9,7 @@ export const settingsGuard = `{{- if and .Values.gatewayClass (.Capabilities.API
 {{- with lookup "gateway.networking.k8s.io/v1" "GatewayClass" "" .Values.gatewayClass }}
 {{- $class := .metadata.name }}
 {{- $name := dig "spec" "parametersRef" "name" "" . }}
-{{- if eq $name "${settingsName}" }}
+{{- if eq $name "${chartMeshConfigName}" }}
 {{- if not $.Values.meshConfig }}
 ${fail("GatewayClass %s has its settings from the value meshConfig. Repeat that value, or first let the class refer to another MeshConfig.", "$class")}
 {{- end }}

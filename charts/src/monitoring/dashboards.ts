@@ -14,7 +14,7 @@ import { VizLegendOptionsBuilder } from "@grafana/grafana-foundation-sdk/common"
 import type { Construct } from "constructs";
 import type { MonitoringOptions } from "../operator-monitoring.ts";
 import { labels, name } from "../operator-options.ts";
-import { type Graph, operatorDashboard, type Panels, type Table, trafficDashboard } from "./panels.ts";
+import { type DashboardDefinition, type Graph, operatorDashboard, type Table, trafficDashboard } from "./panels.ts";
 
 const datasource = { type: "prometheus", uid: "$datasource" };
 
@@ -46,7 +46,7 @@ function buildGraph({ title, unit, query, legend }: Graph, selector: string): Pa
     .height(8);
 }
 
-function buildDashboard({ id, variables, panels }: Panels): string {
+function buildDashboard({ id, variables, panels }: DashboardDefinition): string {
   const dashboard = new DashboardBuilder(`Gatewright: ${id}`)
     .uid(`${name}-${id}`)
     .tags([name])

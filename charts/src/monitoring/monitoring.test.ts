@@ -8,7 +8,7 @@ import { needProgram } from "../../../test/support/needs.ts";
 import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { OperatorAlerts } from "../operator-monitoring.ts";
 import { GrafanaDashboards } from "./dashboards.ts";
-import { errorShare } from "./queries.ts";
+import { errorRatioQuery } from "./queries.ts";
 
 type Target = { readonly expr: string; readonly legendFormat?: string; readonly instant?: boolean };
 type Panel = { readonly title: string; readonly type: string; readonly targets: readonly [Target] };
@@ -66,7 +66,7 @@ describe("the Grafana dashboards", () => {
       'envoy_gatewright_requests{rule="a", code="503"}': "0+60x10",
       'envoy_gatewright_cut_responses{rule="a"}': "0+60x10",
     };
-    assertLines(errorShare("5m").replaceAll("OF", 'rule="a"'), "rule", series, { a: 0.5 });
+    assertLines(errorRatioQuery("5m").replaceAll("OF", 'rule="a"'), "rule", series, { a: 0.5 });
   });
 
   it("name requests without a route", () => {

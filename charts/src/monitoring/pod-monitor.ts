@@ -4,7 +4,7 @@ import type { Construct } from "constructs";
 import type { MonitoringOptions } from "../operator-monitoring.ts";
 import { labels, name } from "../operator-options.ts";
 
-const pod = (field: string) => `__meta_kubernetes_pod_${field}`;
+const podMetaLabel = (field: string) => `__meta_kubernetes_pod_${field}`;
 
 /**
  * Has Prometheus split Envoy's label `route`, which is `NAMESPACE/ROUTE/RULE/MATCH`, into separate labels. Splitting it
@@ -17,15 +17,15 @@ const metricRelabelings = ["route_namespace", "route_name", "rule"].map((targetL
   targetLabel,
 }));
 
-const proxies = {
+const gatewayEndpoint = {
   port: "management",
   // The path has no `?usedonly`, with which Envoy would omit the number of endpoints of a backend that never had one.
   path: "/stats/prometheus",
   relabelings: [
     // Drops the Envoys in the host's network, which have this port only on loopback.
-    { action: "dropequal", sourceLabels: [pod("ip")], targetLabel: pod("host_ip") },
+    { action: "dropequal", sourceLabels: [podMetaLabel("ip")], targetLabel: podMetaLabel("host_ip") },
     {
-      sourceLabels: ["__meta_kubernetes_namespace", pod("label_gateway_networking_k8s_io_gateway_name")],
+      sourceLabels: ["__meta_kubernetes_namespace", podMetaLabel("label_gateway_networking_k8s_io_gateway_name")],
       separator: "/",
       targetLabel: "gateway",
     },
@@ -33,7 +33,11 @@ const proxies = {
   metricRelabelings,
 };
 
-const nodes = { port: "metrics", relabelings: [{ targetLabel: "gateway", replacement: "mesh" }], metricRelabelings };
+const meshNodeEndpoint = {
+  port: "metrics",
+  relabelings: [{ targetLabel: "gateway", replacement: "mesh" }],
+  metricRelabelings,
+};
 
 /**
  * The statistics of a backend that `fewerSeries` keeps, by Envoy's names. Those of a rate limit service or an
@@ -56,14 +60,14 @@ const notStartingWith = (prefix: string): string =>
     .join("|");
 
 /** Envoy itself leaves out the other statistics, which also makes a scrape smaller. Names of clusters have no dots. */
-const filteredProxies = {
-  ...proxies,
+const filteredGatewayEndpoint = {
+  ...gatewayEndpoint,
   params: { filter: [`^(${notStartingWith("cluster.")}|cluster[.][^.]+[.](${mainStatistics})$)`] },
 };
 
 /** A node's metrics endpoint takes no query parameters, so Prometheus drops the other statistics. */
-const filteredNodes = {
-  ...nodes,
+const filteredMeshNodeEndpoint = {
+  ...meshNodeEndpoint,
   metricRelabelings: [
     {
       action: "keep",
@@ -90,7 +94,9 @@ export class EnvoyPodMonitor extends Chart {
             { key: "app.kubernetes.io/component", operator: "In", values: ["proxy", "node"] },
           ],
         },
-        podMetricsEndpoints: fewerSeries ? [filteredProxies, filteredNodes] : [proxies, nodes],
+        podMetricsEndpoints: fewerSeries
+          ? [filteredGatewayEndpoint, filteredMeshNodeEndpoint]
+          : [gatewayEndpoint, meshNodeEndpoint],
       },
     });
   }

@@ -66,25 +66,25 @@ const options = {
 } as const;
 
 export function parseArguments(args: readonly string[]): ParsedArguments {
-  const parsed = parseWords(args);
-  if (typeof parsed === "string") return wrong(parsed);
+  const parsed = tryParseArgs(args);
+  if (typeof parsed === "string") return usageError(parsed);
   const { values, positionals } = parsed;
   if (values.help === true) return { kind: "help" };
   if (values.version === true) return { kind: "version" };
   const [command, ...paths] = positionals;
-  const given = values["import-extension"] ?? defaultExtension(values.out ?? ".");
-  const extension = importExtensions.find((name) => name === given);
-  if (extension === undefined) return wrong(`--import-extension must be js, ts or none, not ${given}`);
+  const extensionName = values["import-extension"] ?? defaultExtension(values.out ?? ".");
+  const extension = importExtensions.find((name) => name === extensionName);
+  if (extension === undefined) return usageError(`--import-extension must be js, ts or none, not ${extensionName}`);
   const source = parseSource(command, paths, values);
-  if (typeof source === "string") return wrong(source);
-  if (values.out === undefined || values.out === "") return wrong("--out DIR is missing");
+  if (typeof source === "string") return usageError(source);
+  if (values.out === undefined || values.out === "") return usageError("--out DIR is missing");
   const { constructs = false, check = false, force = false, quiet = false } = values;
   return { kind: "run", run: { source, out: values.out, constructs, extension, check, force, quiet } };
 }
 
-const wrong = (message: string): ParsedArguments => ({ kind: "wrong", message });
+const usageError = (message: string): ParsedArguments => ({ kind: "wrong", message });
 
-function parseWords(args: readonly string[]) {
+function tryParseArgs(args: readonly string[]) {
   try {
     return parseArgs({ args: [...args], options, allowPositionals: true });
   } catch (error) {

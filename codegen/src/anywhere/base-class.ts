@@ -9,11 +9,11 @@ export const emitBaseClass = (): readonly SourceStatement[] => [
   importFrom("../kinds.ts", { namedImports: ["kinds", "type ObjectName"] }),
   importFrom("../schemas.ts", { namedImports: ["schemas"] }),
   importFrom("../validators.ts", { namedImports: ["validate"] }),
-  code,
+  baseClassSource,
 ];
 
 // This code uses only the library of ES2016, which is the one that cdk8s's template compiles with.
-const code = String.raw`export type { Construct };
+const baseClassSource = String.raw`export type { Construct };
 
 type Below<Paths, Key> = Paths extends [Key, infer Next, ...infer Rest] ? [Next, ...Rest] : never;
 

@@ -12,14 +12,14 @@ export function emitCrdConstructs(definitions: readonly Crd[]): ReadonlyMap<stri
       if (!version.isServed) continue;
       const module = moduleNameOf(definition, version);
       const file = `${module}.ts`;
-      files.set(file, [...(files.get(file) ?? imports(module)), ...emitClass(definition, version)]);
+      files.set(file, [...(files.get(file) ?? importStatements(module)), ...emitClass(definition, version)]);
     }
   return files;
 }
 
 const pathToRoot = (module: string) => "../".repeat(module.split("/").length);
 
-const imports = (module: string) => [
+const importStatements = (module: string) => [
   importFrom(`${pathToRoot(module)}types/${module}.ts`, { isTypeOnly: true, namespaceImport: "manifests" }),
   importFrom(`${pathToRoot(module).slice(3) || "./"}kubernetes-object.ts`, { namespaceImport: "base" }),
 ];

@@ -1,4 +1,4 @@
-// Generates the TypeScript modules `kinds`, `schemas`, `validators` and `index` for `gatewright-codegen`.
+// Generates the TypeScript modules `kinds`, `schemas`, `validatorsSource` and `index` for `gatewright-codegen`.
 import { importAliasOf } from "../api/emit-module.ts";
 import type { ApiModule } from "../api/model.ts";
 import {
@@ -7,8 +7,8 @@ import {
   importFrom,
   importTypes,
   interfaceOf,
+  jsonParseExpression,
   multilineLiteral,
-  parsedJson,
   property,
   type SourceStatement,
   typeAlias,
@@ -49,7 +49,7 @@ const mapVersions = <T>(definitions: readonly Crd[], map: (definition: Crd, vers
 /** The module `kinds`: a table of all kinds, and the interface of each version. */
 export function emitCrdKinds(definitions: readonly Crd[]): readonly SourceStatement[] {
   const modules = [...new Set(mapVersions(definitions, moduleNameOf))].toSorted();
-  const rows = definitions.map((definition) => JSON.stringify(rowOf(definition)));
+  const rows = definitions.map((definition) => JSON.stringify(kindInfoOf(definition)));
   const interfaces = mapVersions(definitions, (definition, version) =>
     property(objectName(definition, version), `${importAliasOf(moduleNameOf(definition, version))}.${definition.kind}`),
   );
@@ -65,7 +65,7 @@ export function emitCrdKinds(definitions: readonly Crd[]): readonly SourceStatem
   ];
 }
 
-const rowOf = (definition: Crd): Fields => ({
+const kindInfoOf = (definition: Crd): Fields => ({
   group: definition.group,
   kind: definition.kind,
   listKind: definition.listKind,
@@ -97,7 +97,7 @@ export function emitCrdSchemas(definitions: readonly Crd[]): readonly SourceStat
     importTypes("./kinds.ts", "ObjectName"),
     constant(
       "schemas",
-      parsedJson(schemas),
+      jsonParseExpression(schemas),
       "The OpenAPI schema of each kind in each of its versions, without descriptions.",
       "{ readonly [Name in ObjectName]: Schema }",
     ),
@@ -136,18 +136,18 @@ export function withoutDescriptions(schema: unknown): unknown {
   );
 }
 
-/** The module `validators`: validates objects as an API server with these CRDs does. */
+/** The module `validatorsSource`: validates objects as an API server with these CRDs does. */
 export const emitValidators = (): readonly SourceStatement[] => [
   importFrom("@gatewright/crd-types/rules", {
     namedImports: ["completeObject", "type ObjectOptions", "type ObjectProblem", "objectProblems"],
   }),
   importFrom("./kinds.ts", { namedImports: ["type KindInfo", "kinds", "type ObjectMap", "type ObjectName"] }),
   importFrom("./schemas.ts", { namedImports: ["schemas"] }),
-  validators,
+  validatorsSource,
 ];
 
 // This code uses only the library of ES2016, which is the one that cdk8s's template compiles with.
-const validators = `export type { ObjectOptions, ObjectProblem };
+const validatorsSource = `export type { ObjectOptions, ObjectProblem };
 
 type Found = { readonly name: ObjectName; readonly kind: KindInfo; readonly isServed: boolean };
 

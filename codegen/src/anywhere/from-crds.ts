@@ -8,7 +8,7 @@ import { lineOfFirstContent, parseDocument, splitDocuments } from "./manifest-te
 export function readCrds(files: readonly InputFile[]): readonly Crd[] {
   const found: LocatedCrd[] = [];
   const errors: string[] = [];
-  for (const { name, bytes } of files) readFileText(name, bytes, found, errors);
+  for (const { name, bytes } of files) collectCrdsFromFile(name, bytes, found, errors);
   const byName = new Map<string, LocatedCrd>();
   for (const one of found) {
     const name = `${one.definition.plural}.${one.definition.group}`;
@@ -22,7 +22,7 @@ export function readCrds(files: readonly InputFile[]): readonly Crd[] {
 
 type LocatedCrd = { readonly definition: Crd; readonly location: string };
 
-function readFileText(file: string, bytes: Uint8Array, found: LocatedCrd[], errors: string[]): void {
+function collectCrdsFromFile(file: string, bytes: Uint8Array, found: LocatedCrd[], errors: string[]): void {
   const text = decode(bytes);
   if (typeof text !== "string") {
     // An undecodable file matters only if it contains a CRD, possibly in UTF-16.

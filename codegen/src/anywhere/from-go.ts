@@ -51,8 +51,8 @@ export async function readGoTypes(
   source: GoSource,
   report: (line: string) => void,
 ): Promise<GoTypes> {
-  const packages = await packagesOf(module, source);
-  const binary = await buildReader(report);
+  const packages = await listGoPackages(module, source);
+  const binary = await buildApitypesBinary(report);
   report(`reading ${packages.length} Go package${packages.length === 1 ? "" : "s"}`);
   const lenientMarkers = (source.markers ?? (module.version === undefined ? "error" : "warn")) === "warn";
   const modules = packages.map((name) => ({ package: name }));
@@ -63,7 +63,7 @@ export async function readGoTypes(
   const model: unknown = JSON.parse(result.stdout);
   if (!isModel(model)) throw new Error("codegen/src/api/model.ts does not match the output of apitypes");
   const definitions = model.crds.map(({ definition }) => {
-    const read = isFields(definition) ? readCrd(annotated(definition)) : "it is not an object";
+    const read = isFields(definition) ? readCrd(withControllerGenVersion(definition)) : "it is not an object";
     if (typeof read === "string") throw new CodegenError(`a CRD generated from the Go types is invalid: ${read}`);
     return read;
   });
@@ -93,14 +93,14 @@ function withPathPrefix(text: string, module: GoModule): string {
 }
 
 /** Adds the annotation that controller-gen writes. */
-function annotated(definition: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
+function withControllerGenVersion(definition: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   const metadata = isFields(definition["metadata"]) ? definition["metadata"] : {};
   const annotations = isFields(metadata["annotations"]) ? metadata["annotations"] : {};
   const marked = { "controller-gen.kubebuilder.io/version": "v0.23.0", ...annotations };
   return { ...definition, metadata: { ...metadata, annotations: marked } };
 }
 
-async function packagesOf(module: GoModule, { packages }: GoSource): Promise<readonly string[]> {
+async function listGoPackages(module: GoModule, { packages }: GoSource): Promise<readonly string[]> {
   const result = await runGo(["list", "-f", "{{.ImportPath}}", ...packages], { cwd: module.folder });
   if (result.exitCode !== 0)
     throw new CannotRunError(`${module.name}: its packages cannot be listed:\n${result.stderr.trim()}`);
@@ -118,7 +118,7 @@ const goFolder = path.join(import.meta.dirname, "../../go");
  * Compiles the program that reads Go types, and returns its path. Each call runs `go build`, which takes a minute if
  * Go's cache is empty, and is quick otherwise.
  */
-async function buildReader(report: (line: string) => void): Promise<string> {
+async function buildApitypesBinary(report: (line: string) => void): Promise<string> {
   const cache = path.join(process.env["XDG_CACHE_HOME"] ?? path.join(homedir(), ".cache"), "gatewright-codegen");
   // Each installation has its own binary, since another version may be in use at the same time.
   const installation = createHash("sha256").update(goFolder).digest("hex").slice(0, 12);

@@ -9,18 +9,18 @@ export type ImportExtension = (typeof importExtensions)[number];
 type PackageJson = { readonly type?: unknown; readonly dependencies?: object; readonly devDependencies?: object };
 
 /** In CommonJS, these tools run TypeScript without a build, and do not find `a.ts` by the name `a.js`. */
-const runners = ["ts-node", "jest", "ts-jest"];
+const typeScriptRunners = ["ts-node", "jest", "ts-jest"];
 
 /** The extension that works in the project that has this folder. */
 export function defaultExtension(folder: string): ImportExtension {
-  const { type, dependencies, devDependencies } = manifestAbove(path.resolve(folder));
+  const { type, dependencies, devDependencies } = nearestPackageJson(path.resolve(folder));
   const installed = { ...dependencies, ...devDependencies };
-  return type !== "module" && runners.some((name) => name in installed) ? "none" : "js";
+  return type !== "module" && typeScriptRunners.some((name) => name in installed) ? "none" : "js";
 }
 
-function manifestAbove(folder: string): PackageJson {
+function nearestPackageJson(folder: string): PackageJson {
   const file = path.join(folder, "package.json");
-  if (!existsSync(file)) return path.dirname(folder) === folder ? {} : manifestAbove(path.dirname(folder));
+  if (!existsSync(file)) return path.dirname(folder) === folder ? {} : nearestPackageJson(path.dirname(folder));
   try {
     return JSON.parse(readFileSync(file, "utf8")) ?? {};
   } catch {

@@ -33,21 +33,26 @@ async function filesBelow(entryPath: string, output: string): Promise<readonly s
   return found.isDirectory() ? await filesIn(entryPath, output, new Set()) : [entryPath];
 }
 
-async function filesIn(folder: string, output: string, above: ReadonlySet<string>): Promise<readonly string[]> {
-  const own = await realpath(folder);
+async function filesIn(
+  folder: string,
+  output: string,
+  ancestorFolders: ReadonlySet<string>,
+): Promise<readonly string[]> {
+  const realFolder = await realpath(folder);
   // A link to a parent folder is skipped, because following it would never end.
-  if (above.has(own)) return [];
+  if (ancestorFolders.has(realFolder)) return [];
   const names = (await readdir(folder)).toSorted(compareText);
   // Our own output and installed packages have copies of CRDs. They are read only if an argument names them.
-  const hasCopies = own === output || names.includes(stateFile) || path.basename(folder) === "node_modules";
-  if (hasCopies && above.size > 0) return [];
+  const hasCopies = realFolder === output || names.includes(stateFile) || path.basename(folder) === "node_modules";
+  if (hasCopies && ancestorFolders.size > 0) return [];
   const files: string[] = [];
   for (const name of names) {
     const entryPath = path.join(folder, name);
     const isManifest = /\.(?:ya?ml|json)$/i.test(name);
     const found = await stat(entryPath).catch(() => undefined);
     if (found === undefined && isManifest) throw new CannotRunError(`${entryPath}: this link is broken`);
-    if (found?.isDirectory()) files.push(...(await filesIn(entryPath, output, new Set([...above, own]))));
+    if (found?.isDirectory())
+      files.push(...(await filesIn(entryPath, output, new Set([...ancestorFolders, realFolder]))));
     else if (found?.isFile() && isManifest) files.push(entryPath);
   }
   return files;

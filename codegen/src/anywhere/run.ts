@@ -25,23 +25,23 @@ export type CodegenReporter = {
 /** Generates the output. Throws `CodegenError` for invalid input and `CannotRunError` if the input cannot be read. */
 export async function generate(args: CodegenArguments, { report, warn }: CodegenReporter): Promise<CodegenOutcome> {
   const { source, out } = args;
-  const known = await stat(out).catch(() => undefined);
-  if (known !== undefined && !known.isDirectory()) throw new CannotRunError(`${out} is not a folder`);
+  const outputStats = await stat(out).catch(() => undefined);
+  if (outputStats !== undefined && !outputStats.isDirectory()) throw new CannotRunError(`${out} is not a folder`);
   const module = source.kind === "go" ? await findGoModule(source, report) : undefined;
   const inputFiles = source.kind === "crds" ? await readInputFiles(source.paths, out) : [];
-  const inputs = await hashInputs(args, module, inputFiles);
-  if (!args.force && (await isUpToDate(out, inputs)))
+  const inputsHash = await hashInputs(args, module, inputFiles);
+  if (!args.force && (await isUpToDate(out, inputsHash)))
     return args.check ? { kind: "checked", differences: [] } : { kind: "up to date" };
   const content =
     module === undefined || source.kind !== "go"
       ? fromCrds(source, inputFiles)
       : await fromGo(module, source, { report, warn });
-  warnOfRules(content.definitions, warn);
+  warnOfUncheckedCelRules(content.definitions, warn);
   // Imported only here, so that an up-to-date run does not load ts-morph, which takes most of a second.
   const { renderOutputFiles } = await import("./output.ts");
   const files = renderOutputFiles(content, args);
   if (args.check) return { kind: "checked", differences: await diffOutputFolder(out, files) };
-  const changed = await writeOutput(out, files, inputs);
+  const changed = await writeOutput(out, files, inputsHash);
   return { kind: "written", changed, kinds: content.definitions.length, files: files.size };
 }
 
@@ -62,7 +62,7 @@ async function fromGo(
   return { definitions, modules: model.modules };
 }
 
-function warnOfRules(definitions: readonly Crd[], warn: (line: string) => void): void {
+function warnOfUncheckedCelRules(definitions: readonly Crd[], warn: (line: string) => void): void {
   for (const definition of definitions)
     for (const version of definition.versions)
       for (const { path: at, rule, reason } of uncheckedRules(version.schema))

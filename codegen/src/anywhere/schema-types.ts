@@ -22,7 +22,7 @@ export function modulesForCrds(definitions: readonly Crd[]): readonly ApiModule[
       const known = types.get(name) ?? [];
       types.set(name, known);
       const siblings = definitions.filter((other) => other.versions.some((each) => moduleNameOf(other, each) === name));
-      describeKind(
+      addTypesForKind(
         definition,
         version,
         known,
@@ -40,59 +40,59 @@ export function modulesForCrds(definitions: readonly Crd[]): readonly ApiModule[
   return [...modules.toSorted((left, right) => compareText(left.name, right.name)), metaModule];
 }
 
-const meta = (name: string): TypeRef => ({ kind: "named", module: metaModule.name, name });
+const metaTypeRef = (name: string): TypeRef => ({ kind: "named", module: metaModule.name, name });
 
-function describeKind(definition: Crd, version: CrdVersion, types: ApiType[], kinds: readonly string[]): void {
+function addTypesForKind(definition: Crd, version: CrdVersion, types: ApiType[], kinds: readonly string[]): void {
   const apiVersion = moduleNameOf(definition, version);
   const { kind, listKind } = definition;
-  const describer = createDescriber(apiVersion, types, kinds);
-  const fields = describer
+  const converter = createSchemaConverter(apiVersion, types, kinds);
+  const fields = converter
     .fieldsOf(kind, version.schema)
     .filter(({ name }) => name !== "apiVersion" && name !== "kind" && name !== "metadata");
-  const metadata: StructMember = { name: "metadata", doc: "", type: meta("ObjectMeta"), optional: false };
+  const metadata: StructMember = { name: "metadata", doc: "", type: metaTypeRef("ObjectMeta"), optional: false };
   const doc = textOf(version.schema["description"]);
   types.push({
     name: kind,
     doc,
-    struct: { apiVersion, kind, extends: [], fields: [metadata, ...fields], open: isOpen(version.schema) },
+    struct: { apiVersion, kind, extends: [], fields: [metadata, ...fields], open: allowsUnknownFields(version.schema) },
   });
   const items: StructMember = {
     name: "items",
     doc: "",
-    type: { kind: "array", elem: named(apiVersion, kind) },
+    type: { kind: "array", elem: namedTypeRef(apiVersion, kind) },
     optional: false,
   };
-  const listMeta: StructMember = { name: "metadata", doc: "", type: meta("ListMeta"), optional: true };
+  const listMeta: StructMember = { name: "metadata", doc: "", type: metaTypeRef("ListMeta"), optional: true };
   types.push({
-    name: describer.claim(listKind),
+    name: converter.claim(listKind),
     doc: `A list of objects of the kind ${kind}.`,
     struct: { apiVersion, kind: listKind, extends: [], fields: [listMeta, items] },
   });
 }
 
 /** An embedded resource has these fields, even if its schema does not list them. */
-const fieldsOfResource: readonly StructMember[] = [
+const embeddedResourceFields: readonly StructMember[] = [
   { name: "apiVersion", doc: "", type: { kind: "string" }, optional: true },
   { name: "kind", doc: "", type: { kind: "string" }, optional: true },
-  { name: "metadata", doc: "", type: meta("ObjectMeta"), optional: true },
+  { name: "metadata", doc: "", type: metaTypeRef("ObjectMeta"), optional: true },
 ];
 
-const isOpen = (schema: Fields): boolean =>
+const allowsUnknownFields = (schema: Fields): boolean =>
   schema["x-kubernetes-preserve-unknown-fields"] === true || schema["additionalProperties"] === true;
 
-const named = (module: string, name: string): TypeRef => ({ kind: "named", module, name });
+const namedTypeRef = (module: string, name: string): TypeRef => ({ kind: "named", module, name });
 const textOf = (value: unknown): string => (typeof value === "string" ? value : "");
 
 /**
  * Converts schemas to types. An object schema becomes a type named after its path, such as `GitRepositorySpecVerify`.
  * The names of the module's `kinds` are reserved.
  */
-function createDescriber(module: string, types: ApiType[], kinds: readonly string[]) {
+function createSchemaConverter(module: string, types: ApiType[], kinds: readonly string[]) {
   const taken = new Set([...kinds, ...types.map(({ name }) => name)]);
 
-  function claim(wanted: string): string {
-    let name = wanted;
-    for (let count = 2; taken.has(name); count++) name = `${wanted}${count}`;
+  function reserveTypeName(preferredName: string): string {
+    let name = preferredName;
+    for (let count = 2; taken.has(name); count++) name = `${preferredName}${count}`;
     taken.add(name);
     return name;
   }
@@ -105,7 +105,7 @@ function createDescriber(module: string, types: ApiType[], kinds: readonly strin
       return {
         name,
         doc: textOf(member["description"]),
-        type: refOf(`${owner}${pascal(name)}`, member),
+        type: refOf(`${owner}${toPascalCase(name)}`, member),
         optional: !required.has(name),
         ...(member["nullable"] === true ? { nullable: true } : {}),
         ...(member["default"] === undefined ? {} : { default: member["default"] }),
@@ -146,15 +146,18 @@ function createDescriber(module: string, types: ApiType[], kinds: readonly strin
       return isFields(others) && Object.keys(others).length > 0
         ? { kind: "map", ...elementsOf(name, others) }
         : { kind: "object" };
-    const own = claim(name);
-    const stated = fieldsOfSchema(own, schema);
-    const implied = schema["x-kubernetes-embedded-resource"] === true ? fieldsOfResource : [];
-    const fields = [...implied.filter((field) => stated.every((other) => other.name !== field.name)), ...stated];
-    types.push({ name: own, doc: "", struct: { extends: [], fields, open: isOpen(schema) } });
-    return named(module, own);
+    const typeName = reserveTypeName(name);
+    const declaredFields = fieldsOfSchema(typeName, schema);
+    const implied = schema["x-kubernetes-embedded-resource"] === true ? embeddedResourceFields : [];
+    const fields = [
+      ...implied.filter((field) => declaredFields.every((other) => other.name !== field.name)),
+      ...declaredFields,
+    ];
+    types.push({ name: typeName, doc: "", struct: { extends: [], fields, open: allowsUnknownFields(schema) } });
+    return namedTypeRef(module, typeName);
   }
 
-  return { claim, fieldsOf: fieldsOfSchema };
+  return { claim: reserveTypeName, fieldsOf: fieldsOfSchema };
 }
 
 const literalsOf = (value: unknown): readonly Literal[] => {
@@ -165,7 +168,7 @@ const literalsOf = (value: unknown): readonly Literal[] => {
   return known.length === values.length ? known : [];
 };
 
-const pascal = (name: string): string =>
+const toPascalCase = (name: string): string =>
   name
     .split(/[^A-Za-z0-9]+/)
     .map((part) => part.charAt(0).toUpperCase() + part.slice(1))

@@ -54,7 +54,7 @@ export async function writeOutput(folder: string, files: ReadonlyMap<string, str
   for (const file of Object.keys(state?.files ?? {})) {
     if (files.has(file) || !isInside(file)) continue;
     await rm(path.join(folder, file), { force: true });
-    await removeEmpty(folder, path.dirname(file));
+    await removeEmptyFolders(folder, path.dirname(file));
     changed++;
   }
   const hashes = Object.fromEntries([...files].map(([file, text]) => [file, hashOf(text)]));
@@ -65,12 +65,12 @@ export async function writeOutput(folder: string, files: ReadonlyMap<string, str
 
 async function replaceAtomically(target: string, text: string): Promise<void> {
   await mkdir(path.dirname(target), { recursive: true });
-  const fresh = `${target}.${process.pid}.new`;
-  await writeFile(fresh, text);
-  await rename(fresh, target);
+  const temporaryFile = `${target}.${process.pid}.new`;
+  await writeFile(temporaryFile, text);
+  await rename(temporaryFile, target);
 }
 
-async function removeEmpty(folder: string, inner: string): Promise<void> {
+async function removeEmptyFolders(folder: string, inner: string): Promise<void> {
   for (let at = inner; at !== "." && at !== ""; at = path.dirname(at)) {
     const isGone = await rmdir(path.join(folder, at)).then(
       () => true,

@@ -3,8 +3,8 @@
  * implementations: they have markers and levels of support, and leave the defaults open. Each key matches the end of a
  * field's path, in which `[]` is the item of a list.
  */
-export const borrowedFields: ReadonlyMap<RegExp, string> = new Map([
-  ...below(/\.(oauth2|providers\[\]|oidc|collector|provider)\.backendRef/, {
+export const gatewayApiFieldDocs: ReadonlyMap<RegExp, string> = new Map([
+  ...descriptionsUnder(/\.(oauth2|providers\[\]|oidc|collector|provider)\.backendRef/, {
     group: "Group is the group of its kind. Default: that of Services.",
     kind: "Kind is `Service`, `ServiceImport` or `XBackend`.",
     name: "Name is its name.",
@@ -12,14 +12,14 @@ export const borrowedFields: ReadonlyMap<RegExp, string> = new Map([
       "Namespace is its namespace. Another one than that of this object needs a ReferenceGrant there. Default: that of this object.",
     port: "Port is the port of the Service, not that of its pods. A reference to a Service needs it.",
   }),
-  ...below(/\.(accessLog\.collector|tracing\.provider)/, {
+  ...descriptionsUnder(/\.(accessLog\.collector|tracing\.provider)/, {
     backendRef: "BackendRef is the OpenTelemetry collector. Envoy calls it with TLS if it has a BackendTLSPolicy.",
     headers: "Headers are sent with each call to the collector, for example to authenticate.",
     "headers[]": "",
     "headers[].name": "Name is the name of the header: letters, digits, `_`, `.` and `-`.",
     "headers[].value": "Value is its value, in printable ASCII without `%`.",
   }),
-  ...below(/\.tracing/, {
+  ...descriptionsUnder(/\.tracing/, {
     mode: "Mode turns tracing on or off. With `ImplementationDefault`, a Gateway has the tracing of its class, if that has any.",
     provider:
       "Provider gets the spans by OTLP over gRPC. The mode `Enabled` needs it, and the others must not have it.",
@@ -40,12 +40,12 @@ export const borrowedFields: ReadonlyMap<RegExp, string> = new Map([
     "attributes[].attributeKey":
       "AttributeKey is a property of the request, such as `http.request.method`, for `Attribute`.",
   }),
-  ...below(/\.samplingRate/, {
+  ...descriptionsUnder(/\.samplingRate/, {
     numerator: "Numerator is how many of `denominator` requests get a span.",
     denominator: "Denominator is the number of requests to which `numerator` refers.",
   }),
-  ...below(/\.status/, { "ancestors[]": "" }),
-  ...below(/\.status\.ancestors\[\]/, {
+  ...descriptionsUnder(/\.status/, { "ancestors[]": "" }),
+  ...descriptionsUnder(/\.status\.ancestors\[\]/, {
     ancestorRef: "AncestorRef is the object that this entry is about, usually a Gateway.",
     "ancestorRef.group": "Group is the group of its kind.",
     "ancestorRef.kind": "Kind is its kind.",
@@ -58,7 +58,7 @@ export const borrowedFields: ReadonlyMap<RegExp, string> = new Map([
   }),
 ]);
 
-function below(parent: RegExp, fields: Readonly<Record<string, string>>): (readonly [RegExp, string])[] {
+function descriptionsUnder(parent: RegExp, fields: Readonly<Record<string, string>>): (readonly [RegExp, string])[] {
   return Object.entries(fields).map(([field, text]) => [
     new RegExp(`${parent.source}\\.${field.replaceAll(/[.[\]]/g, "\\$&")}$`),
     text,

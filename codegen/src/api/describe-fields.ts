@@ -1,5 +1,5 @@
 // What `kubectl explain` says about the fields of our own CRDs.
-import { borrowedFields } from "./borrowed-fields.ts";
+import { gatewayApiFieldDocs } from "./borrowed-fields.ts";
 
 /** A type that `kubectl explain` shows as a mere string or object, and the paragraph that says how to write it. */
 export type Unit = { readonly name: "duration" | "size"; readonly paragraph: string };
@@ -29,7 +29,7 @@ function withDescriptions(schema: unknown, path: string): unknown {
         : value;
     }),
   );
-  const [, own = description] = [...borrowedFields].find(([pattern]) => pattern.test(path)) ?? [];
+  const [, own = description] = [...gatewayApiFieldDocs].find(([pattern]) => pattern.test(path)) ?? [];
   const paragraphs = [own, unitOf(path, others["pattern"])?.paragraph].filter(Boolean);
   return paragraphs.length === 0 ? others : { ...others, description: paragraphs.join("\n\n") };
 }

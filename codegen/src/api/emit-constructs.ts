@@ -13,13 +13,13 @@ import {
 } from "./source.ts";
 import { docsOf, literal } from "./text.ts";
 
-/** The files by name. `up` is the relative path to the hand-written sources. */
-export const emitConstructs = (model: ApiModel, up = ".."): ReadonlyMap<string, string> => {
+/** The files by name. `sourcesPath` is the relative path to the hand-written sources. */
+export const emitConstructs = (model: ApiModel, sourcesPath = ".."): ReadonlyMap<string, string> => {
   const docs = new Map(model.modules.flatMap(({ types }) => types.map(({ name, doc }) => [name, doc])));
-  const inputs = emitInputs(model, up);
+  const inputs = emitInputs(model, sourcesPath);
   const files = new Map(inputs.files);
   for (const kind of model.kinds) {
-    const statements = emitConstruct(kind, docs.get(kind.kind) ?? "", up, inputs.has(kind.module, kind.kind));
+    const statements = emitConstruct(kind, docs.get(kind.kind) ?? "", sourcesPath, inputs.has(kind.module, kind.kind));
     files.set(`${fileName(kind.kind)}.ts`, printSource(statements));
   }
   const exports = model.kinds
@@ -46,13 +46,13 @@ const fileName = (kind: string): string =>
 const emitConstruct = (
   { kind, group, version, module }: ApiKind,
   doc: string,
-  up: string,
+  sourcesPath: string,
   hasInput: boolean,
 ): readonly SourceStatement[] => [
   // The kind's interface is imported as `Manifest`, because the construct's class may have the kind's name too.
   importTypes(`@gatewright/crd-types/${module}`, `${kind} as Manifest`),
   importTypes("constructs", "Construct"),
-  importBase(`${up}/`),
+  importBase(`${sourcesPath}/`),
   ...(hasInput ? [importFrom(`./inputs/${module}.ts`, { namespaceImport: "inputs" })] : []),
   { ...constant("identity", emitIdentity(group === "" ? version : `${group}/${version}`, kind)), isExported: false },
   ...emitConstructClass({
@@ -99,13 +99,13 @@ export function emitConstructClass(code: ConstructCode): readonly SourceStatemen
   const { kind, doc, manifest, identity, statics, merged, baseArguments = [], input, base = "" } = code;
   const name = className(kind);
   const props = { name: "props", type: `${name}Props` };
-  const taken = input === undefined ? props : { ...props, type: `${name}Input` };
+  const constructorProps = input === undefined ? props : { ...props, type: `${name}Input` };
   const construct: ClassDeclarationStructure = {
     kind: StructureKind.Class,
     isExported: localClassName(kind) === name,
     name: localClassName(kind),
     docs: docsOf(doc),
-    extends: `${base}KubernetesObject<${[taken.type, ...baseArguments].join(", ")}>`,
+    extends: `${base}KubernetesObject<${[constructorProps.type, ...baseArguments].join(", ")}>`,
     properties: Object.entries(statics).map(([member, initializer]) => ({
       isStatic: true,
       isReadonly: true,
@@ -114,7 +114,7 @@ export function emitConstructClass(code: ConstructCode): readonly SourceStatemen
     })),
     ctors: [
       {
-        parameters: [{ name: "scope", type: `${base}Construct` }, { name: "id", type: "string" }, taken],
+        parameters: [{ name: "scope", type: `${base}Construct` }, { name: "id", type: "string" }, constructorProps],
         statements: `super(scope, id, ${identity}, props${input === undefined ? "" : `, ${input}`});`,
       },
     ],
@@ -129,11 +129,11 @@ export function emitConstructClass(code: ConstructCode): readonly SourceStatemen
       },
     ],
   };
-  const about = `The fields of a ${kind}. Without a name in \`metadata\`, the construct's path determines it.`;
-  const aboutInput = `Like \`${props.type}\`, but references also take constructs, and durations and sizes cdk8s's types.`;
+  const propsDoc = `The fields of a ${kind}. Without a name in \`metadata\`, the construct's path determines it.`;
+  const inputDoc = `Like \`${props.type}\`, but references also take constructs, and durations and sizes cdk8s's types.`;
   return [
-    typeAlias(props.type, `${base}ObjectProps<${manifest}>`, about),
-    ...(input === undefined ? [] : [typeAlias(taken.type, `${base}ObjectProps<${input}>`, aboutInput)]),
+    typeAlias(props.type, `${base}ObjectProps<${manifest}>`, propsDoc),
+    ...(input === undefined ? [] : [typeAlias(constructorProps.type, `${base}ObjectProps<${input}>`, inputDoc)]),
     construct,
     ...(construct.isExported ? [] : [`export { ${localClassName(kind)} as ${name} };`]),
   ];

@@ -22,13 +22,13 @@ export const emitCrd = (crd: CustomResourceDefinition): string => {
  */
 export const withImportableProperties = (definition: unknown): unknown =>
   JSON.parse(JSON.stringify(definition), (_, value: unknown) => {
-    if (!isOpen(value)) return value;
+    if (!preservesUnknownFields(value)) return value;
     const { properties, ...others } = value;
     const readable = Object.entries(properties).filter(([name]) => /^[\w./#,-]*$/.test(name));
     return readable.length === 0 ? others : { ...others, properties: Object.fromEntries(readable) };
   });
 
-const isOpen = (value: unknown): value is { readonly properties: object } =>
+const preservesUnknownFields = (value: unknown): value is { readonly properties: object } =>
   typeof value === "object" &&
   value !== null &&
   "properties" in value &&

@@ -25,7 +25,7 @@ export const emitFeatures = (
     featureType,
     constant(
       "features",
-      multilineLiteral("{", features.map(entry), "}"),
+      multilineLiteral("{", features.map(featureEntrySource), "}"),
       "All features by name.",
       "{ readonly [Name in FeatureName]: Feature & { readonly name: Name } }",
     ),
@@ -37,7 +37,7 @@ export const emitFeatures = (
  * One feature as source text. It is built as a string, because ts-morph's structures cannot put a comment on a member
  * of an object literal.
  */
-const entry = ({ name, channel, sets, doc }: Feature): string =>
+const featureEntrySource = ({ name, channel, sets, doc }: Feature): string =>
   [
     ...docsOf(doc).map((text) => `/** ${text.replaceAll("\n", "\n * ")} */`),
     `${name}: { name: ${literal(name)}, channel: ${literal(channel)}, sets: [${sets.map(literal).join(", ")}] }`,

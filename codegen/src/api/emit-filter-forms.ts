@@ -12,7 +12,7 @@ const module = "config/v1";
 const opaqueFields = ["filter", "typedConfig", "backendRef", "valuesFrom"];
 
 /** The fields of which the CEL rule of HTTPFilterSpec demands exactly one. */
-function formsOf({ schemas }: ApiModel): ReadonlySet<string> {
+function filterFormFields({ schemas }: ApiModel): ReadonlySet<string> {
   const rule = /"rule":"(\[has\(self\.(?:filter|typedConfig)\)[^"]*)\.exists_one/.exec(
     JSON.stringify(schemas["HTTPFilter"]),
   );
@@ -21,7 +21,7 @@ function formsOf({ schemas }: ApiModel): ReadonlySet<string> {
 }
 
 /** The type of an input that has another field in place of one that was released as required. */
-function variantOf(type: TypeRef, input: string): string | undefined {
+function variantInputType(type: TypeRef, input: string): string | undefined {
   const released = type.kind === "named" ? releasedFieldOf(type.module, type.name) : undefined;
   if (released === undefined || released.isOptionalInput) return undefined;
   return `(Omit<${input}, ${literal(released.field)}> & Required<Pick<${input}, ${literal(released.instead)}>>)`;
@@ -29,17 +29,17 @@ function variantOf(type: TypeRef, input: string): string | undefined {
 
 export function emitFilterForms(model: ApiModel): readonly SourceStatement[] {
   const types = createTypeLookup(model);
-  const named = formsOf(model);
+  const formFields = filterFormFields(model);
   const fields = types.fieldsOf({ kind: "named", module, name: "HTTPFilterSpec" });
-  const others = fields.filter(({ name }) => !opaqueFields.includes(name));
-  const placement = others.filter(({ name }) => !named.has(name)).map(({ name }) => name);
-  const factories = others
-    .filter(({ name }) => named.has(name))
+  const typedFields = fields.filter(({ name }) => !opaqueFields.includes(name));
+  const placement = typedFields.filter(({ name }) => !formFields.has(name)).map(({ name }) => name);
+  const factories = typedFields
+    .filter(({ name }) => formFields.has(name))
     .map(({ name, doc, type }) => {
       const members = types.fieldsOf(type);
       const fallback = members.length > 0 && members.every(({ optional }) => optional) ? " = {}" : "";
       const input = `NonNullable<inputs.HTTPFilterSpec[${literal(name)}]>`;
-      const variant = variantOf(type, input);
+      const variant = variantInputType(type, input);
       const parameter = `${name}: ${input}${variant ? ` | ${variant}` : ""}${fallback}`;
       const value = variant ? `${name}: ${name} as ${input}` : name;
       const body = `toPlain(${literal(`FilterConfig.${name}`)}, inputs.HTTPFilterSpec, { ${value} })`;

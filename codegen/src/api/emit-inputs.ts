@@ -3,7 +3,7 @@
 // constructs/src/resolve.ts uses to convert such values to the API's.
 import { defaultTag, importAliasOf, importModule } from "./emit-module.ts";
 import type { ApiModel, ApiType, StructMember, TypeRef } from "./model.ts";
-import { kindOfName, kindsOfStruct } from "./reference-kinds.ts";
+import { kindNamedByField, referencedKindsOf } from "./reference-kinds.ts";
 import { releasedFieldOf } from "./released-fields.ts";
 import {
   constant,
@@ -36,113 +36,116 @@ const identityFields = ["group", "kind", "name", "namespace"];
  * The first paragraph of a comment. The API's own types keep the whole comment, which for the Gateway API runs to
  * pages.
  */
-const summaryOf = (doc = ""): string => doc.trim().split("\n\n")[0] ?? "";
+const firstParagraphOf = (doc = ""): string => doc.trim().split("\n\n")[0] ?? "";
 
-/** `up` is the relative path from the generated constructs to the hand-written sources. */
-export function emitInputs(model: ApiModel, up: string): EmittedInputs {
+/** `sourcesPath` is the relative path from the generated constructs to the hand-written sources. */
+export function emitInputs(model: ApiModel, sourcesPath: string): EmittedInputs {
   const types = createTypeLookup(model);
-  const known = [...new Set([...model.kinds.map(({ kind }) => kind), "ClusterTrustBundle"])];
+  const knownKinds = [...new Set([...model.kinds.map(({ kind }) => kind), "ClusterTrustBundle"])];
   const statements = new Map<string, SourceStatement[]>();
   const imports = new Map<string, Map<string, SourceStatement>>();
-  /** For each struct that has an input: the kinds of the constructs that can stand for it. */
-  const structs = new Map<string, readonly string[] | undefined>();
+  /** For each struct that has an input type: the kinds of the constructs that a user may pass in its place. */
+  const referableKindsByStruct = new Map<string, readonly string[] | undefined>();
 
-  function use(from: string, name: string, statement: SourceStatement): string {
+  function addImport(from: string, name: string, statement: SourceStatement): string {
     imports.set(from, (imports.get(from) ?? new Map()).set(name, statement));
     return name;
   }
 
-  function plainName(from: string, { module, name }: NamedTypeRef): string {
+  function apiTypeName(from: string, { module, name }: NamedTypeRef): string {
     const alias = `${importAliasOf(module)}Api`;
     const statement = importFrom(`@gatewright/crd-types/${module}`, { isTypeOnly: true, namespaceImport: alias });
-    return `${use(from, alias, statement)}.${name}`;
+    return `${addImport(from, alias, statement)}.${name}`;
   }
 
-  function inputName(from: string, { module, name }: NamedTypeRef): string {
+  function inputTypeName(from: string, { module, name }: NamedTypeRef): string {
     if (module === from) return name;
-    return `${use(from, importAliasOf(module), { ...importModule(from, module), isTypeOnly: false })}.${name}`;
+    return `${addImport(from, importAliasOf(module), { ...importModule(from, module), isTypeOnly: false })}.${name}`;
   }
 
-  /** Emits the input of a struct, after those that it uses. Returns false if it has none. */
+  /**
+   * Emits the input type of a struct, after those that it uses. Returns false if no field accepts more than the API's
+   * type, so that the struct needs none.
+   */
   function emitStruct(ref: NamedTypeRef, isReference: boolean): boolean {
     const id = `${ref.module} ${ref.name}`;
-    if (structs.has(id)) return structs.get(id) !== undefined;
-    structs.set(id, undefined);
+    if (referableKindsByStruct.has(id)) return referableKindsByStruct.get(id) !== undefined;
+    referableKindsByStruct.set(id, undefined);
     const all = types.fieldsOf(ref);
     const skipped = isReference ? identityFields : ["metadata", "status"];
-    const changed = all.flatMap((field) => {
-      const input = skipped.includes(field.name) ? undefined : inputOf(ref, field.name, field.type);
+    const widenedFields = all.flatMap((field) => {
+      const input = skipped.includes(field.name) ? undefined : inputTypeOf(ref, field.name, field.type);
       return input === undefined ? [] : [{ field, input }];
     });
-    if (changed.length === 0) return false;
+    if (widenedFields.length === 0) return false;
     // In a union such as a filter, `type` names the field that is set. If that field is a reference, a construct alone
     // is enough.
     const members = (types.valuesOf(all.find(({ name }) => name === "type")?.type) ?? []).flatMap((type) =>
-      changed
+      widenedFields
         .filter(({ field, input }) => field.name.toLowerCase() === type.toLowerCase() && input.kinds !== undefined)
         .map(({ field, input }) => ({ type, field: field.name, kinds: input.kinds ?? [] })),
     );
-    structs.set(
+    referableKindsByStruct.set(
       id,
       members.flatMap(({ kinds }) => kinds),
     );
-    const plain = plainName(ref.module, ref);
-    const fields = changed.map(({ field, input }) => `${propertyName(field.name)}: ${input.shape}`).join(", ");
+    const apiType = apiTypeName(ref.module, ref);
+    const fields = widenedFields.map(({ field, input }) => `${propertyName(field.name)}: ${input.shape}`).join(", ");
     const shape = `{ form: "struct", fields: { ${fields} }${members.length > 0 ? `, members: ${JSON.stringify(members)}` : ""} }`;
     const released = releasedFieldOf(ref.module, ref.name);
     const [optional, required] = released?.isOptionalInput ? [released.field] : [undefined, released?.field];
     const retyped = [
-      ...changed.map(({ field, input }) => ({ field, type: input.type })),
+      ...widenedFields.map(({ field, input }) => ({ field, type: input.type })),
       ...all
         .filter(({ name }) => name === optional)
-        .map((field) => ({ field, type: `${plain}[${literal(field.name)}]` })),
+        .map((field) => ({ field, type: `${apiType}[${literal(field.name)}]` })),
     ];
     const properties = retyped.map(({ field, type }) => ({
       ...property(field.name, type),
       hasQuestionToken: field.optional && field.name !== required,
-      docs: docsOf(summaryOf(field.doc), field.default === undefined ? [] : [defaultTag(field.default)]),
+      docs: docsOf(firstParagraphOf(field.doc), field.default === undefined ? [] : [defaultTag(field.default)]),
     }));
     statements.set(ref.module, [
       ...(statements.get(ref.module) ?? []),
       {
-        ...interfaceOf(ref.name, properties, summaryOf(types.get(ref)?.doc)),
-        extends: [`Omit<${plain}, ${unionOf(retyped.map(({ field }) => field.name))}>`],
+        ...interfaceOf(ref.name, properties, firstParagraphOf(types.get(ref)?.doc)),
+        extends: [`Omit<${apiType}, ${unionOf(retyped.map(({ field }) => field.name))}>`],
       },
-      constant(ref.name, shape, "", `shapes.Struct<${ref.name}, ${plain}>`),
+      constant(ref.name, shape, "", `shapes.Struct<${ref.name}, ${apiType}>`),
     ]);
     return true;
   }
 
-  function inputOf(owner: NamedTypeRef, name: string, ref: TypeRef): InputType | undefined {
+  function inputTypeOf(owner: NamedTypeRef, name: string, ref: TypeRef): InputType | undefined {
     if (ref.kind === "array" || ref.kind === "map") {
-      const item = inputOf(owner, name, ref.elem);
+      const item = inputTypeOf(owner, name, ref.elem);
       if (item === undefined) return undefined;
       return ref.kind === "array"
         ? { type: `readonly (${item.type})[]`, shape: item.shape }
         : { type: `{ readonly [key: string]: ${item.type} }`, shape: `{ form: "map", values: ${item.shape} }` };
     }
-    if (ref.kind !== "named") return scalarOf(name, ref.kind);
+    if (ref.kind !== "named") return scalarInputType(name, ref.kind);
     if (/(Duration|Interval)$/.test(ref.name) && types.get(ref)?.alias?.kind === "string")
       return { type: "string | cdk8s.Duration", shape: '{ form: "duration" }' };
     if (ref.name === "Quantity") return { type: "string | cdk8s.Size", shape: '{ form: "quantity" }' };
     const { alias, struct } = types.get(ref) ?? {};
-    if (alias !== undefined) return inputOf(owner, name, alias);
-    return struct === undefined ? undefined : (referenceOf(owner, name, ref) ?? structOf(owner, ref));
+    if (alias !== undefined) return inputTypeOf(owner, name, alias);
+    return struct === undefined ? undefined : (referenceInputType(owner, name, ref) ?? structInputType(owner, ref));
   }
 
-  function structOf({ module: from }: NamedTypeRef, ref: NamedTypeRef): InputType | undefined {
+  function structInputType({ module: from }: NamedTypeRef, ref: NamedTypeRef): InputType | undefined {
     if (!emitStruct(ref, false)) return undefined;
-    const name = inputName(from, ref);
-    const kinds = structs.get(`${ref.module} ${ref.name}`) ?? [];
+    const name = inputTypeName(from, ref);
+    const kinds = referableKindsByStruct.get(`${ref.module} ${ref.name}`) ?? [];
     return { type: kinds.length === 0 ? name : `${name} | shapes.Member<${name}, ${unionOf(kinds)}>`, shape: name };
   }
 
-  function referenceOf(owner: NamedTypeRef, name: string, ref: NamedTypeRef): InputType | undefined {
+  function referenceInputType(owner: NamedTypeRef, name: string, ref: NamedTypeRef): InputType | undefined {
     const fields = types.fieldsOf(ref);
     const [kind, port] = ["kind", "port"].map((member) => fields.find((field) => field.name === member));
     const members = fields.map((field) => field.name);
     const listedKinds = types.valuesOf(kind?.type);
-    const found = kindsOfStruct({ owner: owner.name, name, type: ref.name, members, listedKinds }, known);
+    const found = referencedKindsOf({ owner: owner.name, name, type: ref.name, members, listedKinds }, knownKinds);
     if (found === undefined) return undefined;
     const kinds = found === "any" ? undefined : found;
     // The target of a policy is in the policy's namespace, and is written with its kind.
@@ -159,7 +162,7 @@ export function emitInputs(model: ApiModel, up: string): EmittedInputs {
       port: hasPort ? (types.fieldsOf(port.type).length > 0 ? "object" : "number") : undefined,
     };
     const hasInput = emitStruct(ref, true);
-    const own = hasInput ? inputName(owner.module, ref) : plainName(owner.module, ref);
+    const own = hasInput ? inputTypeName(owner.module, ref) : apiTypeName(owner.module, ref);
     return {
       type: `shapes.Reference<${own}, ${kinds === undefined ? "string" : unionOf(kinds)}>`,
       shape: hasInput ? `{ ...${JSON.stringify(shape)}, struct: ${own} }` : JSON.stringify(shape),
@@ -171,7 +174,7 @@ export function emitInputs(model: ApiModel, up: string): EmittedInputs {
     if (source !== "kubernetes") emitStruct({ kind: "named", module, name: kind }, false);
 
   const print = (module: string, own: readonly SourceStatement[]) => {
-    const shapes = `${"../".repeat(module.split("/").length)}${up}/shapes.ts`;
+    const shapes = `${"../".repeat(module.split("/").length)}${sourcesPath}/shapes.ts`;
     return printSource([
       ...(JSON.stringify(own).includes("| cdk8s.")
         ? [importFrom("cdk8s", { isTypeOnly: true, namespaceImport: "cdk8s" })]
@@ -183,16 +186,16 @@ export function emitInputs(model: ApiModel, up: string): EmittedInputs {
   };
   return {
     files: new Map([...statements].map(([module, own]) => [`inputs/${module}.ts`, print(module, own)])),
-    has: (module, name) => structs.get(`${module} ${name}`) !== undefined,
+    has: (module, name) => referableKindsByStruct.get(`${module} ${name}`) !== undefined,
   };
 }
 
-function scalarOf(field: string, type: TypeRef["kind"]): InputType | undefined {
+function scalarInputType(field: string, type: TypeRef["kind"]): InputType | undefined {
   if (type === "number" && /Seconds$|^maxAge$/.test(field))
     return { type: "number | cdk8s.Duration", shape: '{ form: "seconds" }' };
   if (type === "number" && /(^(min|max)|[bB]uffer|[bB]ody)Size$|Bytes$/.test(field))
     return { type: "number | cdk8s.Size", shape: '{ form: "bytes" }' };
-  const kind = type === "string" ? kindOfName(field) : undefined;
+  const kind = type === "string" ? kindNamedByField(field) : undefined;
   if (kind === undefined) return undefined;
   return { type: `string | shapes.Referable<${literal(kind)}>`, shape: `{ form: "name", kinds: [${literal(kind)}] }` };
 }

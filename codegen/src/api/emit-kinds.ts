@@ -42,7 +42,7 @@ export type KindVersion = {
 /** The module `kinds`: a table of all kinds, and the interface of each by its id. */
 export const emitKinds = (kinds: readonly ApiKind[]): readonly SourceStatement[] => {
   const modules = [...new Set(kinds.map((kind) => kind.module))].toSorted();
-  const entries = kinds.map((kind) => `${kind.kind}: ${entry(kind)}`);
+  const entries = kinds.map((kind) => `${kind.kind}: ${kindInfoSource(kind)}`);
   const interfaces = kinds.map(({ kind, module }) => property(kind, `${importAliasOf(module)}.${kind}`));
   const table = multilineLiteral("{", entries, "} as const satisfies { readonly [id: string]: KindInfo }");
   return [
@@ -55,7 +55,7 @@ export const emitKinds = (kinds: readonly ApiKind[]): readonly SourceStatement[]
   ];
 };
 
-const entry = (kind: ApiKind): string => {
+const kindInfoSource = (kind: ApiKind): string => {
   const info = {
     id: kind.kind,
     group: kind.group,
@@ -73,15 +73,15 @@ const entry = (kind: ApiKind): string => {
     ...(kind.channel === undefined ? {} : { channel: kind.channel }),
     versions: kind.versions.map(({ name, served, storage, deprecated }) => ({ name, served, storage, deprecated })),
   };
-  return valueText(info);
+  return toSourceText(info);
 };
 
 /** Formats plain data as TypeScript. */
-const valueText = (value: unknown): string => {
-  if (Array.isArray(value)) return `[${value.map(valueText).join(", ")}]`;
+const toSourceText = (value: unknown): string => {
+  if (Array.isArray(value)) return `[${value.map(toSourceText).join(", ")}]`;
   if (typeof value === "object" && value !== null) {
     return `{ ${Object.entries(value)
-      .map(([key, item]) => `${key}: ${valueText(item)}`)
+      .map(([key, item]) => `${key}: ${toSourceText(item)}`)
       .join(", ")} }`;
   }
   if (typeof value === "string" || typeof value === "number" || typeof value === "boolean") return literal(value);

@@ -1,4 +1,4 @@
-import { constant, importTypes, parsedJson, type SourceStatement, typeAlias, unionOf } from "./source.ts";
+import { constant, importTypes, jsonParseExpression, type SourceStatement, typeAlias, unionOf } from "./source.ts";
 
 type SchemasByKind = { readonly [kind: string]: unknown };
 
@@ -13,13 +13,13 @@ export const emitSchemas = (schemas: SchemasByKind, overlaid: SchemasByKind = {}
   ),
   constant(
     "schemas",
-    parsedJson(sorted(schemas)),
+    jsonParseExpression(sorted(schemas)),
     "Schemas by the id of the kind, in the version of the table of kinds; for the Gateway API, of the experimental channel.",
     "{ readonly [Name in SchemaKindName]: Schema }",
   ),
   constant(
     "overlaySchemas",
-    parsedJson(sorted(overlaid)),
+    jsonParseExpression(sorted(overlaid)),
     "Schemas of the kinds that the overlay of the Gateway API's types changes.",
     "{ readonly [Name in SchemaKindName]?: Schema }",
   ),

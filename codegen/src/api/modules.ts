@@ -19,7 +19,11 @@ export type PackageRequest = {
   readonly schemas?: readonly string[];
 };
 
-const gateway = (name: string, path: string, channel: "standard" | "experimental" = "standard"): PackageRequest => ({
+const gatewayApiPackage = (
+  name: string,
+  path: string,
+  channel: "standard" | "experimental" = "standard",
+): PackageRequest => ({
   name,
   package: `sigs.k8s.io/gateway-api/${path}`,
   source: "gateway",
@@ -27,7 +31,11 @@ const gateway = (name: string, path: string, channel: "standard" | "experimental
   channel,
 });
 
-const kubernetes = (name: string, roots: readonly string[], more: Partial<PackageRequest> = {}): PackageRequest => ({
+const kubernetesPackage = (
+  name: string,
+  roots: readonly string[],
+  more: Partial<PackageRequest> = {},
+): PackageRequest => ({
   name,
   package: `k8s.io/api/${name}`,
   roots,
@@ -36,7 +44,7 @@ const kubernetes = (name: string, roots: readonly string[], more: Partial<Packag
   ...more,
 });
 
-const multicluster = (version: string): PackageRequest => ({
+const multiclusterPackage = (version: string): PackageRequest => ({
   name: `multicluster/${version}`,
   package: `sigs.k8s.io/mcs-api/pkg/apis/${version}`,
   roots: ["ServiceImport"],
@@ -75,35 +83,35 @@ export const modules: readonly PackageRequest[] = [
     source: "istio",
     kinds: true,
   },
-  gateway("gateway/v1", "apis/v1"),
-  gateway("gateway/v1beta1", "apis/v1beta1"),
-  gateway("gateway/v1alpha3", "apis/v1alpha3"),
-  gateway("gateway/v1alpha2", "apis/v1alpha2"),
-  gateway("gateway-x/v1alpha1", "apisx/v1alpha1", "experimental"),
-  multicluster("v1beta1"),
-  multicluster("v1alpha1"),
+  gatewayApiPackage("gateway/v1", "apis/v1"),
+  gatewayApiPackage("gateway/v1beta1", "apis/v1beta1"),
+  gatewayApiPackage("gateway/v1alpha3", "apis/v1alpha3"),
+  gatewayApiPackage("gateway/v1alpha2", "apis/v1alpha2"),
+  gatewayApiPackage("gateway-x/v1alpha1", "apisx/v1alpha1", "experimental"),
+  multiclusterPackage("v1beta1"),
+  multiclusterPackage("v1alpha1"),
   {
     name: "inference/v1",
     package: "sigs.k8s.io/gateway-api-inference-extension/api/v1",
     source: "inference",
     kinds: true,
   },
-  kubernetes(
+  kubernetesPackage(
     "core/v1",
     ["ConfigMap", "Event", "Namespace", "Node", "PersistentVolumeClaim", "Pod", "Secret", "Service", "ServiceAccount"],
     { schemas: ["ConfigMap", "Namespace", "Secret", "Service"] },
   ),
-  kubernetes("apps/v1", ["DaemonSet", "Deployment"], { group: "apps" }),
-  kubernetes("autoscaling/v2", ["HorizontalPodAutoscaler"], { group: "autoscaling" }),
-  kubernetes("policy/v1", ["PodDisruptionBudget"], { group: "policy" }),
-  kubernetes("discovery/v1", ["EndpointSlice"], { schemas: ["EndpointSlice"] }),
-  kubernetes("certificates/v1", ["CertificateSigningRequest", "ClusterTrustBundle"], {
+  kubernetesPackage("apps/v1", ["DaemonSet", "Deployment"], { group: "apps" }),
+  kubernetesPackage("autoscaling/v2", ["HorizontalPodAutoscaler"], { group: "autoscaling" }),
+  kubernetesPackage("policy/v1", ["PodDisruptionBudget"], { group: "policy" }),
+  kubernetesPackage("discovery/v1", ["EndpointSlice"], { schemas: ["EndpointSlice"] }),
+  kubernetesPackage("certificates/v1", ["CertificateSigningRequest", "ClusterTrustBundle"], {
     schemas: ["ClusterTrustBundle"],
   }),
-  kubernetes("certificates/v1beta1", ["ClusterTrustBundle"]),
-  kubernetes("coordination/v1", ["Lease"]),
-  kubernetes("admission/v1", ["AdmissionReview"], { kinds: false }),
-  kubernetes("authentication/v1", ["UserInfo"], { kinds: false }),
+  kubernetesPackage("certificates/v1beta1", ["ClusterTrustBundle"]),
+  kubernetesPackage("coordination/v1", ["Lease"]),
+  kubernetesPackage("admission/v1", ["AdmissionReview"], { kinds: false }),
+  kubernetesPackage("authentication/v1", ["UserInfo"], { kinds: false }),
 ];
 
 export type ApitypesRequest = {
@@ -131,8 +139,8 @@ export const request: ApitypesRequest = {
  */
 export const overlayName = "cluster-trust-bundle-ref";
 
-const overlaid = (name: string, path: string, roots: readonly string[]): PackageRequest => ({
-  ...gateway(`${overlayName}/${name}`, path),
+const overlayPackage = (name: string, path: string, roots: readonly string[]): PackageRequest => ({
+  ...gatewayApiPackage(`${overlayName}/${name}`, path),
   roots,
 });
 
@@ -140,9 +148,9 @@ const overlaid = (name: string, path: string, roots: readonly string[]): Package
 export const overlayRequest: ApitypesRequest = {
   modules: [
     ...modules.filter(({ name }) => name === request.scalars),
-    overlaid("gateway/v1", "apis/v1", ["BackendTLSPolicy", "Gateway"]),
-    overlaid("gateway/v1beta1", "apis/v1beta1", ["Gateway"]),
-    overlaid("gateway/v1alpha3", "apis/v1alpha3", ["BackendTLSPolicy"]),
+    overlayPackage("gateway/v1", "apis/v1", ["BackendTLSPolicy", "Gateway"]),
+    overlayPackage("gateway/v1beta1", "apis/v1beta1", ["Gateway"]),
+    overlayPackage("gateway/v1alpha3", "apis/v1alpha3", ["BackendTLSPolicy"]),
   ],
   bundle: "sigs.k8s.io/gateway-api/pkg/consts",
   overlay: "overlays/clustertrustbundleref",

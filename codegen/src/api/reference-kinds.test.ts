@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { kindOfName, kindsOfStruct } from "./reference-kinds.ts";
+import { kindNamedByField, referencedKindsOf } from "./reference-kinds.ts";
 
 describe("the kinds of a new field", () => {
   const known = ["Secret", "Service", "ServiceAccount", "ConfigMap"];
   const kindsOf = (name: string, type: string, members: readonly string[], listedKinds?: readonly string[]) =>
-    kindsOfStruct({ owner: "NewSpec", name, type, members, listedKinds }, known);
+    referencedKindsOf({ owner: "NewSpec", name, type, members, listedKinds }, known);
 
   it("come from the enum of its kind, or from its name or type", () => {
     assert.deepEqual(kindsOf("source", "Source", ["kind", "name"], ["Secret", "ConfigMap"]), ["Secret", "ConfigMap"]);
@@ -13,7 +13,7 @@ describe("the kinds of a new field", () => {
     assert.deepEqual(kindsOf("tokenSecretRef", "Local", ["name"]), ["Secret"]);
     assert.deepEqual(kindsOf("pageFrom", "ConfigMapKeyReference", ["name", "key"]), ["ConfigMap"]);
     assert.deepEqual(kindsOf("backendRef", "Callout", ["name", "port"]), ["Service"]);
-    assert.deepEqual(["pullSecrets", "luaNamespaces", "metadataNamespace"].map(kindOfName), [
+    assert.deepEqual(["pullSecrets", "luaNamespaces", "metadataNamespace"].map(kindNamedByField), [
       "Secret",
       "Namespace",
       undefined,

@@ -41,13 +41,16 @@ export type StructField = {
 };
 
 /** The longest kind that a name ends with, so that `serviceAccount` is not mistaken for a Service. */
-const kindAtEnd = (name: string, known: readonly string[]): string | undefined =>
-  known
+const kindAtEnd = (name: string, knownKinds: readonly string[]): string | undefined =>
+  knownKinds
     .filter((kind) => name.endsWith(kind) || name.toLowerCase() === kind.toLowerCase())
     .toSorted((left, right) => right.length - left.length)[0];
 
 /** The kinds that a field refers to: `"any"` if it can name every kind, and undefined if it is not a reference. */
-export function kindsOfStruct(field: StructField, known: readonly string[]): readonly string[] | "any" | undefined {
+export function referencedKindsOf(
+  field: StructField,
+  knownKinds: readonly string[],
+): readonly string[] | "any" | undefined {
   const { owner, name, type, members, listedKinds } = field;
   const [hasKind, hasName, hasNamespace] = ["kind", "name", "namespace"].map((member) => members.includes(member));
   if (!hasName && !(hasKind && hasNamespace)) return undefined;
@@ -55,8 +58,8 @@ export function kindsOfStruct(field: StructField, known: readonly string[]): rea
   if (listed !== undefined) return hasKind ? listed : listed.slice(0, 1);
   if (hasKind) return "any";
   const named =
-    kindAtEnd(name.replace(/(Key)?Refs?$/, ""), known) ??
-    (type.endsWith("Reference") ? kindAtEnd(type.replace(/(Key|Entry)?Reference$/, ""), known) : undefined);
+    kindAtEnd(name.replace(/(Key)?Refs?$/, ""), knownKinds) ??
+    (type.endsWith("Reference") ? kindAtEnd(type.replace(/(Key|Entry)?Reference$/, ""), knownKinds) : undefined);
   if (named !== undefined) return [named];
   if (!hasNamespace && !/(Refs?|From)$/.test(name)) return undefined;
   throw new CodegenError(
@@ -65,7 +68,7 @@ export function kindsOfStruct(field: StructField, known: readonly string[]): rea
 }
 
 /** The kind of the object whose bare name a string field holds, as `gatewayClassName` does. */
-export function kindOfName(field: string): string | undefined {
+export function kindNamedByField(field: string): string | undefined {
   if (/Secrets?$|^secretName$/.test(field)) return "Secret";
   if (/^(root)?namespace$|namespaces$/i.test(field)) return "Namespace";
   return { gatewayClassName: "GatewayClass", claimName: "PersistentVolumeClaim" }[field];

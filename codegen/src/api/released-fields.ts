@@ -43,10 +43,10 @@ export const releasedFieldOf = (module: string, type: string): ReleasedField | u
 
 export const withReleasedFields = (module: ApiModule): ApiModule => ({
   ...module,
-  types: module.types.flatMap((type) => withVariant(module.name, type)),
+  types: module.types.flatMap((type) => splitIntoVariants(module.name, type)),
 });
 
-function withVariant(module: string, type: ApiType): readonly ApiType[] {
+function splitIntoVariants(module: string, type: ApiType): readonly ApiType[] {
   const { name, struct } = type;
   const row = releasedFieldOf(module, name);
   if (row === undefined || struct === undefined) return [type];

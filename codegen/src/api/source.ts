@@ -107,4 +107,4 @@ export const multilineLiteral = (open: string, members: readonly string[], close
  * Source text that parses a value from one JSON string. That loads fastest: the compiler sees one token, and JSON.parse
  * is faster than an object literal.
  */
-export const parsedJson = (value: unknown): string => `JSON.parse(${literal(JSON.stringify(value))})`;
+export const jsonParseExpression = (value: unknown): string => `JSON.parse(${literal(JSON.stringify(value))})`;

@@ -54,7 +54,7 @@ const verifyReferences = (
   for (const declaration of source.getImportDeclarations()) {
     const specifier = declaration.getModuleSpecifierValue();
     const file = path.join(folder, specifier).slice(1);
-    const names = exported.get(file) ?? handWritten.get(specifier);
+    const names = exported.get(file) ?? handWrittenExports.get(specifier);
     if (names === undefined) {
       report(declaration, `${file} is imported but was not written`);
       continue;
@@ -65,7 +65,7 @@ const verifyReferences = (
       if (!names.has(named.getName())) report(named, `${file} has no ${named.getName()}`);
     }
   }
-  const own = exported.get(source.getFilePath().slice(1));
+  const declaredTypes = exported.get(source.getFilePath().slice(1));
   const imported = new Set(
     source.getImportDeclarations().flatMap((line) => line.getNamedImports().map((name) => name.getName())),
   );
@@ -75,7 +75,12 @@ const verifyReferences = (
       if (targets.get(namespace)?.has(name) !== true) report(node, `${namespace}.${name} is not exported`);
     } else if (node.isKind(SyntaxKind.TypeReference) && !node.getTypeName().isKind(SyntaxKind.QualifiedName)) {
       const name = node.getTypeName().getText();
-      if (own?.has(name) !== true && !imported.has(name) && !builtIn.has(name) && !isParameter(node, name)) {
+      if (
+        declaredTypes?.has(name) !== true &&
+        !imported.has(name) &&
+        !builtInTypeNames.has(name) &&
+        !isMappedTypeParameter(node, name)
+      ) {
         report(node, `${name} is not declared`);
       }
     }
@@ -83,11 +88,13 @@ const verifyReferences = (
 };
 
 /** Hand-written modules that generated files import. The compiler checks that they exist. */
-const handWritten: ReadonlyMap<string, ReadonlySet<string>> = new Map([["../../schema/index.ts", new Set(["Schema"])]]);
+const handWrittenExports: ReadonlyMap<string, ReadonlySet<string>> = new Map([
+  ["../../schema/index.ts", new Set(["Schema"])],
+]);
 
-const builtIn = new Set(["Extract", "const"]);
+const builtInTypeNames = new Set(["Extract", "const"]);
 
-const isParameter = (node: Node, name: string) =>
+const isMappedTypeParameter = (node: Node, name: string) =>
   node
     .getAncestors()
     .some((ancestor) => ancestor.isKind(SyntaxKind.MappedType) && ancestor.getTypeParameter().getName() === name);

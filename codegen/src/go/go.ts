@@ -38,7 +38,7 @@ export const runWithGo = (
       options.report?.(line);
     });
     child.on("error", (error: NodeJS.ErrnoException) => {
-      reject(error.code === "ENOENT" ? new CodegenError(missing(command)) : error);
+      reject(error.code === "ENOENT" ? new CodegenError(notFoundMessage(command)) : error);
     });
     child.on("close", (exitCode) => {
       resolve({ exitCode: exitCode ?? 1, stdout: stdout.join(""), stderr: stderr.join("\n") });
@@ -48,7 +48,7 @@ export const runWithGo = (
     child.stdin.end(options.input ?? "");
   });
 
-const missing = (command: string) =>
+const notFoundMessage = (command: string) =>
   command === "go"
     ? `Go was not found. The API types are read from Go sources: install Go 1.26 or newer (https://go.dev/dl/); it fetches ${goToolchain} by itself.`
     : `${command} was not found.`;

@@ -13,7 +13,7 @@ import { cacheFolder, root } from "../root.ts";
 import { CodegenError } from "../step.ts";
 
 const envoyModule = "github.com/envoyproxy/go-control-plane/envoy";
-const pins = join(root, "crd-types/go");
+const pinningModuleFolder = join(root, "crd-types/go");
 const binary = join(cacheFolder, "bin/descriptors");
 
 /**
@@ -22,7 +22,7 @@ const binary = join(cacheFolder, "bin/descriptors");
  */
 export async function readDescriptors(file: string, report: (line: string) => void): Promise<FileDescriptorSet> {
   await buildGoCommand(join(root, "codegen/go"), "descriptors", binary, report);
-  const args = ["-pins", pins, "-module", envoyModule, "-out", file];
+  const args = ["-pins", pinningModuleFolder, "-module", envoyModule, "-out", file];
   const { exitCode, stdout, stderr } = await runWithGo(binary, args, { cwd: root });
   if (exitCode !== 0) throw new CodegenError(stderr);
   const set = fromBinary(FileDescriptorSetSchema, await readFile(file));
@@ -52,15 +52,15 @@ const toPlainText = (text: string) =>
 
 function addComments(file: FileDescriptorProto, comments: Comments): void {
   const byName = new Map(Object.entries(comments).map(([name, text]) => [normalizeName(name), toPlainText(text)]));
-  const at = (path: number[], text: string | undefined) =>
+  const commentLocation = (path: number[], text: string | undefined) =>
     text === undefined || text === "" ? [] : [{ path, leadingComments: text.replaceAll(/^/gm, " ") }];
-  const locations = (message: DescriptorProto, outer: string, path: number[]): ReturnType<typeof at> => {
+  const locations = (message: DescriptorProto, outer: string, path: number[]): ReturnType<typeof commentLocation> => {
     const type = outer + normalizeName(message.name);
     return [
-      ...at(path, byName.get(type)),
+      ...commentLocation(path, byName.get(type)),
       ...message.field.flatMap(({ name }, index) =>
         // The second lookup is for a field of a oneof, which Go wraps in a type named after the message and the field.
-        at(
+        commentLocation(
           [...path, fieldsOfMessage, index],
           byName.get(normalizeName(`${type}.${name}`)) ?? byName.get(normalizeName(`${type}${name}.${name}`)),
         ),

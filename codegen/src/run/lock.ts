@@ -3,7 +3,7 @@ import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** Runs `work` while holding a lock file. The lock of a dead process is ignored. */
-export const withLock = async <T>(file: string, waiting: (pid: number) => void, work: () => Promise<T>): Promise<T> => {
+export const withLock = async <T>(file: string, onWait: (pid: number) => void, work: () => Promise<T>): Promise<T> => {
   await mkdir(path.dirname(file), { recursive: true });
   let hasReported = false;
   while (!(await tryLock(file))) {
@@ -12,7 +12,7 @@ export const withLock = async <T>(file: string, waiting: (pid: number) => void, 
       await rm(file, { force: true });
       continue;
     }
-    if (!hasReported && holder > 0) waiting(holder);
+    if (!hasReported && holder > 0) onWait(holder);
     hasReported ||= holder > 0;
     await sleep(100);
   }

@@ -1,4 +1,4 @@
-import { complete, file } from "../entry.ts";
+import { file, withParentFolders } from "../entry.ts";
 import { blobPath, layoutFiles, readBlob, readImage } from "../layout.ts";
 import type { Architecture } from "../platform.ts";
 import { writeTar } from "./tar.ts";
@@ -19,5 +19,5 @@ export async function imageArchive(
   const texts = { ...layoutFiles([{ ...manifest, annotations }]), "manifest.json": JSON.stringify(forDocker) };
   const entries = Object.entries(texts).map(([path, text]) => file(path, text));
   for (const part of [manifest, config, ...layers]) entries.push(file(blobPath(part), await readBlob(layout, part)));
-  return writeTar(complete(entries));
+  return writeTar(withParentFolders(entries));
 }

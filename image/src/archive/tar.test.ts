@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import { readFile, readlink, stat, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
-import { complete, type Entry, file, folder, link } from "../entry.ts";
+import { type Entry, file, folder, link, withParentFolders } from "../entry.ts";
 import { ImageError } from "../image-error.ts";
 import { readTar, writeTar } from "./tar.ts";
 
@@ -34,7 +34,7 @@ describe("tar archives", () => {
   });
 
   it("are readable by other tools", async () => {
-    await writeFile(path.join(work, "it.tar"), writeTar(complete(entries)));
+    await writeFile(path.join(work, "it.tar"), writeTar(withParentFolders(entries)));
     tar("-xpf", "it.tar");
     assert.equal(await readFile(path.join(work, long), "utf8"), "deep");
     assert.equal(await readlink(path.join(work, "b")), `/${long}`);
@@ -45,7 +45,7 @@ describe("tar archives", () => {
   });
 
   it("from other tools are readable, with long names and hard links", async () => {
-    await writeFile(path.join(work, "it.tar"), writeTar(complete(entries)));
+    await writeFile(path.join(work, "it.tar"), writeTar(withParentFolders(entries)));
     tar("-xpf", "it.tar");
     spawnSync("ln", ["a/program", "z-second"], { cwd: work });
     // The tar of a Mac has another name for GNU's format.
@@ -78,7 +78,7 @@ describe("tar archives", () => {
 
 describe("the entries of an image", () => {
   it("are sorted and distinct, and include parent folders", () => {
-    const all = complete([file("b/c/d", "old"), file("a", ""), file("b/c/d", "new"), folder("b", 0o700)]);
+    const all = withParentFolders([file("b/c/d", "old"), file("a", ""), file("b/c/d", "new"), folder("b", 0o700)]);
     assert.deepEqual(
       plain(all).map((entry) => [entry.path, entry.mode, entry.kind === "file" ? entry.content : entry.kind]),
       [

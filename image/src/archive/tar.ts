@@ -4,7 +4,7 @@ import type { Entry } from "../entry.ts";
 import { ImageError } from "../image-error.ts";
 
 const blockSize = 512;
-const typeOf = { file: "0", folder: "5", link: "2" } as const;
+const typeFlags = { file: "0", folder: "5", link: "2" } as const;
 
 /** An archive of entries, in their order. */
 export function writeTar(entries: readonly Entry[]): Buffer {
@@ -22,35 +22,35 @@ function blocksOf(entry: Entry): readonly Uint8Array[] {
   // A path or link target that does not fit in the header goes into a PAX record before it. Readers then ignore the
   // header's value.
   const records = [
-    ...(fits(path) ? [] : [record("path", path)]),
-    ...(fits(target) ? [] : [record("linkpath", target)]),
+    ...(fitsInHeader(path) ? [] : [paxRecord("path", path)]),
+    ...(fitsInHeader(target) ? [] : [paxRecord("linkpath", target)]),
   ].join("");
-  const shortPath = fits(path) ? path : `long/${entry.path.slice(-60).replaceAll(/[^\x21-\x7e]/g, "_")}`;
-  const own = header({
+  const shortPath = fitsInHeader(path) ? path : `long/${entry.path.slice(-60).replaceAll(/[^\x21-\x7e]/g, "_")}`;
+  const entryHeader = headerBlock({
     path: shortPath,
     mode: entry.mode,
     size: content.length,
-    type: typeOf[entry.kind],
-    target: fits(target) ? target : "",
+    type: typeFlags[entry.kind],
+    target: fitsInHeader(target) ? target : "",
   });
-  const blocks = [own, ...padded(content)];
+  const blocks = [entryHeader, ...padToBlocks(content)];
   if (records === "") return blocks;
   const extra = Buffer.from(records);
-  const extraHeader = header({ path: "pax", mode: 0o644, size: extra.length, type: "x", target: "" });
-  return [extraHeader, ...padded(extra), ...blocks];
+  const extraHeader = headerBlock({ path: "pax", mode: 0o644, size: extra.length, type: "x", target: "" });
+  return [extraHeader, ...padToBlocks(extra), ...blocks];
 }
 
-const fits = (name: string): boolean => Buffer.byteLength(name) <= 100 && /^[\x20-\x7e]*$/.test(name);
+const fitsInHeader = (name: string): boolean => Buffer.byteLength(name) <= 100 && /^[\x20-\x7e]*$/.test(name);
 
 /** A record of an extended header: `LENGTH KEY=VALUE\n`, where the length counts itself. */
-function record(key: string, value: string): string {
+function paxRecord(key: string, value: string): string {
   const rest = Buffer.byteLength(` ${key}=${value}\n`);
   let length = rest;
   while (String(length).length + rest !== length) length = String(length).length + rest;
   return `${length} ${key}=${value}\n`;
 }
 
-const padded = (content: Uint8Array): readonly Uint8Array[] => {
+const padToBlocks = (content: Uint8Array): readonly Uint8Array[] => {
   const rest = content.length % blockSize;
   return rest === 0 ? [content] : [content, Buffer.alloc(blockSize - rest)];
 };
@@ -63,7 +63,7 @@ type Header = {
   readonly target: string;
 };
 
-function header({ path, mode, size, type, target }: Header): Buffer {
+function headerBlock({ path, mode, size, type, target }: Header): Buffer {
   const block = Buffer.alloc(blockSize);
   const octal = (value: number, digits: number) => `${value.toString(8).padStart(digits, "0")}\0`;
   block.write(path, 0);
@@ -89,14 +89,14 @@ export function readTar(archive: Uint8Array): Entry[] {
   for (let at = 0; at + blockSize <= bytes.length; ) {
     const block = bytes.subarray(at, at + blockSize);
     if (block.every((byte) => byte === 0)) break;
-    const size = number(block, 124, 12);
+    const size = readOctal(block, 124, 12);
     const content = bytes.subarray(at + blockSize, at + blockSize + size);
     if (content.length < size) throw new ImageError("an archive ends in the middle of a file");
     at += blockSize + Math.ceil(size / blockSize) * blockSize;
     const type = String.fromCharCode(block[156] ?? 0);
-    if (type === "x") extra = { ...extra, ...readRecords(content) };
-    else if (type === "L") extra = { ...extra, path: text(content, 0, size) };
-    else if (type === "K") extra = { ...extra, linkpath: text(content, 0, size) };
+    if (type === "x") extra = { ...extra, ...readPaxRecords(content) };
+    else if (type === "L") extra = { ...extra, path: readString(content, 0, size) };
+    else if (type === "K") extra = { ...extra, linkpath: readString(content, 0, size) };
     else if (type !== "g") {
       const entry = readEntry(block, type, content, extra, entries);
       if (entry !== undefined) entries.push(entry);
@@ -113,13 +113,13 @@ function readEntry(
   extra: { readonly path?: string; readonly linkpath?: string },
   before: readonly Entry[],
 ): Entry | undefined {
-  const prefix = text(block, 257, 5) === "ustar" && block[262] === 0 ? text(block, 345, 155) : "";
-  const name = extra.path ?? (prefix === "" ? text(block, 0, 100) : `${prefix}/${text(block, 0, 100)}`);
+  const prefix = readString(block, 257, 5) === "ustar" && block[262] === 0 ? readString(block, 345, 155) : "";
+  const name = extra.path ?? (prefix === "" ? readString(block, 0, 100) : `${prefix}/${readString(block, 0, 100)}`);
   const path = name.replace(/^(\.?\/)+/, "").replace(/\/+$/, "");
   if (path.split("/").includes(".."))
     throw new ImageError(`an archive holds ${name}, which points outside of the archive`);
-  const target = extra.linkpath ?? text(block, 157, 100);
-  const mode = number(block, 100, 8) & 0o7777;
+  const target = extra.linkpath ?? readString(block, 157, 100);
+  const mode = readOctal(block, 100, 8) & 0o7777;
   if (path === "" || path === ".") return undefined;
   if (type === "0" || type === "\0") return { kind: "file", path, mode, content };
   if (type === "5") return { kind: "folder", path, mode };
@@ -131,7 +131,7 @@ function readEntry(
   return same?.kind === "file" ? { ...same, path } : undefined;
 }
 
-function readRecords(content: Buffer): { path?: string; linkpath?: string } {
+function readPaxRecords(content: Buffer): { path?: string; linkpath?: string } {
   const found: { path?: string; linkpath?: string } = {};
   for (let at = 0; at < content.length; ) {
     const space = content.indexOf(" ", at);
@@ -147,11 +147,11 @@ function readRecords(content: Buffer): { path?: string; linkpath?: string } {
   return found;
 }
 
-function text(bytes: Buffer, from: number, length: number): string {
+function readString(bytes: Buffer, from: number, length: number): string {
   const field = bytes.subarray(from, from + length);
   const end = field.indexOf(0);
   return field.toString("utf8", 0, end < 0 ? field.length : end);
 }
 
-const number = (bytes: Buffer, from: number, length: number): number =>
-  Number.parseInt(text(bytes, from, length).trim() || "0", 8);
+const readOctal = (bytes: Buffer, from: number, length: number): number =>
+  Number.parseInt(readString(bytes, from, length).trim() || "0", 8);

@@ -8,11 +8,11 @@ import { needProgram } from "../../../test/support/needs.ts";
 import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { writeTar } from "../archive/tar.ts";
 import { sha256 } from "../download.ts";
-import { complete, type Entry, file } from "../entry.ts";
+import { type Entry, file, withParentFolders } from "../entry.ts";
 import { NoDebianError } from "../image-error.ts";
-import { type DebianOptions, debianSystem } from "./debian-layer.ts";
+import { buildDebianSystem, type DebianOptions } from "./debian-layer.ts";
 import { type Pin, readPins } from "./pins.ts";
-import { parseShown } from "./update-pins.ts";
+import { parseAptCacheShow } from "./update-pins.ts";
 
 /** A package as Debian has them, with members that are compressed differently. */
 function makeDeb(entries: readonly Entry[], compression: "gz" | "xz" = "gz"): Buffer {
@@ -31,7 +31,7 @@ function makeDeb(entries: readonly Entry[], compression: "gz" | "xz" = "gz"): Bu
     Buffer.from("!<arch>\n"),
     member("debian-binary", Buffer.from("2.0\n")),
     member("control.tar.gz", gzipSync(writeTar([file("control", "Package: it\n")]))),
-    member(`data.tar.${compression}`, compress(writeTar(complete(entries)))),
+    member(`data.tar.${compression}`, compress(writeTar(withParentFolders(entries)))),
   ]);
 }
 
@@ -85,7 +85,7 @@ describe("the Debian layer", () => {
     report: () => undefined,
   });
   const entriesOf = async (pins: readonly Pin[], more: Partial<DebianOptions> = {}) =>
-    (await debianSystem({ ...optionsOf(pins), ...more })).entries;
+    (await buildDebianSystem({ ...optionsOf(pins), ...more })).entries;
   const pathsOf = (entries: readonly Entry[]) => entries.map(({ path: name }) => name);
 
   it("has libraries, licences, CA certificates and metadata for scanners", async () => {
@@ -133,7 +133,7 @@ describe("the Debian layer", () => {
   it("takes the newest packages if a pinned one is gone, and lists these", async () => {
     const old = { ...pin("libc6", makeDeb([])), version: "1-1", path: "pool/gone.deb" };
     const newest = [pin("libc6", makeDeb(library))];
-    const { packages, entries } = await debianSystem(optionsOf([old]), async () => newest);
+    const { packages, entries } = await buildDebianSystem(optionsOf([old]), async () => newest);
     assert.deepEqual(packages, newest);
     assert.ok(pathsOf(entries).includes("usr/lib/x86_64-linux-gnu/libc.so.6"));
   });
@@ -164,7 +164,7 @@ describe("the pins of Debian's packages", () => {
       "Package: ca-certificates\nVersion: 2~d\nFilename: pool/updates/main/c/c_2_all.deb\nSHA256: bb",
       "",
     ].join("\n\n");
-    assert.deepEqual(parseShown(shown), [
+    assert.deepEqual(parseAptCacheShow(shown), [
       { name: "libc6", version: "1", archive: "debian", path: "pool/main/g/glibc/libc6_1_amd64.deb", sha256: "aa" },
       {
         name: "ca-certificates",

@@ -30,7 +30,7 @@ export type DebianSystem = {
 };
 
 /** Mirrors remove a version of a package soon after it is superseded. */
-class ReplacedError extends NoDebianError {
+class SupersededPackageError extends NoDebianError {
   constructor(message: string) {
     super(message, "Build the Dockerfile, or use a mirror that keeps old versions: docs/contributing/image.md.");
   }
@@ -40,27 +40,27 @@ class ReplacedError extends NoDebianError {
  * Collects the pinned packages. If the mirror has replaced one of them, it takes the newest version of all, since only
  * those are sure to fit together.
  */
-export async function debianSystem(options: DebianOptions, findNewest = newestPins): Promise<DebianSystem> {
+export async function buildDebianSystem(options: DebianOptions, findNewest = newestPins): Promise<DebianSystem> {
   try {
-    return await collect(options.pins.packages[options.architecture], options);
+    return await unpackPackages(options.pins.packages[options.architecture], options);
   } catch (error) {
-    if (!(error instanceof ReplacedError)) throw error;
+    if (!(error instanceof SupersededPackageError)) throw error;
     options.report(error.message);
     const newest = await findNewest(options).catch((cause: unknown) => {
-      throw new ReplacedError(`${error.message} (${messageOf(cause).split("\n").at(-1)})`);
+      throw new SupersededPackageError(`${error.message} (${messageOf(cause).split("\n").at(-1)})`);
     });
-    return await collect(newest, options);
+    return await unpackPackages(newest, options);
   }
 }
 
-async function collect(packages: readonly Pin[], options: DebianOptions): Promise<DebianSystem> {
-  const entries: Entry[] = [...skeleton(options.architecture), ...users()];
+async function unpackPackages(packages: readonly Pin[], options: DebianOptions): Promise<DebianSystem> {
+  const entries: Entry[] = [...skeletonEntries(options.architecture), ...etcEntries()];
   for (const pin of packages) {
     const { control, entries: all } = readDeb(await fetchPin(pin, options));
-    entries.push(...all.filter(({ path }) => isNeeded(pin.name, path)));
+    entries.push(...all.filter(({ path }) => isRuntimeFile(pin.name, path)));
     // Scanners look here for the packages of images without dpkg.
     entries.push(file(`var/lib/dpkg/status.d/${pin.name}`, control.replace(/\n*$/, "\n")));
-    if (pin.name === "ca-certificates") entries.push(file("etc/ssl/certs/ca-certificates.crt", bundle(all)));
+    if (pin.name === "ca-certificates") entries.push(file("etc/ssl/certs/ca-certificates.crt", caBundleOf(all)));
   }
   return { kind: "debian", release: options.pins.release, packages, entries };
 }
@@ -73,12 +73,12 @@ async function fetchPin(pin: Pin, { downloads, mirrors, offline, env, report }: 
     report(`fetching ${what}`);
     const fetched = await fetchFile(`${mirror}/${pin.path}`);
     if (fetched.kind === "found") return fetched.bytes;
-    throw new ReplacedError(`${what} is not on ${mirror} any more`);
+    throw new SupersededPackageError(`${what} is not on ${mirror} any more`);
   });
 }
 
 /** Keeps a package's runtime files and its licence. */
-function isNeeded(name: string, path: string): boolean {
+function isRuntimeFile(name: string, path: string): boolean {
   if (/^usr\/share\/doc\/[^/]+\/copyright$/.test(path)) return true;
   if (Object.hasOwn(meshPrograms, name)) return path === meshPrograms[name];
   if (name === "ca-certificates") return path.startsWith("usr/share/ca-certificates/mozilla/");
@@ -88,7 +88,7 @@ function isNeeded(name: string, path: string): boolean {
 }
 
 /** Concatenates the certificates, as `update-ca-certificates` does. */
-function bundle(entries: readonly Entry[]): string {
+function caBundleOf(entries: readonly Entry[]): string {
   const certificates = entries
     .filter(({ path }) => path.startsWith("usr/share/ca-certificates/") && path.endsWith(".crt"))
     .toSorted((a, b) => (a.path < b.path ? -1 : 1));
@@ -102,14 +102,14 @@ function bundle(entries: readonly Entry[]): string {
  * The image's basic folders and links. Programs look for their libraries in /lib, but Debian keeps them in /usr/lib, so
  * /lib must be a link.
  */
-const skeleton = (architecture: Architecture): readonly Entry[] => [
+const skeletonEntries = (architecture: Architecture): readonly Entry[] => [
   folder("tmp", 0o1777),
   folder("usr/bin"),
   folder("usr/sbin"),
   ...["bin", "sbin", "lib", ...(architecture === "amd64" ? ["lib64"] : [])].map((name) => link(name, `usr/${name}`)),
 ];
 
-const users = (): readonly Entry[] => [
+const etcEntries = (): readonly Entry[] => [
   file("etc/passwd", `root:x:0:0:root:/:/sbin/nologin\n${user.name}:x:${user.id}:${user.id}::/:/sbin/nologin\n`),
   file("etc/group", `root:x:0:\n${user.name}:x:${user.id}:\n`),
   // nft and conntrack look up protocols by name.

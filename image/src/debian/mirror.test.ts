@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { ImageError, NoDebianError } from "../image-error.ts";
-import { mirrorOf, parseTargets } from "./mirror.ts";
+import { mirrorOf, parseAptIndexTargets } from "./mirror.ts";
 
 const apt = () => ({ debian: "http://apt.test/debian/", "debian-security": "http://apt.test/security/" });
 
@@ -35,10 +35,10 @@ describe("the mirror of Debian's packages", () => {
       " Packages  ",
       "",
     ].join("\n");
-    assert.deepEqual(parseTargets(text), {
+    assert.deepEqual(parseAptIndexTargets(text), {
       debian: "http://one.test/debian/",
       "debian-security": "http://one.test/security/",
     });
-    assert.deepEqual(parseTargets(""), {});
+    assert.deepEqual(parseAptIndexTargets(""), {});
   });
 });

@@ -11,7 +11,7 @@ import { type Pin, type Pins, pinsFile, readPins } from "./pins.ts";
 
 const keyring = "/usr/share/keyrings/debian-archive-keyring.gpg";
 
-type Lookup = {
+type PinLookupOptions = {
   readonly pins: Pins;
   readonly architecture: Architecture;
   readonly mirrors: Mirrors;
@@ -19,7 +19,7 @@ type Lookup = {
   readonly report: (line: string) => void;
 };
 
-export async function updatePins(options: Omit<Lookup, "pins" | "architecture">): Promise<void> {
+export async function updatePins(options: Omit<PinLookupOptions, "pins" | "architecture">): Promise<void> {
   const old = await readPins();
   const update = (architecture: Architecture) => newestPins({ ...options, pins: old, architecture });
   const pins: Pins = { release: old.release, packages: { amd64: await update("amd64"), arm64: await update("arm64") } };
@@ -27,19 +27,25 @@ export async function updatePins(options: Omit<Lookup, "pins" | "architecture">)
 }
 
 /** The newest versions of the pinned packages. */
-export async function newestPins({ pins, architecture, mirrors, env, report }: Lookup): Promise<readonly Pin[]> {
+export async function newestPins({
+  pins,
+  architecture,
+  mirrors,
+  env,
+  report,
+}: PinLookupOptions): Promise<readonly Pin[]> {
   if (!existsSync(keyring)) throw new ImageError("verifying new packages needs apt and debian-archive-keyring");
   report(`asking for the packages of Debian ${pins.release} for ${architecture}`);
   const old = pins.packages[architecture];
   const names = old.map(({ name }) => name);
-  const found = await askApt(pins.release, architecture, names, (archive) => mirrorOf(archive, mirrors, env));
+  const found = await queryAptForPins(pins.release, architecture, names, (archive) => mirrorOf(archive, mirrors, env));
   for (const [i, { name, version }] of found.entries())
     if (version !== old[i]?.version) report(`${architecture}: ${name} ${old[i]?.version} becomes ${version}`);
   return found;
 }
 
 /** Runs apt with separate lists and settings, so that it neither reads nor changes the machine's. */
-async function askApt(
+async function queryAptForPins(
   release: string,
   architecture: Architecture,
   names: readonly string[],
@@ -69,7 +75,7 @@ async function askApt(
     ].flatMap((setting) => ["-o", setting]);
     await mustRun(["apt-get", ...settings, "-qq", "update"], root);
     const shown = await mustRun(["apt-cache", ...settings, "show", "--no-all-versions", ...names], root);
-    const pins = parseShown(shown);
+    const pins = parseAptCacheShow(shown);
     return names.map((name) => {
       const pin = pins.find((found) => found.name === name);
       if (pin === undefined) throw new ImageError(`Debian ${release} has no package ${name} for ${architecture}`);
@@ -81,7 +87,7 @@ async function askApt(
 }
 
 /** Parses the output of `apt-cache show`. */
-export function parseShown(text: string): readonly Pin[] {
+export function parseAptCacheShow(text: string): readonly Pin[] {
   return text
     .split(/\n\n+/)
     .filter((block) => block.trim() !== "")

@@ -63,35 +63,38 @@ export type Deployment = SystemArguments & {
 export type DeployCommand =
   { readonly kind: "help" } | { readonly kind: "wrong"; readonly message: string } | Deployment;
 
-const wrong = (message: string): DeployCommand => ({ kind: "wrong", message });
+const usageError = (message: string): DeployCommand => ({ kind: "wrong", message });
 
 /** The host must be localhost, or have a dot or a port. Otherwise container tools would take it for a user of Docker Hub. */
 const hostAndPath = /^(localhost|[\w-]+(\.[\w-]+)+|[\w-]+(?=:)|\[[\da-f:]+\])(:\d+)?(\/[a-z\d]+([._-]+[a-z\d]+)*)*$/;
 
 /** Docker Hub denies names with more than two parts. */
-const repositoryBelow = (registry: string): string =>
+const defaultRepositoryIn = (registry: string): string =>
   `${registry}/gatewright${/^((index|registry-1)\.)?docker\.io\/[^/]+$/.test(registry) ? "-" : "/"}operator`;
 
-function parseTarget(
-  given: Partial<Record<"registry" | "repository" | "load", string>>,
+function parseImageDestination(
+  flags: Partial<Record<"registry" | "repository" | "load", string>>,
 ): Pick<Deployment, "repository" | "loader"> | string {
-  const [option, other] = (["registry", "repository", "load"] as const).filter((name) => given[name] !== undefined);
+  const [option, other] = (["registry", "repository", "load"] as const).filter((name) => flags[name] !== undefined);
   if (option === undefined) return "--registry is required, or --repository, or --load for a local cluster";
   if (other !== undefined) return `give either --${option} or --${other}`;
-  const value = given[option] ?? "";
+  const value = flags[option] ?? "";
   if (option === "load")
     return isLoader(value)
       ? { repository: localRepository, loader: value }
       : `--load ${value}: it must be kind, k3d or minikube`;
   const place = value.replace(/\/$/, "");
-  const repository = option === "registry" ? repositoryBelow(place) : place;
+  const repository = option === "registry" ? defaultRepositoryIn(place) : place;
   return hostAndPath.test(place) && repository.includes("/")
     ? { repository, loader: undefined }
     : `--${option} ${value}: write a host and a lower-case path, such as registry.example/team`;
 }
 
-function parseCrds(given: { channel?: string; overlay?: string }): Pick<Installation, "channel" | "overlay"> | string {
-  const { overlay, channel = overlay === undefined ? "standard" : "experimental" } = given;
+function parseCrdOptions(flags: {
+  channel?: string;
+  overlay?: string;
+}): Pick<Installation, "channel" | "overlay"> | string {
+  const { overlay, channel = overlay === undefined ? "standard" : "experimental" } = flags;
   if (channel !== "standard" && channel !== "experimental")
     return `--channel ${channel}: it must be standard or experimental`;
   if (overlay !== undefined && overlay !== "cluster-trust-bundle-ref")
@@ -102,28 +105,28 @@ function parseCrds(given: { channel?: string; overlay?: string }): Pick<Installa
 }
 
 export function parseArguments(args: readonly string[]): DeployCommand {
-  let given;
+  let flags;
   try {
-    given = parseArgs({ args: [...args], options }).values;
+    flags = parseArgs({ args: [...args], options }).values;
   } catch (error) {
-    return wrong(messageOf(error));
+    return usageError(messageOf(error));
   }
-  if (given.help) return { kind: "help" };
-  const { context, namespace = "gatewright-system", values } = given;
-  const target = parseTarget(given);
-  if (typeof target === "string") return wrong(target);
-  const crds = parseCrds(given);
-  if (typeof crds === "string") return wrong(crds);
+  if (flags.help) return { kind: "help" };
+  const { context, namespace = "gatewright-system", values } = flags;
+  const target = parseImageDestination(flags);
+  if (typeof target === "string") return usageError(target);
+  const crds = parseCrdOptions(flags);
+  if (typeof crds === "string") return usageError(crds);
   const unused = (["load", "context", "channel", "overlay", "namespace", "values"] as const).find(
-    (name) => given[name] !== undefined,
+    (name) => flags[name] !== undefined,
   );
-  if (given["push-only"] && unused !== undefined) return wrong(`--${unused} has no effect with --push-only`);
-  const system = parseSystemArguments(target.loader === undefined ? { ...given, registry: target.repository } : given);
-  if (typeof system === "string") return wrong(system);
+  if (flags["push-only"] && unused !== undefined) return usageError(`--${unused} has no effect with --push-only`);
+  const system = parseSystemArguments(target.loader === undefined ? { ...flags, registry: target.repository } : flags);
+  if (typeof system === "string") return usageError(system);
   return {
     kind: "deploy",
     ...target,
     ...system,
-    installation: given["push-only"] ? undefined : { context, ...crds, namespace, values },
+    installation: flags["push-only"] ? undefined : { context, ...crds, namespace, values },
   };
 }

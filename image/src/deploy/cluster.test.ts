@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { requireReplaceable } from "./cluster.ts";
+import { assertCrdsReplaceable } from "./cluster.ts";
 
 const crdOf = (release: string) => ({
   apiVersion: "apiextensions.k8s.io/v1",
@@ -12,7 +12,7 @@ const crdOf = (release: string) => ({
 
 /** Asks a cluster that has this release, and that may deny the change. */
 const replace = (present: string, denial?: string) =>
-  requireReplaceable(
+  assertCrdsReplaceable(
     async (args) => {
       if (args[0] === "get") return JSON.stringify(crdOf(present));
       assert.ok(args.includes("--dry-run=server"));

@@ -2,9 +2,10 @@
 import path from "node:path";
 import { projectRoot } from "../project.ts";
 import type { Installation } from "./arguments.ts";
-import { classOf, flagOf, type OperatorDeployment } from "./operator-options.ts";
+import { type OperatorDeployment, operatorFlagValue, operatorGatewayClass } from "./operator-options.ts";
 
-const quoted = (word: string) => (/^[\w@:./=-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`);
+const shellQuote = (word: string) =>
+  /^[\w@:./=-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 
 /** `cwd` is the folder in which the user runs them. */
 export function formatFirstRequest(
@@ -12,12 +13,16 @@ export function formatFirstRequest(
   { context, namespace }: Pick<Installation, "context" | "namespace">,
   cwd: string,
 ): string {
-  const className = classOf(operator);
+  const className = operatorGatewayClass(operator);
   if (className === undefined) return "Next, create a GatewayClass, and try an example: examples/README.md\n";
   // An operator always watches its own namespace.
-  const watched = flagOf(operator, "watch-namespaces") ?? (flagOf(operator, "watch-namespace-label") && namespace);
-  const place = [context && `--context=${context}`, watched && `--namespace=${watched}`].flatMap((each) => each || []);
-  const kubectl = (...words: readonly string[]) => ["kubectl", ...place, ...words].map(quoted).join(" ");
+  const watched =
+    operatorFlagValue(operator, "watch-namespaces") ??
+    (operatorFlagValue(operator, "watch-namespace-label") && namespace);
+  const scopeFlags = [context && `--context=${context}`, watched && `--namespace=${watched}`].flatMap(
+    (each) => each || [],
+  );
+  const kubectl = (...words: readonly string[]) => ["kubectl", ...scopeFlags, ...words].map(shellQuote).join(" ");
   const example = path.relative(cwd, path.join(projectRoot, "examples/hello")) || ".";
   const patch = JSON.stringify({ spec: { gatewayClassName: className } });
   const envoy = `deployment/web-${className}`;

@@ -18,9 +18,9 @@ export type Connection = {
 };
 
 /** Says in one line if kubectl or the cluster is missing. `create` is a command that creates a cluster. */
-export async function connect(given: string | undefined, create: string): Promise<Connection> {
+export async function connectKubectl(requestedContext: string | undefined, create: string): Promise<Connection> {
   const current = ["kubectl", "config", "view", "--output=jsonpath={.current-context}"];
-  const context = given ?? (await mustRun(current, userFolder)).trim();
+  const context = requestedContext ?? (await mustRun(current, userFolder)).trim();
   if (context === "")
     throw new ImageError(`kubectl has no current context: choose one with --context, or run \`${create}\``);
   const kubectl: Kubectl = (args, input) => mustRun(["kubectl", `--context=${context}`, ...args], userFolder, input);

@@ -8,7 +8,7 @@ import { sha256 } from "../download.ts";
 import { file } from "../entry.ts";
 import { blobPath } from "../layout.ts";
 import { assembleOn } from "../testing/small-image.ts";
-import { type Loader, openLoader } from "./load.ts";
+import { type Loader, prepareImageLoader } from "./load.ts";
 
 describe("loading the image into a local cluster", () => {
   const ownPath = process.env["PATH"];
@@ -27,7 +27,7 @@ describe("loading the image into a local cluster", () => {
   async function load(loader: Loader, context: string, content = ""): Promise<string> {
     const system = { kind: "debian", release: "trixie", packages: [], entries: [file("a", content)] } as const;
     const { output, image } = await assembleOn(system, work);
-    return (await openLoader(loader, context))(output, image);
+    return (await prepareImageLoader(loader, context))(output, image);
   }
 
   for (const [loader, context, expected] of [
@@ -38,7 +38,7 @@ describe("loading the image into a local cluster", () => {
     it(`names the context's cluster to ${loader}, and refuses another's context`, async () => {
       await load(loader, context);
       assert.match(String(await read("arguments")), expected);
-      await assert.rejects(openLoader(loader, "prod"), /the context prod is not a running cluster of/);
+      await assert.rejects(prepareImageLoader(loader, "prod"), /the context prod is not a running cluster of/);
     });
 
   it("hands over an archive that has the same image for containerd and Docker", async () => {

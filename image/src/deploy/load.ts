@@ -18,13 +18,13 @@ export type Loader = keyof typeof loaders;
 
 export const isLoader = (name: string): name is Loader => Object.hasOwn(loaders, name);
 
-export const createCommand = (loader: Loader): string => `${loader} ${loaders[loader].create}`;
+export const clusterCreationCommand = (loader: Loader): string => `${loader} ${loaders[loader].create}`;
 
 /** With this host, a node that lacks the image does not try to pull it from somebody else's registry. */
 export const localRepository = "localhost/gatewright/operator";
 
 /** Checks the program and the context. Returns a function that loads an image, and returns the image's reference. */
-export async function openLoader(loader: Loader, context: string) {
+export async function prepareImageLoader(loader: Loader, context: string) {
   const { prefix, command, option } = loaders[loader];
   await mustRun([loader, "version"], projectRoot);
   const cluster = `${option}=${context.slice(prefix.length)}`;
@@ -37,7 +37,7 @@ export async function openLoader(loader: Loader, context: string) {
       : context.startsWith(prefix);
   if (!isItsCluster)
     throw new ImageError(
-      `the context ${context} is not a running cluster of ${loader}: choose one with --context, or run \`${createCommand(loader)}\``,
+      `the context ${context} is not a running cluster of ${loader}: choose one with --context, or run \`${clusterCreationCommand(loader)}\``,
     );
 
   return async (layout: string, { digest, platforms: [platform, other] }: BuiltImage): Promise<string> => {

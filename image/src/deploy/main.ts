@@ -7,24 +7,24 @@ import { ImageError } from "../image-error.ts";
 import { architectures } from "../platform.ts";
 import { report } from "../progress.ts";
 import { type Deployment, parseArguments, usage } from "./arguments.ts";
-import { openCluster } from "./cluster.ts";
-import { connect } from "./kubectl.ts";
-import { createCommand, openLoader } from "./load.ts";
-import { openPusher } from "./push.ts";
+import { prepareInstallation } from "./cluster.ts";
+import { connectKubectl } from "./kubectl.ts";
+import { clusterCreationCommand, prepareImageLoader } from "./load.ts";
+import { prepareImagePusher } from "./push.ts";
 
 async function deploy({ repository, loader, installation, ...system }: Deployment): Promise<void> {
   const build = { ...system, output: defaultOutput, report };
-  const openRegistry = () => openPusher(repository, system.insecureHost !== undefined);
+  const openRegistry = () => prepareImagePusher(repository, system.insecureHost !== undefined);
   if (installation === undefined) {
     const push = await openRegistry();
     const built = await buildImage({ ...build, architectures, needsMesh: false });
     process.stdout.write(`${await push(defaultOutput, built)}\n`);
     return;
   }
-  const connection = await connect(installation.context, createCommand(loader ?? "kind"));
-  const load = loader && (await openLoader(loader, connection.context));
+  const connection = await connectKubectl(installation.context, clusterCreationCommand(loader ?? "kind"));
+  const load = loader && (await prepareImageLoader(loader, connection.context));
   generateCode();
-  const cluster = await openCluster(connection.kubectl, installation, loader);
+  const cluster = await prepareInstallation(connection.kubectl, installation, loader);
   const deliver = load ?? (await openRegistry());
   const built = await buildImage({ ...build, architectures: connection.architectures, needsMesh: cluster.hasMesh });
   const image = await deliver(defaultOutput, built);

@@ -1,19 +1,19 @@
 import assert from "node:assert/strict";
-import { namingValues } from "../../../charts/src/adjust.ts";
-import { optionsOf, readValues } from "../../../charts/src/install-options.ts";
-import { partsOf } from "../../../charts/src/installation.ts";
+import { withSetValuesAnnotation } from "../../../charts/src/adjust.ts";
+import { readValues, resolveInstallOptions } from "../../../charts/src/install-options.ts";
+import { installationCharts } from "../../../charts/src/installation.ts";
 import { projectRoot } from "../project.ts";
 import { formatFirstRequest } from "./first-request.ts";
-import { classOf, lostOptions, type OperatorDeployment } from "./operator-options.ts";
+import { type OperatorDeployment, operatorGatewayClass, optionsLostByUpgrade } from "./operator-options.ts";
 
 function deploymentOf(values: string, image: string, operatorCreatesClass = true): OperatorDeployment {
   const props = readValues(values, { image });
   if (typeof props === "string") assert.fail(props);
-  const options = optionsOf({ ...props, namespace: "system", crds: false });
-  const deployment = partsOf({ ...options, operator: { ...options.operator, operatorCreatesClass } })
+  const options = resolveInstallOptions({ ...props, namespace: "system", crds: false });
+  const deployment = installationCharts({ ...options, operator: { ...options.operator, operatorCreatesClass } })
     .flatMap((chart) => chart.toJson())
     .find(({ kind }) => kind === "Deployment");
-  return { ...deployment, ...namingValues(deployment, props) };
+  return { ...deployment, ...withSetValuesAnnotation(deployment, props) };
 }
 
 describe("the commands for a first request", () => {
@@ -34,7 +34,7 @@ describe("the options of an installed operator", () => {
   const next = deploymentOf("", "new");
 
   it("are not lost by a new image, or by leaving the class to the operator", () =>
-    assert.deepEqual(lostOptions(deploymentOf("", "old", false), next), []));
+    assert.deepEqual(optionsLostByUpgrade(deploymentOf("", "old", false), next), []));
 
   for (const [values, lost] of Object.entries({
     "mesh: true": "--mesh-namespace=system-mesh",
@@ -46,8 +46,11 @@ describe("the options of an installed operator", () => {
     "resources: {limits: {memory: 2Gi}}": "resources",
   }))
     it(`name what the defaults would change of ${values}`, () =>
-      assert.deepEqual(lostOptions(deploymentOf(values, "old"), next), [lost]));
+      assert.deepEqual(optionsLostByUpgrade(deploymentOf(values, "old"), next), [lost]));
 
   it("name the class that it creates", () =>
-    assert.deepEqual([classOf(next), classOf(deploymentOf("gatewayClass: ''", "new"))], ["gatewright", undefined]));
+    assert.deepEqual(
+      [operatorGatewayClass(next), operatorGatewayClass(deploymentOf("gatewayClass: ''", "new"))],
+      ["gatewright", undefined],
+    ));
 });

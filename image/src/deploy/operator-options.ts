@@ -19,30 +19,33 @@ export type OperatorDeployment = {
 const argumentsOf = ({ spec }: OperatorDeployment) => spec.template.spec.containers[0]?.args ?? [];
 
 /** The first value of one of the operator's flags. */
-export const flagOf = (deployment: OperatorDeployment, name: string): string | undefined =>
+export const operatorFlagValue = (deployment: OperatorDeployment, name: string): string | undefined =>
   argumentsOf(deployment)
     .find((each) => each.startsWith(`--${name}=`))
     ?.slice(`--${name}=`.length) || undefined;
 
 /** The GatewayClass that the operator creates, if any. */
-export const classOf = (deployment: OperatorDeployment): string | undefined => flagOf(deployment, "gateway-class");
+export const operatorGatewayClass = (deployment: OperatorDeployment): string | undefined =>
+  operatorFlagValue(deployment, "gateway-class");
 
-const fieldsOf = ({ spec: { replicas, template } }: OperatorDeployment): Readonly<Record<string, unknown>> => {
+const configurableFieldsOf = ({
+  spec: { replicas, template },
+}: OperatorDeployment): Readonly<Record<string, unknown>> => {
   const { containers, imagePullSecrets, nodeSelector, tolerations, affinity, priorityClassName } = template.spec;
   const resources = containers[0]?.resources;
   return { replicas, resources, imagePullSecrets, nodeSelector, tolerations, affinity, priorityClassName };
 };
 
-const valuesOf = ({ metadata }: OperatorDeployment) =>
+const setHelmValueNames = ({ metadata }: OperatorDeployment) =>
   metadata?.annotations?.["gatewright.dev/values"]?.split(",") ?? [];
 
 /** The flags, values and fields of the installed operator that `next` would remove or change, apart from its image. */
-export function lostOptions(installed: OperatorDeployment, next: OperatorDeployment): readonly string[] {
-  const [flags, fields] = [argumentsOf(next), fieldsOf(next)];
+export function optionsLostByUpgrade(installed: OperatorDeployment, next: OperatorDeployment): readonly string[] {
+  const [flags, fields] = [argumentsOf(next), configurableFieldsOf(next)];
   return [
     ...argumentsOf(installed).filter((each) => !each.startsWith("--agent-image=") && !flags.includes(each)),
-    ...valuesOf(installed).filter((each) => !valuesOf(next).includes(each)),
-    ...Object.entries(fieldsOf(installed)).flatMap(([name, value]) =>
+    ...setHelmValueNames(installed).filter((each) => !setHelmValueNames(next).includes(each)),
+    ...Object.entries(configurableFieldsOf(installed)).flatMap(([name, value]) =>
       value === undefined || isDeepStrictEqual(value, fields[name]) ? [] : name,
     ),
   ];

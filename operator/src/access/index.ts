@@ -32,17 +32,17 @@
 //
 // docs/reference/protections.md describes the same for users.
 export {
-  createExceptionLimits,
+  createUnsafeExceptionTest,
   exceptionHeaderTests,
   ownsFilterOrBackends,
   routesReachedBy,
   withNarrowedExceptions,
 } from "./exceptions.ts";
-export { asksServer, headerRemovalReason } from "./override-headers.ts";
+export { headerRemovalReason, isExtAuthzFilter } from "./override-headers.ts";
 export { planRoutes } from "./plan/plan.ts";
 export { type PlannedRoute, refusals } from "./planned-route.ts";
 export { createBypassFinder, type RewriteBypass } from "./rewrites/bypasses.ts";
-export { pathsAtBackend, pathsLeadingTo } from "./rewrites/paths.ts";
+export { clientPathsRewrittenTo, pathsAtBackend } from "./rewrites/paths.ts";
 export { warnOfRewrittenPath } from "./rewrites/policy-warning.ts";
 export { routesServedOn } from "./rewrites/routes.ts";
 export {
@@ -50,11 +50,11 @@ export {
   guardsOfUnroutedPaths,
   mayDecideByPath,
   uncheckedRewritesOf,
-  withAskedRewrites,
+  withForwardAuthRewrites,
 } from "./rewrites/unchecked-paths.ts";
-export { lostGuards, mayHaveGuards, onlyChanges } from "./rules/guards.ts";
+export { guardsBypassedBy, isNonRefusingScript, mayHaveGuards } from "./rules/guards.ts";
 export { commonPathPrefix, coversPaths, matchesAllRequests, matchesPath, pathsOverlap } from "./rules/paths.ts";
-export { type HostRule, type HostRules, hostRulesOf, isClosedBy, sharesBackend } from "./rules/rules.ts";
+export { type HostRule, type HostRules, hostRulesOf, isBlockedByInvalidMatch, sharesBackend } from "./rules/rules.ts";
 export * from "./verdict/assumptions.ts";
 export * from "./verdict/effects.ts";
 export * from "./verdict/verdict.ts";

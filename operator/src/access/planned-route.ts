@@ -2,7 +2,12 @@
 // Each is served, or refused because its requests could bypass a guard (an auth filter or limit).
 import type { HeaderTest, PathMatch, Route, RouteMatch } from "../core/ir/index.ts";
 import { regexTokens } from "../core/lib/index.ts";
-import { dotSegmentPath, overridingHeaders, unambiguousPath, wholePathPattern } from "../filters/index.ts";
+import {
+  dotSegmentPathPattern,
+  overridingHeaders,
+  unambiguousPathPattern,
+  wholePathPattern,
+} from "../filters/index.ts";
 import { allPaths, coversPaths } from "./rules/paths.ts";
 
 /** Our own refusals, by the name that the access log gives their route. */
@@ -27,7 +32,7 @@ export type PlannedRoute = {
   /** The index of the host's route from which `route` is made. */
   readonly index: number;
   readonly route: Route;
-  /** Set if `route` has filters of another rule. */
+  /** Set if `route` also runs copies of another rule's filters, because it rewrites requests to that rule's paths. */
   readonly hasBorrowed?: true;
   /** What a request must meet in addition to the match of `route`. The path is the header `:path`. */
   readonly headerTests: readonly HeaderTest[];
@@ -40,53 +45,56 @@ export type PlannedRoute = {
 };
 
 /** The route of a rule as it is written. */
-export const plainRoute = ({ index, route }: Pick<PlannedRoute, "index" | "route">): PlannedRoute => ({
+export const plannedRouteOf = ({ index, route }: Pick<PlannedRoute, "index" | "route">): PlannedRoute => ({
   index,
   route,
   headerTests: [],
 });
 
-export const withHeaderTests = (planned: PlannedRoute, ...more: readonly HeaderTest[]): PlannedRoute => ({
+export const withHeaderTests = (planned: PlannedRoute, ...extraTests: readonly HeaderTest[]): PlannedRoute => ({
   ...planned,
-  headerTests: [...planned.headerTests, ...more],
+  headerTests: [...planned.headerTests, ...extraTests],
 });
 
-export const pathMatches = (pattern: string, isNegated = false): HeaderTest => ({
+export const pathHeaderTest = (pattern: string, isNegated = false): HeaderTest => ({
   header: ":path",
   pattern,
   isNegated,
 });
 
-/** No header of the request overrides its method with one of these. */
-export const withoutOverride = (pattern = ".+"): readonly HeaderTest[] =>
+/** Returns the matchers which require that no method override header has a value that matches the pattern. */
+export const noMethodOverrideTests = (pattern = ".+"): readonly HeaderTest[] =>
   overridingHeaders.method.map((header) => ({ header, pattern, isNegated: true }));
 
-/** No backend reads the path as one outside of this match. */
-export const pathStaysWithin = ({ kind }: PathMatch): HeaderTest =>
-  kind === "prefix" ? pathMatches(dotSegmentPath, true) : pathMatches(unambiguousPath);
+/**
+ * Returns a matcher that rejects paths, such as those with `..`, which a backend may resolve to one outside of this
+ * match.
+ */
+export const noPathEscapeTest = ({ kind }: PathMatch): HeaderTest =>
+  kind === "prefix" ? pathHeaderTest(dotSegmentPathPattern, true) : pathHeaderTest(unambiguousPathPattern);
 
 /** Extends a pattern of whole paths to the header `:path`, which also has the query. */
-export function withQuery(pattern: string): string {
+export function withOptionalQuery(pattern: string): string {
   const tokens = regexTokens(pattern).map((token) => (/^(\$|\\z)$/.test(token) ? String.raw`(?:\?.*)?$` : token));
   return String.raw`(?:${tokens.join("")})(?:\?.*)?`;
 }
 
-export const pathIsIn = (path: PathMatch, isNegated = false): HeaderTest =>
-  pathMatches(coversPaths(path, allPaths) ? ".*" : withQuery(wholePathPattern(path)), isNegated);
+export const headerTestForPathMatch = (path: PathMatch, isNegated = false): HeaderTest =>
+  pathHeaderTest(coversPaths(path, allPaths) ? ".*" : withOptionalQuery(wholePathPattern(path)), isNegated);
 
 /** Adds the conditions of a match, except its path, to a route. Returns no route if their methods differ. */
 export function withMatchConditions(
   planned: PlannedRoute,
   { method, headers, queryParams, marks = [] }: RouteMatch,
 ): readonly PlannedRoute[] {
-  const own = planned.route.match;
-  if (method && own.method && method !== own.method) return [];
+  const routeMatch = planned.route.match;
+  if (method && routeMatch.method && method !== routeMatch.method) return [];
   const match = {
-    ...own,
+    ...routeMatch,
     ...(method && { method }),
-    headers: [...own.headers, ...headers],
-    queryParams: [...own.queryParams, ...queryParams],
-    ...(marks.length > 0 && { marks: [...(own.marks ?? []), ...marks] }),
+    headers: [...routeMatch.headers, ...headers],
+    queryParams: [...routeMatch.queryParams, ...queryParams],
+    ...(marks.length > 0 && { marks: [...(routeMatch.marks ?? []), ...marks] }),
   };
   return [{ ...planned, route: { ...planned.route, match } }];
 }

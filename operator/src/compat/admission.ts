@@ -1,9 +1,9 @@
 // Keeps the released import path `admission` working for existing programs. The operator does not use it.
 export {
   /** @deprecated */ type AdmissionServer,
-  /** @deprecated */ configurationName,
+  /** @deprecated */ webhookConfigurationName as configurationName,
   /** @deprecated */ createAdmissionServer,
-  /** @deprecated */ createChainFilters,
+  /** @deprecated */ createChainFilterTracker as createChainFilters,
   /** @deprecated */ createExtensionRoots,
   /** @deprecated */ createRegistration,
   /** @deprecated */ createReviewer,
@@ -11,6 +11,6 @@ export {
   /** @deprecated */ type WebhookRegistration as Registration,
   /** @deprecated */ type Reviewer,
   /** @deprecated */ type ReviewOutcome,
-  /** @deprecated */ serverNameIn,
+  /** @deprecated */ webhookServerName as serverNameIn,
   /** @deprecated */ webhookService as service,
 } from "../serve/admission/index.ts";

@@ -8,13 +8,13 @@ import {
   type Route,
   type VirtualHost,
 } from "../core/ir/index.ts";
-import { mergePlaced, type PlacedFilters } from "../xds/filters/chain.ts";
-import { chooseRoute, type FilterLayout, ownNameConfigs } from "../xds/filters/layout.ts";
+import { mergePlacedFilters, type PlacedFilters } from "../xds/filters/chain.ts";
+import { clearRouteCacheFilter, type FilterLayout, ownNameConfigs } from "../xds/filters/layout.ts";
 import { buildRespond, type NamedFilter } from "../filters/index.ts";
-import { fillSlots, groupsOf } from "../xds/filters/slots.ts";
+import { fillSlots, groupStepsIntoSlots } from "../xds/filters/slots.ts";
 import type { FilterStep } from "../xds/filters/step.ts";
-import { stepsOf as currentStepsOf } from "../xds/filters/steps.ts";
-import { filteredMark, reroutingFilter } from "../xds/filters/index.ts";
+import { stepsOfFilters as currentStepsOf } from "../xds/filters/steps.ts";
+import { listenerPassedFlag, reroutingFilterName } from "../xds/filters/index.ts";
 import { type ResourceBuild, encodeResource } from "../xds/resource.ts";
 import { buildVirtualHost, layOutHost } from "../xds/route/virtual-host.ts";
 import { reroutingMetadata } from "../xds/traffic-extension/index.ts";
@@ -49,7 +49,7 @@ export const earlierSlots = {
 export const earlyPlace = "gatewright.backend-first.0";
 
 export const needsEarlyPlace = (first: readonly RequestFilter[] = []): boolean =>
-  groupsOf(stepsOf(first)).length >= earlierSlots.first.length;
+  groupStepsIntoSlots(stepsOf(first)).length >= earlierSlots.first.length;
 
 /**
  * Puts filters into the slots of an earlier chain. If they do not fit, requests get 500, as they did in that release.
@@ -59,26 +59,32 @@ function fill(
   filters: readonly RequestFilter[],
   steps: readonly FilterStep[] = stepsOf(filters),
 ): PlacedFilters {
-  const groups = groupsOf(steps);
+  const groups = groupStepsIntoSlots(steps);
   if (groups.length > slots.length) return fill(slots, [], [{ filters: [buildRespond({ status: 500 })] }]);
-  return mergePlaced(ownNameConfigs(filters.filter(({ except }) => !except)), fillSlots(slots, groups, earlyPlace));
+  return mergePlacedFilters(
+    ownNameConfigs(filters.filter(({ except }) => !except)),
+    fillSlots(slots, groups, earlyPlace),
+  );
 }
 
 export const earlierListener = (filters: readonly RequestFilter[]): PlacedFilters =>
-  fill(earlierSlots.listener, filters, [...stepsOf(filters), { filters: [chooseRoute] }]);
+  fill(earlierSlots.listener, filters, [...stepsOf(filters), { filters: [clearRouteCacheFilter] }]);
 
 export const earlierRule = (filters: readonly RequestFilter[], first: readonly NamedFilter[]): PlacedFilters =>
   fill(earlierSlots.rule, filters, [{ filters: first }, ...stepsOf(filters)]);
 
 export const earlierBackend = ({ first, last }: BackendFilters): PlacedFilters =>
-  mergePlaced(fill(earlierSlots.first.slice(needsEarlyPlace(first) ? 0 : 2), first), fill(earlierSlots.last, last));
+  mergePlacedFilters(
+    fill(earlierSlots.first.slice(needsEarlyPlace(first) ? 0 : 2), first),
+    fill(earlierSlots.last, last),
+  );
 
 export type EitherLayout = FilterLayout & { readonly isEarlier?: true };
 
 export const earlierLayout: EitherLayout = {
   listener: earlierListener,
   route: (route, first) => earlierRule(filtersOfRule(route), first),
-  share: (_route, _first, backend) => (backend ? earlierBackend(backend) : mergePlaced()),
+  share: (_route, _first, backend) => (backend ? earlierBackend(backend) : mergePlacedFilters()),
   reroutes: true,
   isEarlier: true,
 };
@@ -95,14 +101,14 @@ export function buildHostForChain(
   const { filterSettings: _, ...withoutScripts } = host;
   const { message, problems } = layOutHost(withoutScripts, tableName, earlierLayout, routeAttributes);
   message.routes = message.routes.filter(
-    ({ match }) => !match?.dynamicMetadata.some(({ filter }) => filter === filteredMark.namespace),
+    ({ match }) => !match?.dynamicMetadata.some(({ filter }) => filter === listenerPassedFlag.namespace),
   );
   return { encoded: encodeResource(VirtualHostSchema, message), problems };
 }
 
 /** `reroutingMetadata` as it was released. */
 export function metadataForChain(host: VirtualHost, hostName: string, route: Route, isEarlierChain = false) {
-  const own = reroutingMetadata(host, hostName, route)?.[reroutingFilter];
+  const own = reroutingMetadata(host, hostName, route)?.[reroutingFilterName];
   const isEarly = isEarlierChain && routeBackendsOf(route).some(({ filters }) => needsEarlyPlace(filters?.first));
-  return own && { [reroutingFilter]: { ...own, ...(isEarly && own.rule !== undefined && { early: own.rule }) } };
+  return own && { [reroutingFilterName]: { ...own, ...(isEarly && own.rule !== undefined && { early: own.rule }) } };
 }

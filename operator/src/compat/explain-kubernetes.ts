@@ -2,5 +2,5 @@
 export {
   /** @deprecated */ readSnapshot,
   /** @deprecated */ type ClusterSnapshot as Snapshot,
-  /** @deprecated */ standInsFor,
+  /** @deprecated */ stubsForUnreadObjects as standInsFor,
 } from "../inspect/explain/kubernetes/index.ts";

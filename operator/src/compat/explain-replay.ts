@@ -17,7 +17,7 @@ export {
   /** @deprecated */ terminalFilterOf as handlerOf,
   /** @deprecated */ type HeaderLines as Headers,
   /** @deprecated */ isGrpc,
-  /** @deprecated */ isUnsettled,
+  /** @deprecated */ mayHeaderHaveChanged as isUnsettled,
   /** @deprecated */ type ClusterOutcome as Outcome,
   /** @deprecated */ readEndpoints,
   /** @deprecated */ readListener,

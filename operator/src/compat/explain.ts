@@ -16,7 +16,7 @@ export {
   /** @deprecated */ formatExplanation,
   /** @deprecated */ formatLine,
   /** @deprecated */ formatCaseResult as formatResult,
-  /** @deprecated */ hostsNeededBy,
+  /** @deprecated */ reachableHostsFilter as hostsNeededBy,
   /** @deprecated */ type InvalidInput as Invalid,
   /** @deprecated */ isSameOutcome,
   /** @deprecated */ type LocalResponse,

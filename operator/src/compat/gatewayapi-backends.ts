@@ -8,82 +8,82 @@ import {
   formatBackendKey,
   parseBackendKey as parse,
   type ResolveBackend,
-  resolverFor,
+  backendResolverFor,
 } from "../gatewayapi/backends/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import type { Store } from "../core/store/index.ts";
 import { translateXBackendUse } from "../gatewayapi/backends/kinds/xbackend/cluster.ts";
-import { createBackendReader as createReader, withTraffic } from "../gatewayapi/backends/reader.ts";
+import { createBackendReader as createReader, withTrafficPolicy } from "../gatewayapi/backends/reader.ts";
 import { formatBackendName } from "../gatewayapi/backend-objects.ts";
 import { xbackendAuthorityRefs, type XBackendView } from "../gatewayapi/backends/kinds/xbackend/view.ts";
 import { authorityKey } from "../gatewayapi/trust/index.ts";
 
 export {
-  /** @deprecated */ asService,
+  /** @deprecated */ backendAsService as asService,
   /** @deprecated */ type BackendGuard,
   /** @deprecated */ type BackendId,
   /** @deprecated */ backendKeyOf,
   /** @deprecated */ backendOfCallout,
   /** @deprecated */ backendOfCluster,
   /** @deprecated */ type BackendReader,
-  /** @deprecated */ type BackendReport,
+  /** @deprecated */ type BackendStatusSource as BackendReport,
   /** @deprecated */ type BackendReports,
   /** @deprecated */ backendsOfSlice,
   /** @deprecated */ type BackendTransport,
   /** @deprecated */ type BackendView,
-  /** @deprecated */ type BackendBypasses as Bypasses,
-  /** @deprecated */ calloutCluster,
-  /** @deprecated */ clusterNamesIn,
-  /** @deprecated */ clusterVariant,
+  /** @deprecated */ type GuardBypassChecks as Bypasses,
+  /** @deprecated */ calloutClusterName as calloutCluster,
+  /** @deprecated */ inClusterDnsNamesOf as clusterNamesIn,
+  /** @deprecated */ deriveClusterVariant as clusterVariant,
   /** @deprecated */ createBackends,
-  /** @deprecated */ createBackendBypasses as createBypasses,
+  /** @deprecated */ createGuardBypassChecks as createBypasses,
   /** @deprecated */ createClusters,
   /** @deprecated */ createSelectorMatcher as createMatcher,
   /** @deprecated */ createPodSelection,
   /** @deprecated */ credentialHeadersOf,
-  /** @deprecated */ definitionOf,
+  /** @deprecated */ backendDefinitionOf as definitionOf,
   /** @deprecated */ describeKind,
   /** @deprecated */ failoverCluster,
   /** @deprecated */ filterOfUrlBackend,
   /** @deprecated */ formatBackendKey,
-  /** @deprecated */ tokenCluster as forTokens,
+  /** @deprecated */ tokenClusterName as forTokens,
   /** @deprecated */ type ForwardingClusters as Forwarded,
-  /** @deprecated */ hasPortOf,
+  /** @deprecated */ sliceHasServicePort as hasPortOf,
   /** @deprecated */ hostnameProblem,
   /** @deprecated */ indexTlsRefs,
   /** @deprecated */ isSameDestination,
-  /** @deprecated */ isUnverified,
-  /** @deprecated */ type NamedClusters,
-  /** @deprecated */ onlyPort,
-  /** @deprecated */ mtlsCluster as overMtls,
+  /** @deprecated */ isUnverifiedCluster as isUnverified,
+  /** @deprecated */ type RouteClusterRefs as NamedClusters,
+  /** @deprecated */ implicitPort as onlyPort,
+  /** @deprecated */ mtlsClusterName as overMtls,
   /** @deprecated */ parseAppProtocol,
-  /** @deprecated */ parseVariant,
-  /** @deprecated */ type Picker,
+  /** @deprecated */ parseClusterVariant as parseVariant,
+  /** @deprecated */ type BackendEndpointPicker as Picker,
   /** @deprecated */ type PodsOf,
   /** @deprecated */ policyTargetsIn,
-  /** @deprecated */ withClientCertificate as presenting,
+  /** @deprecated */ clientCertClusterName as presenting,
   /** @deprecated */ type BackendPurpose as Purpose,
   /** @deprecated */ reportedBackendKinds,
   /** @deprecated */ type ResolveBackend as Resolve,
-  /** @deprecated */ resolverFor,
+  /** @deprecated */ backendResolverFor as resolverFor,
   /** @deprecated */ type PodSelector as Selector,
   /** @deprecated */ selectorKey,
   /** @deprecated */ serverKeysOfBackend,
-  /** @deprecated */ sessionCluster,
-  /** @deprecated */ sliceOwners,
+  /** @deprecated */ sessionFailoverCluster as sessionCluster,
+  /** @deprecated */ sliceLabelsByKind as sliceOwners,
   /** @deprecated */ tlsUseOf,
-  /** @deprecated */ podCluster as toPod,
+  /** @deprecated */ podClusterName as toPod,
   /** @deprecated */ translateBackendKinds,
-  /** @deprecated */ type Unresolved,
-  /** @deprecated */ unverifiedCluster as unverified,
-  /** @deprecated */ upgradeClustersOf,
+  /** @deprecated */ type UnresolvedBackendRef as Unresolved,
+  /** @deprecated */ unverifiedClusterName as unverified,
+  /** @deprecated */ upgradeClusterNames as upgradeClustersOf,
   /** @deprecated */ urlBackend,
   /** @deprecated */ urlBackendKey,
   /** @deprecated */ weightedClusterName,
-  /** @deprecated */ withCredentials,
+  /** @deprecated */ credentialsClusterName as withCredentials,
   /** @deprecated */ withGuards,
-  /** @deprecated */ withoutCertificate,
-  /** @deprecated */ withRuleRetries,
+  /** @deprecated */ stripClientCertSuffix as withoutCertificate,
+  /** @deprecated */ ruleRetriesClusterName as withRuleRetries,
 } from "../gatewayapi/backends/index.ts";
 export {
   /** @deprecated */ createXBackends,
@@ -114,9 +114,9 @@ export const serviceOfBackend = (backend: string): string => parse(backend).key;
 /** @deprecated Use `ResolveBackend`, which takes the purpose of a reference. */
 export type BackendResolver = (ref: BackendObjectReference, transport?: BackendTransport) => ReturnType<ResolveBackend>;
 
-/** @deprecated Use `resolverFor`. This one resolves for requests that pass the backend's guards. */
-export function createResolver(...sources: Parameters<typeof resolverFor>): BackendResolver {
-  const resolve = resolverFor(...sources);
+/** @deprecated Use `backendResolverFor`. This one resolves for requests that pass the backend's guards. */
+export function createResolver(...sources: Parameters<typeof backendResolverFor>): BackendResolver {
+  const resolve = backendResolverFor(...sources);
   return (ref, transport) => resolve(ref, "requests", transport);
 }
 
@@ -139,7 +139,7 @@ export function createBackendReader(
     if (xbackends === undefined || backend.kind !== "XBackend") return read(key);
     const view = translateXBackendUse(backend, xbackends.get(backend.key), sources.settingsFor);
     const hasRequests = backend.transport === "http" || backend.transport === "grpc";
-    return hasRequests ? withTraffic(view, sources.trafficFor?.(formatBackendName(backend))) : view;
+    return hasRequests ? withTrafficPolicy(view, sources.trafficFor?.(formatBackendName(backend))) : view;
   };
 }
 

@@ -6,14 +6,14 @@ export {
   /** @deprecated */ createExtensionStatuses,
   /** @deprecated */ type DeclaredModule,
   /** @deprecated */ declaredModules,
-  /** @deprecated */ extensionContent,
+  /** @deprecated */ extensionVersionId as extensionContent,
   /** @deprecated */ type ExtensionPlans,
   /** @deprecated */ type TranslatedExtensions as Extensions,
-  /** @deprecated */ workloadOf as siteOf,
-  /** @deprecated */ unmetNeeds,
+  /** @deprecated */ parseWorkloadAndPort as siteOf,
+  /** @deprecated */ missingRequirementsOf as unmetNeeds,
   /** @deprecated */ unsupportedPatches,
   /** @deprecated */ validateExtension,
-  /** @deprecated */ wantedModule,
+  /** @deprecated */ desiredModuleFor as wantedModule,
 } from "../gatewayapi/extensions/index.ts";
 export {
   /** @deprecated Use `validateExtension`. */

@@ -1,24 +1,24 @@
 // Keeps the deprecated exports for translating HTTPFilters working. A guard authenticates or refuses requests.
 import type { HTTPFilter, HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import type { Graph, Table } from "../core/lib/index.ts";
-import { namesMeantBy } from "../gatewayapi/filters/guard.ts";
+import { intendedFilterNames } from "../gatewayapi/filters/guard.ts";
 import { isMeantToGuard as isAnyGuard, serverKeysOf } from "../gatewayapi/filters/index.ts";
 
 export {
   /** @deprecated */ type ClassFilters,
   /** @deprecated */ classFiltersOf,
   /** @deprecated */ conflictProblem,
-  /** @deprecated */ withCounterOf as countedFor,
+  /** @deprecated */ withRateLimitCounter as countedFor,
   /** @deprecated */ createBackendGuards,
   /** @deprecated */ createClassFilters,
   /** @deprecated */ createFilters,
-  /** @deprecated */ createWantedProviders as createProviderOrders,
+  /** @deprecated */ createDesiredProviders as createProviderOrders,
   /** @deprecated */ createRateLimitService,
   /** @deprecated */ createServiceFilters,
   /** @deprecated */ dataRefsOf,
   /** @deprecated */ defaultRateLimitService,
-  /** @deprecated */ describeKeys,
-  /** @deprecated */ whyNotAllowed as disallowance,
+  /** @deprecated */ describeJwksFailure as describeKeys,
+  /** @deprecated */ classDenialProblem as disallowance,
   /** @deprecated */ filterNameOf,
   /** @deprecated */ type FilterNeed,
   /** @deprecated */ filtersAtPort as filtersAt,
@@ -28,9 +28,9 @@ export {
   /** @deprecated */ indexUrlBackends,
   /** @deprecated */ isMeantAsCredential,
   /** @deprecated */ isMeantToRestrict,
-  /** @deprecated */ misplacement,
-  /** @deprecated */ missingTarget,
-  /** @deprecated */ filterNeedOf as needOf,
+  /** @deprecated */ misplacedFilterProblem as misplacement,
+  /** @deprecated */ missingTargetProblem as missingTarget,
+  /** @deprecated */ classRequirementOf as needOf,
   /** @deprecated */ type ParentTarget,
   /** @deprecated */ parentTargetsOf,
   /** @deprecated */ providersOf,
@@ -43,9 +43,9 @@ export {
   /** @deprecated */ type ServiceFilters,
   /** @deprecated */ unsupportedTargets as strangeTargets,
   /** @deprecated */ backendTargetsOf as targetsOf,
-  /** @deprecated */ unusedServiceProblem,
+  /** @deprecated */ ignoredRateLimitService as unusedServiceProblem,
   /** @deprecated */ validateFilter,
-  /** @deprecated */ withKeyServers,
+  /** @deprecated */ withJwksServers as withKeyServers,
   /** @deprecated */ withUrlBackends,
 } from "../gatewayapi/filters/index.ts";
 
@@ -66,7 +66,7 @@ export const createFilterServers = (graph: Graph, filters: Table<HTTPFilter>): T
  */
 export const isMeantToGuard = (spec: HTTPFilterSpec, guards?: readonly string[]): boolean =>
   guards
-    ? spec.forwardAuth !== undefined || namesMeantBy(spec).some((name) => guards.includes(name))
+    ? spec.forwardAuth !== undefined || intendedFilterNames(spec).some((name) => guards.includes(name))
     : isAnyGuard(spec);
 export {
   /** @deprecated Use `validateFilter`. */

@@ -3,7 +3,7 @@ import * as steps from "../gatewayapi/mesh/index.ts";
 import { takingInEffect } from "./in-effect.ts";
 
 export {
-  /** @deprecated */ carriesRequests,
+  /** @deprecated */ portCarriesHttp as carriesRequests,
   /** @deprecated */ createCapturedListeners,
   /** @deprecated */ createMesh,
   /** @deprecated */ createMeshRoutes,

@@ -6,18 +6,18 @@ import * as current from "../gatewayapi/policies/index.ts";
 import type { Authorities } from "../gatewayapi/trust/index.ts";
 
 export {
-  /** @deprecated */ authorityRefsIn,
-  /** @deprecated */ authorityRefsOf,
+  /** @deprecated */ validationCaRefs as authorityRefsIn,
+  /** @deprecated */ policyCaRefs as authorityRefsOf,
   /** @deprecated */ type BackendPolicyKind,
   /** @deprecated */ type BackendTls,
   /** @deprecated */ type BackendTlsView,
   /** @deprecated */ type BackendTraffic,
   /** @deprecated */ type BackendTrafficPolicies,
   /** @deprecated */ type BackendTrafficView,
-  /** @deprecated */ callersOf,
-  /** @deprecated */ clusterSettings,
+  /** @deprecated */ allowedCallerMatches as callersOf,
+  /** @deprecated */ clusterSettingsOfPolicy as clusterSettings,
   /** @deprecated */ createMtlsPolicies,
-  /** @deprecated */ everybodyIn,
+  /** @deprecated */ trustDomainMatch as everybodyIn,
   /** @deprecated */ indexPolicyAuthorities,
   /** @deprecated */ parseSession,
   /** @deprecated */ type PolicyTargets,

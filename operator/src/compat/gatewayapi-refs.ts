@@ -7,7 +7,7 @@ export {
   /** @deprecated */ type GrantTo,
   /** @deprecated */ isSameOverride,
   /** @deprecated */ isSupportedTarget,
-  /** @deprecated */ overrideFailure,
+  /** @deprecated */ overrideTestFailure as overrideFailure,
   /** @deprecated */ overrideGrantProblem,
   /** @deprecated */ overrideProblem,
   /** @deprecated */ objectRejectionOf as rejectionOf,

@@ -1,15 +1,15 @@
 // Keeps the released import path `gatewayapi/status` working for existing programs. The operator does not use it.
 import type { Graph, Table } from "../core/lib/index.ts";
-import { reportOf } from "../gatewayapi/backends/kinds/xbackend/index.ts";
+import { xbackendStatusSource } from "../gatewayapi/backends/kinds/xbackend/index.ts";
 import type { XBackendView } from "../gatewayapi/backends/kinds/xbackend/view.ts";
 import type { TranslationInputs } from "../gatewayapi/inputs.ts";
 import { createStatuses as create } from "../gatewayapi/status/index.ts";
 
 export {
-  /** @deprecated */ allowedAnywhere,
+  /** @deprecated */ filtersAllowedAnywhere as allowedAnywhere,
   /** @deprecated */ notAllowedMessage as notAllowedWords,
   /** @deprecated */ statusKey,
-  /** @deprecated */ withInvalidObjects,
+  /** @deprecated */ rewordMissingAsInvalid as withInvalidObjects,
 } from "../gatewayapi/status/index.ts";
 
 type Sources = Parameters<typeof create>[2] & { readonly xbackends?: Table<XBackendView> };
@@ -24,6 +24,6 @@ export const createStatuses = (
   { xbackends, ...sources }: Sources,
 ): ReturnType<typeof create> =>
   create(graph, inputs, {
-    ...(xbackends && { backendReports: new Map([["XBackend", reportOf(xbackends)]]) }),
+    ...(xbackends && { backendReports: new Map([["XBackend", xbackendStatusSource(xbackends)]]) }),
     ...sources,
   });

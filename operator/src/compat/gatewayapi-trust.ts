@@ -2,7 +2,7 @@
 import type { Secret } from "@gatewright/crd-types/core/v1";
 
 export {
-  /** @deprecated */ encodingProblem as formProblem,
+  /** @deprecated */ derEncodingProblem as formProblem,
 } from "../gatewayapi/trust/encoding.ts";
 export {
   /** @deprecated */ type Authorities,
@@ -14,7 +14,7 @@ export {
   /** @deprecated */ describeMissingPem,
   /** @deprecated */ readCertificates,
   /** @deprecated */ readClusterTrustBundle,
-  /** @deprecated */ strictPem,
+  /** @deprecated */ normalizePemBlock as strictPem,
   /** @deprecated */ type ResolvedTrust as Trust,
 } from "../gatewayapi/trust/index.ts";
 

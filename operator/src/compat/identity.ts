@@ -17,10 +17,10 @@ export {
   /** @deprecated */ nodeClusterOf,
   /** @deprecated */ type ObservedSecret,
   /** @deprecated */ openStoredTrust,
-  /** @deprecated */ type SecretDamage,
+  /** @deprecated */ type CaSecretProblem as SecretDamage,
   /** @deprecated */ type SecretData,
   /** @deprecated */ type ServerCredentials,
   /** @deprecated */ type ServerMaterial,
   /** @deprecated */ type CaTrust as Trust,
-  /** @deprecated */ type TrustUpkeep,
+  /** @deprecated */ type CaMaintenance as TrustUpkeep,
 } from "../cluster/identity/index.ts";

@@ -4,11 +4,11 @@ export {
   /** @deprecated */ ImportError,
   /** @deprecated */ needsAttention,
   /** @deprecated */ parseInputs,
-  /** @deprecated */ readCluster,
+  /** @deprecated */ readIngressNginxObjects as readCluster,
   /** @deprecated */ type ImportReport as Report,
   /** @deprecated */ type ReportFormat,
   /** @deprecated */ runImport,
-  /** @deprecated */ runKeptProbes,
+  /** @deprecated */ replaySavedProbes as runKeptProbes,
   /** @deprecated */ type ImportRunOptions as RunOptions,
   /** @deprecated */ type ImportInput as Sources,
 } from "../commands/import/index.ts";

@@ -1,5 +1,5 @@
 import type { Graph } from "../core/lib/index.ts";
-import { type InEffect, type TranslationInputs, type LastKnownGood, keptConfig } from "../gatewayapi/index.ts";
+import { type InEffect, type TranslationInputs, type LastKnownGood, toSavedMeshConfig } from "../gatewayapi/index.ts";
 
 /**
  * Adapts a translation step to the deprecated input `inEffect`, the last known good objects. Today `memory` has them.
@@ -18,7 +18,7 @@ function entryOf(name: string, inEffect: InEffect, { store }: TranslationInputs)
   const [kind, key = ""] = name.split(" ");
   if (kind === "GatewayClass") {
     const before = inEffect.classes.get(key);
-    return before && { kind, key, config: before.mesh ?? keptConfig() };
+    return before && { kind, key, config: before.mesh ?? toSavedMeshConfig() };
   }
   if (kind === "XMesh") {
     const config = inEffect.meshes?.get(key);
@@ -34,6 +34,6 @@ function entryOf(name: string, inEffect: InEffect, { store }: TranslationInputs)
   const requireGuards = inEffect.guardedGateways?.get(key) === true;
   // A deployment differs from `spec.proxy` only in that its choices have the type `string`.
   const spec: object = { proxy, requireGuards };
-  const settings = proxy && { config: keptConfig({ spec }) };
+  const settings = proxy && { config: toSavedMeshConfig({ spec }) };
   return served && { kind: "Gateway", key, ...served, ...settings };
 }

@@ -4,7 +4,7 @@ import type { RequestFilter } from "../core/ir/index.ts";
 import {
   type ExternalAuth as Auth,
   extensionFilterNames,
-  needsOwnRoute,
+  reroutesByRequestData,
   restrictsAccess,
   type ServerCall,
   type FilterTraits,
@@ -14,7 +14,7 @@ import {
 import { unsupportedGuards } from "../gatewayapi/filters/guard.ts";
 
 export { defaultExtensionFilters, extensionFilterNames } from "../filters/index.ts";
-export { withCounterOf as countedFor } from "../gatewayapi/filters/index.ts";
+export { withRateLimitCounter as countedFor } from "../gatewayapi/filters/index.ts";
 
 type Calling<Kind, Config> = Config & { readonly kind: Kind; readonly cluster: string };
 
@@ -44,4 +44,4 @@ export const changingExtensionFilters = namesWhere(({ changesMessages }) => chan
 export const instantExtensionFilters = namesWhere(({ isInstant }) => isInstant);
 export const reselectingExtensionFilters = namesWhere(({ reselectsRoute }) => reselectsRoute);
 export const restrictingFilters = namesWhere(({ isGuard, restricts }) => isGuard ?? restricts);
-export const routeChoosingExtensionFilters = namesWhere(needsOwnRoute);
+export const routeChoosingExtensionFilters = namesWhere(reroutesByRequestData);

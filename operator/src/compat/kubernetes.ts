@@ -36,7 +36,7 @@ export {
   /** @deprecated */ type ServedKind,
   /** @deprecated */ type ServedKinds,
   /** @deprecated */ serviceAccountFolder,
-  /** @deprecated */ stayAlive,
+  /** @deprecated */ keepProcessAlive as stayAlive,
 } from "../cluster/kubernetes/index.ts";
 export {
   /** @deprecated Use `ReadFailure`. */

@@ -2,9 +2,9 @@
 export {
   /** @deprecated */ claimBuiltFor as builtFor,
   /** @deprecated */ versionClaimProblem as claimProblem,
-  /** @deprecated */ closeRange,
+  /** @deprecated */ boundOpenVersionRange as closeRange,
   /** @deprecated */ compareEnvoyVersions as compareVersions,
-  /** @deprecated */ envoyOfAbi,
+  /** @deprecated */ annotationVersionForAbi as envoyOfAbi,
   /** @deprecated */ type EnvoyVersion,
   /** @deprecated */ formatEnvoyVersion,
   /** @deprecated */ claimForAbi as fromAbi,

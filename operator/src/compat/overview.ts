@@ -22,7 +22,7 @@ export {
   /** @deprecated */ type Row,
   /** @deprecated */ type RowContext,
   /** @deprecated */ statusToRow as rowOf,
-  /** @deprecated */ standInFor,
+  /** @deprecated */ createStubFor as standInFor,
   /** @deprecated */ withDefaultClass,
-  /** @deprecated */ withOpenRoutes,
+  /** @deprecated */ appendUnprotectedRoutes as withOpenRoutes,
 } from "../inspect/overview/index.ts";

@@ -1,14 +1,14 @@
 // In earlier releases, `xds` moved some filters of the IR that it was given. Today it runs them in the IR's order, so the
 // import paths of `xds` make these moves for the programs that build their own IR.
 import { filtersOfRule, type RequestFilter, type Route, type VirtualHost } from "../core/ir/index.ts";
-import { needs, traitsOf } from "../filters/index.ts";
+import { hasOrderNeed, traitsOf } from "../filters/index.ts";
 import { orderByNeeds, withLimitsAfterRouting } from "../gatewayapi/order/order.ts";
 import { convertHost, currentFilterOf, type EitherFilter, type HostWith } from "./filter-shapes.ts";
 
 /** The hosts that today's translation has made. Their order is final, and may be a class's `AsWritten`. */
 export const translatedHosts = new WeakSet<object>();
 
-const lateness = (filter: RequestFilter): number => (needs(traitsOf(filter), "finalRequest") ? 1 : 0);
+const lateness = (filter: RequestFilter): number => (hasOrderNeed(traitsOf(filter), "finalRequest") ? 1 : 0);
 
 export const inReleasedOrder = (filters: readonly EitherFilter[]): readonly RequestFilter[] =>
   orderByNeeds(filters.map(currentFilterOf).toSorted((left, right) => lateness(left) - lateness(right)));

@@ -1,5 +1,11 @@
 // Derives the deprecated boolean flags of earlier releases from a filter's traits: what it provides and needs.
-import { countsByIdentity, decidesByClaims, needs, needsOwnRoute, type FilterTraits } from "../filters/index.ts";
+import {
+  countsByIdentity,
+  decidesByClaims,
+  hasOrderNeed,
+  reroutesByRequestData,
+  type FilterTraits,
+} from "../filters/index.ts";
 
 function flagsOf(traits: FilterTraits, name: string) {
   const { provides, limit, isCors, reselectsRoute, replacesResponses, changesAnyHeader, changesMessages } = traits;
@@ -12,14 +18,14 @@ function flagsOf(traits: FilterTraits, name: string) {
     isSharedLimit: limit === "global",
     needsBackend: limit === "global",
     needsIdentity: countsByIdentity(traits),
-    countsByClaims: limit !== undefined && needs(traits, "claims"),
-    countsByClient: needs(traits, "client"),
-    choosesRouteAnew: needsOwnRoute(traits),
-    isBridge: reselectsRoute === true && !needsOwnRoute(traits),
+    countsByClaims: limit !== undefined && hasOrderNeed(traits, "claims"),
+    countsByClient: hasOrderNeed(traits, "client"),
+    choosesRouteAnew: reroutesByRequestData(traits),
+    isBridge: reselectsRoute === true && !reroutesByRequestData(traits),
     hasOwnEntry: isCors,
     variesByOrigin: isCors,
-    runsLast: needs(traits, "finalRequest"),
-    waitsFirst: needs(traits, "wholeBody"),
+    runsLast: hasOrderNeed(traits, "finalRequest"),
+    waitsFirst: hasOrderNeed(traits, "wholeBody"),
     isRepeatable:
       limit === "global" ||
       (replacesResponses ?? (changesAnyHeader && changesMessages) ?? name.endsWith(".compressor")),

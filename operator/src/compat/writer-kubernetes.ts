@@ -11,7 +11,7 @@ export {
   /** @deprecated */ type EventRecorder,
   /** @deprecated */ type EventRecorderOptions,
   /** @deprecated */ type EventRecorderStats,
-  /** @deprecated */ type Regarding,
+  /** @deprecated */ type EventRegarding as Regarding,
   /** @deprecated */ type StatusWrite,
   /** @deprecated */ type StatusWriter,
   /** @deprecated */ type StatusWriterOptions,

@@ -13,7 +13,7 @@ export {
   /** @deprecated */ type EventRecorderOptions,
   /** @deprecated */ type EventRecorderStats,
   /** @deprecated */ mergeStatus,
-  /** @deprecated */ type Regarding,
+  /** @deprecated */ type EventRegarding as Regarding,
   /** @deprecated */ sameStatus,
   /** @deprecated */ type StoredStatus as Status,
   /** @deprecated */ type StatusFiles,

@@ -30,8 +30,8 @@ export {
   /** @deprecated */ deprecatedFields,
   /** @deprecated */ type IdentityHeaders,
   /** @deprecated */ type PreparedFilter as Prepared,
-  /** @deprecated */ removeSpellings,
-  /** @deprecated */ spellingsOf,
+  /** @deprecated */ removeHeaderVariants as removeSpellings,
+  /** @deprecated */ headerVariantsPattern as spellingsOf,
   /** @deprecated */ unavailableFilters,
   /** @deprecated */ withoutCredentials,
 } from "../xds/extension/index.ts";

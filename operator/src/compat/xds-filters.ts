@@ -2,10 +2,10 @@
 import type { ExtensionConfig, VirtualHost } from "../core/ir/index.ts";
 import {
   corsFilter,
-  currentLayout as layoutOf,
+  createFilterLayout as layoutOf,
   type FilterConfigs,
   type LimitInstance,
-  limitsOf as limitsInLayout,
+  limitInstancesOfHost as limitsInLayout,
   type NamedFilter,
   enabledEntryConfig,
 } from "../xds/filters/index.ts";
@@ -17,21 +17,21 @@ type Filters = readonly EitherFilter[];
 
 export {
   /** @deprecated */ backendFiltersOf,
-  /** @deprecated */ backstopFilter,
+  /** @deprecated */ backstopFilterName as backstopFilter,
   /** @deprecated */ buildHttpFilters,
   /** @deprecated */ buildRespond,
   /** @deprecated */ corsFilter,
-  /** @deprecated */ countingMark,
-  /** @deprecated */ dotSegments,
-  /** @deprecated */ dotSegmentsFilter,
-  /** @deprecated */ entriesWithLimits,
+  /** @deprecated */ countingRouteFlag as countingMark,
+  /** @deprecated */ dotSegmentMatchers as dotSegments,
+  /** @deprecated */ dotSegmentsFilterName as dotSegmentsFilter,
+  /** @deprecated */ entriesNeedingBackstops as entriesWithLimits,
   /** @deprecated */ type FilterConfigs,
-  /** @deprecated */ filteredMark,
+  /** @deprecated */ listenerPassedFlag as filteredMark,
   /** @deprecated */ filtersOfBackends,
   /** @deprecated */ filtersOfRoute,
   /** @deprecated */ filtersOfRule,
-  /** @deprecated */ formatFilterState,
-  /** @deprecated */ hasLimits,
+  /** @deprecated */ buildSetFilterState as formatFilterState,
+  /** @deprecated */ hasLocalLimits as hasLimits,
   /** @deprecated */ type LimitInstance as Limit,
   /** @deprecated */ maxPageBytes,
   /** @deprecated */ type NamedFilter,
@@ -41,9 +41,9 @@ export {
   /** @deprecated */ stageName,
   /** @deprecated */ disabledEntryConfig as switchedOff,
   /** @deprecated */ enabledEntryConfig as switchedOn,
-  /** @deprecated */ tableLimits,
+  /** @deprecated */ tableLimitConfigs as tableLimits,
   /** @deprecated */ upgradeTypes,
-  /** @deprecated */ withoutUnusedSlots,
+  /** @deprecated */ disableUnusedSlotTiers as withoutUnusedSlots,
 } from "../xds/filters/index.ts";
 
 export {

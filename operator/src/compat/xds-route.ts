@@ -3,7 +3,7 @@ import { buildHostForChain as buildHost } from "./earlier-layout.ts";
 import { currentHostOf } from "./running-order.ts";
 
 export {
-  /** @deprecated */ ambiguousPathRoute,
+  /** @deprecated */ ambiguousPathRouteName as ambiguousPathRoute,
   /** @deprecated */ buildMatch,
   /** @deprecated */ buildRouteTable,
 } from "../xds/route/index.ts";

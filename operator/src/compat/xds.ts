@@ -8,8 +8,8 @@ import type { NeutralConfig } from "./xds-filters.ts";
 export {
   /** @deprecated */ type AdsIdentity,
   /** @deprecated */ adsIdentityFiles,
-  /** @deprecated */ ambiguousPathRoute,
-  /** @deprecated */ backstopFilter,
+  /** @deprecated */ ambiguousPathRouteName as ambiguousPathRoute,
+  /** @deprecated */ backstopFilterName as backstopFilter,
   /** @deprecated */ type BootstrapOptions,
   /** @deprecated */ buildAmendments,
   /** @deprecated */ buildBootstrap,
@@ -18,32 +18,32 @@ export {
   /** @deprecated */ buildRouteTable,
   /** @deprecated */ buildSecret,
   /** @deprecated */ callersFilter,
-  /** @deprecated */ callerText,
+  /** @deprecated */ podCelMapEntry as callerText,
   /** @deprecated */ type CapturePoint,
   /** @deprecated */ checkExtension,
-  /** @deprecated */ decoratedAddress,
+  /** @deprecated */ decoratedAddressPattern as decoratedAddress,
   /** @deprecated */ defaultFilters,
   /** @deprecated */ deprecatedFields,
-  /** @deprecated */ dotSegmentsFilter,
+  /** @deprecated */ dotSegmentsFilterName as dotSegmentsFilter,
   /** @deprecated */ dumpByType,
-  /** @deprecated */ escapedDotsFilter,
+  /** @deprecated */ escapedDotsFilterName as escapedDotsFilter,
   /** @deprecated */ type ExtensionCheck,
   /** @deprecated */ type ExtensionProblem,
   /** @deprecated */ type ExtensionSpec,
   /** @deprecated */ filtersOfRoute,
   /** @deprecated */ filtersOfRule,
-  /** @deprecated */ lowerCaseMethodFilter as methodCaseFilter,
-  /** @deprecated */ parentDecision,
+  /** @deprecated */ lowerCaseMethodFilterName as methodCaseFilter,
+  /** @deprecated */ traceparentMutationName as parentDecision,
   /** @deprecated */ type ProblemDetail,
   /** @deprecated */ type ProxyResource,
-  /** @deprecated */ receivedMark,
+  /** @deprecated */ receivedFirewallMark as receivedMark,
   /** @deprecated */ type ResourceType,
   /** @deprecated */ xdsResourceTypes as resourceTypes,
   /** @deprecated */ type SocketLocation,
   /** @deprecated */ staticConfig,
-  /** @deprecated */ unreadableAddress,
+  /** @deprecated */ unreadableAddressFilterName as unreadableAddress,
   /** @deprecated */ withoutCredentials,
-  /** @deprecated */ withPods,
+  /** @deprecated */ withPodChainMatcher as withPods,
   /** @deprecated */ type XdsProblem,
   /** @deprecated */ type XdsTables,
 } from "../xds/index.ts";
@@ -57,7 +57,7 @@ export {
   /** @deprecated */ knownFilters,
 } from "./xds-extension.ts";
 import { buildHostForChain as buildHost, earlierLayout } from "./earlier-layout.ts";
-import { limitsOf } from "../xds/filters/index.ts";
+import { limitInstancesOfHost } from "../xds/filters/index.ts";
 export { /** @deprecated */ type NeutralConfig };
 
 /** @deprecated Has no effect, because the filter chain no longer has an entry for each filter. */
@@ -78,7 +78,7 @@ export function createXdsTables(
   const forEarlierChain = (table: string) =>
     [...(current.virtualHostsOf.get(table) ?? [])]
       .flatMap((key) => current.virtualHosts.get(key) ?? [])
-      .flatMap((host) => limitsOf(host, earlierLayout));
+      .flatMap((host) => limitInstancesOfHost(host, earlierLayout));
   return { ...tables, limitsIn: (table, isEarlier) => (isEarlier ? forEarlierChain(table) : tables.limitsIn(table)) };
 }
 

@@ -15,14 +15,14 @@ export const keepsMethods = (host: VirtualHost): boolean =>
  * Whether upgrades need different filters from ordinary requests. Envoy treats all that a client sends after an upgrade
  * as the body of its request, and a client sends nothing before the 101.
  */
-export const treatsUpgradesApart = (filter: RequestFilter): boolean =>
+export const needsUpgradeVariant = (filter: RequestFilter): boolean =>
   (traitsOf(filter).limitsBody ?? traitsOf(filter).readsBody) === true;
 
 /** A listener's global limits that precede its authentication. They must count requests without a backend too. */
-export function limitsBeforeLogin(filters: readonly RequestFilter[]): readonly RequestFilter[] {
-  const login = filters.findLastIndex((filter) => traitsOf(filter).authenticates);
+export function rateLimitsBeforeAuth(filters: readonly RequestFilter[]): readonly RequestFilter[] {
+  const lastAuthIndex = filters.findLastIndex((filter) => traitsOf(filter).authenticates);
   return filters
-    .slice(0, Math.max(login, 0))
+    .slice(0, Math.max(lastAuthIndex, 0))
     .filter((each) => traitsOf(each).limit === "global" && isRateLimit(traitsOf(each)));
 }
 
@@ -33,6 +33,6 @@ export function limitsBeforeLogin(filters: readonly RequestFilter[]): readonly R
 export const mayReroute = ({ rerouting, filters, routes }: VirtualHost): boolean =>
   rerouting === "early" ||
   (filters !== undefined &&
-    (limitsBeforeLogin(filters).length > 0 ||
-      filters.some((filter) => !keepsPath(filter) || treatsUpgradesApart(filter)) ||
+    (rateLimitsBeforeAuth(filters).length > 0 ||
+      filters.some((filter) => !keepsPath(filter) || needsUpgradeVariant(filter)) ||
       routes.some(({ match }) => hasValueConditions(match))));

@@ -39,7 +39,7 @@ export function describeBackend(name: string): string {
   return `${kind} ${key}`;
 }
 
-export const absentBackend = (name: string): { readonly subject: CauseSubject; readonly message: string } => ({
+export const missingBackendCause = (name: string): { readonly subject: CauseSubject; readonly message: string } => ({
   subject: { ...parseBackendName(name), trouble: "missing" },
   message: `${describeBackend(name)} does not exist`,
 });

@@ -22,9 +22,9 @@ import type { Graph, Table } from "../core/lib/index.ts";
 import { objectKey, storedKinds, storeKeyOf } from "../core/store/index.ts";
 import { falseCondition, trueCondition } from "./conditions.ts";
 import type { TranslationInputs } from "./inputs.ts";
-import { keptConfig, lastGoodReference, lastKnownGood } from "./last-known-good.ts";
+import { lastGoodParametersRef, lastKnownGood, toSavedMeshConfig } from "./last-known-good.ts";
 import { mergeSettings } from "./merge-settings.ts";
-import { effectivePart, ignoredPart, meshConfigProblem } from "./mesh-config.ts";
+import { effectiveMeshConfig, ignoredSettingsProblem, meshConfigProblem } from "./mesh-config.ts";
 import { formatKind, formatList } from "./messages.ts";
 import { withLastValidOwners } from "./owner-list.ts";
 import { type CauseSubject, describeProblem, type Problem } from "./problem.ts";
@@ -37,7 +37,7 @@ const gatewayApiVersion = "v1.7.1";
 export function createClasses(graph: Graph, inputs: TranslationInputs): Table<ClassView> {
   const { store, settings, classesInUse } = inputs;
   const { GatewayClass, MeshConfig } = store.objects;
-  const served = classesInUse && graph.index("servedClasses", store.objects.Gateway, classesThatServed);
+  const served = classesInUse && graph.index("servedClasses", store.objects.Gateway, classOfServedGateway);
 
   /** Whether the class belongs to a new installation. Tools that render a chart cannot tell that from an upgrade. */
   function isNewInstall(name: string, { metadata, spec, status }: GatewayClass): boolean {
@@ -55,32 +55,37 @@ export function createClasses(graph: Graph, inputs: TranslationInputs): Table<Cl
     keysOf: classesInUse ? [GatewayClass, classesInUse] : [GatewayClass],
     compute: (name) => {
       // Users delete a class by mistake, or to change the immutable `controllerName`.
-      const stated = GatewayClass.get(name);
-      const isOurs = stated
-        ? stated.spec.controllerName === settings.controllerName
+      const declared = GatewayClass.get(name);
+      const isOurs = declared
+        ? declared.spec.controllerName === settings.controllerName
         : lastKnownGood(inputs, "GatewayClass", name);
       if (!isOurs) return undefined;
-      const parametersRef = stated?.spec.parametersRef ?? (classesInUse && lastGoodReference(inputs, name));
-      const owner = { metadata: {}, ...stated, spec: parametersRef ? { parametersRef } : {} };
+      const parametersRef = declared?.spec.parametersRef ?? (classesInUse && lastGoodParametersRef(inputs, name));
+      const owner = { metadata: {}, ...declared, spec: parametersRef ? { parametersRef } : {} };
       const parameters = resolveParameters(owner, settings.rootNamespace, MeshConfig);
-      const isFirst = stated !== undefined && isNewInstall(name, stated);
-      const last = () => lastKnownGood(inputs, "GatewayClass", name);
-      const implied = () => (isFirst ? latestDefaults : ((classesInUse && last()?.defaults) ?? settings.defaults));
-      const defaultsName = stated?.metadata.annotations?.[defaultsAnnotation] ?? implied() ?? "none";
-      const view = viewOf(parameters, defaultsName, last, inputs);
-      return { ...view, conditions: [...view.conditions, versionCondition(inputs)], ...(isFirst && { isNew: true }) };
+      const isNewInstallation = declared !== undefined && isNewInstall(name, declared);
+      const lastValidSettings = () => lastKnownGood(inputs, "GatewayClass", name);
+      const impliedDefaults = () =>
+        isNewInstallation ? latestDefaults : ((classesInUse && lastValidSettings()?.defaults) ?? settings.defaults);
+      const defaultsName = declared?.metadata.annotations?.[defaultsAnnotation] ?? impliedDefaults() ?? "none";
+      const view = buildClassView(parameters, defaultsName, lastValidSettings, inputs);
+      return {
+        ...view,
+        conditions: [...view.conditions, versionCondition(inputs)],
+        ...(isNewInstallation && { isNew: true }),
+      };
     },
   });
 }
 
 /** The class of a Gateway, if its status shows that an operator has served it, and has not merely rejected it. */
-export function classesThatServed({ spec, status }: Gateway): readonly string[] {
+export function classOfServedGateway({ spec, status }: Gateway): readonly string[] {
   const isRefused = status?.conditions?.some((each) => each.type === "Accepted" && each.status === "False");
   return status?.listeners && (!isRefused || status.addresses?.length) ? [spec.gatewayClassName] : [];
 }
 
 /** The MeshConfig of a class, without its named defaults. */
-export const statedConfigOf = (view: ClassView | undefined): MeshConfig | undefined =>
+export const meshConfigWithoutDefaults = (view: ClassView | undefined): MeshConfig | undefined =>
   view?.defaults ? view.stated : view?.mesh;
 
 type ValidParameters = { readonly kind: "none" } | { readonly kind: "mesh"; readonly mesh: MeshConfig };
@@ -137,61 +142,61 @@ function versionCondition({ unavailable }: TranslationInputs): DesiredCondition 
 type LastValidSettings = { readonly config: MeshConfig; readonly defaults?: DefaultsName };
 
 /** An invalid MeshConfig or name of defaults keeps its last valid value, so edits of the other still apply. */
-function viewOf(
+function buildClassView(
   parameters: ClassParameters,
   defaultsName: string,
-  last: () => LastValidSettings | undefined,
+  lastValidSettings: () => LastValidSettings | undefined,
   inputs: TranslationInputs,
 ): ClassView {
   const { quarantine, settings } = inputs;
   const { mesh } = parameters.kind === "mesh" ? parameters : {};
-  const usable = mesh && withLastValidOwners(effectivePart(mesh, quarantine), () => last()?.config);
-  const defaults = isDefaultsName(defaultsName) ? defaultsName : last()?.defaults;
-  const { contradiction, ...present } = settingsOf(usable, defaults, settings.rootNamespace);
+  const usable = mesh && withLastValidOwners(effectiveMeshConfig(mesh, quarantine), () => lastValidSettings()?.config);
+  const defaults = isDefaultsName(defaultsName) ? defaultsName : lastValidSettings()?.defaults;
+  const { contradiction, ...currentSettings } = mergeWithDefaults(usable, defaults, settings.rootNamespace);
   const unusable = parameters.kind === "invalid" ? parameters.problem : contradiction;
-  const problem = unusable ?? (isDefaultsName(defaultsName) ? undefined : unknownName(defaultsName));
+  const problem = unusable ?? (isDefaultsName(defaultsName) ? undefined : unknownDefaultsProblem(defaultsName));
   if (problem === undefined) {
-    const ignored = mesh && ignoredPart(mesh, quarantine);
+    const ignored = mesh && ignoredSettingsProblem(mesh, quarantine);
     const message = mesh && ignored && `MeshConfig ${storeKeyOf(mesh)}: ${describeProblem(ignored)}`;
     const conditions = [trueCondition(GatewayClassConditionStatusAccepted, GatewayClassReasonAccepted, message)];
-    return { conditions, accepted: true, isInEffect: true, ...present };
+    return { conditions, accepted: true, isInEffect: true, ...currentSettings };
   }
-  const before = last();
+  const before = lastValidSettings();
   const message = `${problem.message}${before ? "; existing Gateways keep their last valid parameters" : ""}`;
   const refused = {
     conditions: [falseCondition(GatewayClassConditionStatusAccepted, { ...problem, message })],
     accepted: false,
   };
   if (before === undefined) return { ...refused, isInEffect: false };
-  if (unusable === undefined) return { ...refused, isInEffect: true, ...present };
+  if (unusable === undefined) return { ...refused, isInEffect: true, ...currentSettings };
   const kept = before.config.metadata.name ? before.config : undefined;
-  const { contradiction: _, ...former } = settingsOf(
+  const { contradiction: _, ...previousSettings } = mergeWithDefaults(
     kept,
     contradiction ? before.defaults : defaults,
     settings.rootNamespace,
   );
-  return { ...refused, isInEffect: true, ...former };
+  return { ...refused, isInEffect: true, ...previousSettings };
 }
 
-function settingsOf(
-  stated: MeshConfig | undefined,
+function mergeWithDefaults(
+  declared: MeshConfig | undefined,
   defaults: DefaultsName | undefined,
   namespace: string,
 ): Pick<ClassView, "mesh" | "defaults" | "stated"> & { readonly contradiction?: Problem } {
-  if (defaults === undefined || defaults === "none") return stated ? { mesh: stated } : {};
-  const { spec, contradiction } = mergeSettings({ defaults, ofClass: stated?.spec });
+  if (defaults === undefined || defaults === "none") return declared ? { mesh: declared } : {};
+  const { spec, contradiction } = mergeSettings({ defaults, ofClass: declared?.spec });
   const message = `with the defaults ${defaults}, ${contradiction}; set both`;
   return {
-    mesh: { ...(stated ?? keptConfig({ metadata: { namespace } })), spec },
+    mesh: { ...(declared ?? toSavedMeshConfig({ metadata: { namespace } })), spec },
     defaults,
-    ...(stated && { stated }),
+    ...(declared && { stated: declared }),
     ...(contradiction && {
       contradiction: { reason: GatewayClassReasonInvalidParameters, field: "spec.parametersRef", message },
     }),
   };
 }
 
-const unknownName = (name: string): Problem => ({
+const unknownDefaultsProblem = (name: string): Problem => ({
   reason: GatewayClassReasonInvalidParameters,
   field: `metadata.annotations[${JSON.stringify(defaultsAnnotation)}]`,
   message: `no defaults have the name ${JSON.stringify(name)}; the names are ${formatList(defaultsNames.map((each) => `"${each}"`))}`,

@@ -76,14 +76,17 @@ export const problemsOfConditions = (conditions: readonly DesiredCondition[]): r
   ]);
 
 /** Joins the messages of the false conditions. */
-export const reasonsOf = (conditions: readonly DesiredCondition[]): string =>
+export const falseConditionMessages = (conditions: readonly DesiredCondition[]): string =>
   conditions
     .filter(({ status, message }) => status === "False" && message !== "")
     .map(({ message }) => message)
     .join("; ");
 
 /** Converts conditions to their form in a status. `withAcknowledgements` later removes the field `wording`. */
-export const observedAt = (generation: number, conditions: readonly DesiredCondition[]): readonly DesiredCondition[] =>
+export const withObservedGeneration = (
+  generation: number,
+  conditions: readonly DesiredCondition[],
+): readonly DesiredCondition[] =>
   conditions.map(({ type, status, reason, message, wording }) => ({
     type,
     status,
@@ -94,7 +97,7 @@ export const observedAt = (generation: number, conditions: readonly DesiredCondi
   }));
 
 /** Adds the unresolved reference that `find` returns to a route's rules. The first one gives the reason. */
-export function withUnresolved(
+export function withUnresolvedRef(
   rules: RulesView,
   find: () => Pick<Problem, "reason" | "message"> | undefined,
 ): RulesView {
@@ -110,7 +113,7 @@ export const problemsOfRules = ({ problems, resolvedRefs, accepted }: RulesView)
   problems ?? [resolvedRefs, accepted].filter((outcome) => outcome.kind !== "ok");
 
 /** Adds errors to the list of a route's rules. Call it before you change the outcomes. */
-export const withProblems = (rules: RulesView, problems: readonly Problem[]): RulesView => ({
+export const withRuleProblems = (rules: RulesView, problems: readonly Problem[]): RulesView => ({
   ...rules,
   problems: [...problems, ...problemsOfRules(rules)],
 });

@@ -8,7 +8,7 @@ export function createdAt({ metadata }: { readonly metadata: ObjectMeta }): stri
 }
 
 /** The keys of these objects, the oldest first. Names break ties. */
-export const byAge = (
+export const keysOldestFirst = (
   objects: Table<{ readonly metadata: ObjectMeta }>,
   keys: Iterable<string> = [],
 ): readonly string[] =>
@@ -17,4 +17,4 @@ export const byAge = (
     .toSorted((left, right) => compareText(left.since, right.since) || compareText(left.key, right.key))
     .map(({ key }) => key);
 
-export const oldestOf = (...of: Parameters<typeof byAge>): string | undefined => byAge(...of)[0];
+export const oldestKeyOf = (...of: Parameters<typeof keysOldestFirst>): string | undefined => keysOldestFirst(...of)[0];

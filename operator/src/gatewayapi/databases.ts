@@ -22,16 +22,16 @@ import type { ClassFilters, ClassView, FilterNeed } from "./views.ts";
 
 export const databaseField = (kind: DatabaseKind): string => `spec.geoIP.${kind}Database`;
 
-export const databasesNamedBy = (mesh: MeshConfig | undefined): readonly (readonly [DatabaseKind, GeoIPDatabase])[] =>
+export const geoIpDatabasesOf = (mesh: MeshConfig | undefined): readonly (readonly [DatabaseKind, GeoIPDatabase])[] =>
   databaseKinds.flatMap((kind) => {
-    const stated = mesh?.spec?.geoIP?.[`${kind}Database`];
-    return stated ? [[kind, stated] as const] : [];
+    const database = mesh?.spec?.geoIP?.[`${kind}Database`];
+    return database ? [[kind, database] as const] : [];
   });
 
-export const namesDatabases = (mesh: MeshConfig | undefined): boolean => mesh?.spec?.geoIP !== undefined;
+export const hasGeoIpDatabases = (mesh: MeshConfig | undefined): boolean => mesh?.spec?.geoIP !== undefined;
 
 /** Why the Envoys of a class cannot look up what a filter needs. */
-export function missingDatabase({ databases = [] }: FilterNeed, filters: ClassFilters): string | undefined {
+export function missingDatabaseReason({ databases = [] }: FilterNeed, filters: ClassFilters): string | undefined {
   if (databases.length > 0 && filters.isOfNodes) return "the Envoys of the mesh have no GeoIP databases";
   const kind = databases.find((each) => !filters.databases?.includes(each));
   return (
@@ -50,8 +50,8 @@ function refreshMsOf({ refreshInterval }: GeoIPDatabase): number | undefined {
 }
 
 export const databaseProblems = (mesh: MeshConfig): readonly Problem[] =>
-  databasesNamedBy(mesh)
-    .filter(([, stated]) => refreshMsOf(stated) === undefined)
+  geoIpDatabasesOf(mesh)
+    .filter(([, database]) => refreshMsOf(database) === undefined)
     .map(([kind, { refreshInterval }]) => ({
       reason: MeshConfigReasonInvalid,
       field: `${databaseField(kind)}.refreshInterval`,
@@ -59,12 +59,12 @@ export const databaseProblems = (mesh: MeshConfig): readonly Problem[] =>
     }));
 
 export const databaseSecretProblems = (mesh: MeshConfig, store: Store): readonly Problem[] =>
-  databasesNamedBy(mesh)
-    .map(([kind, stated]) => credentialsOf(kind, stated, mesh, store))
+  geoIpDatabasesOf(mesh)
+    .map(([kind, database]) => credentialsOf(kind, database, mesh, store))
     .filter((credentials) => "message" in credentials);
 
 /** The databases to fetch, by the name of the class. */
-export function createWantedDatabases(
+export function createDesiredDatabases(
   graph: Graph,
   store: Store,
   classes: Table<ClassView>,
@@ -78,22 +78,27 @@ export function createWantedDatabases(
     compute: ({ mesh }, className): readonly WantedDatabase[] | undefined => {
       if (mesh?.spec?.geoIP === undefined) return undefined;
       const gateways = [...(users.get(className) ?? [])].toSorted();
-      return databasesNamedBy(mesh).map(([kind, stated]) => ({
+      return geoIpDatabasesOf(mesh).map(([kind, database]) => ({
         className,
         kind,
         gateways,
-        source: sourceOf(kind, stated, mesh, store),
+        source: sourceOf(kind, database, mesh, store),
       }));
     },
   });
 }
 
-function sourceOf(kind: DatabaseKind, stated: GeoIPDatabase, mesh: MeshConfig, store: Store): DatabaseSource | string {
-  const credentials = credentialsOf(kind, stated, mesh, store);
+function sourceOf(
+  kind: DatabaseKind,
+  database: GeoIPDatabase,
+  mesh: MeshConfig,
+  store: Store,
+): DatabaseSource | string {
+  const credentials = credentialsOf(kind, database, mesh, store);
   if ("message" in credentials) return credentials.message;
-  const { url, sha256 } = stated;
+  const { url, sha256 } = database;
   const { fetch } = mesh.spec?.modules ?? {};
-  const refreshMs = refreshMsOf(stated) ?? defaultRefreshMs;
+  const refreshMs = refreshMsOf(database) ?? defaultRefreshMs;
   return { url, refreshMs, ...(sha256 !== undefined && { sha256 }), ...(fetch && { fetch }), ...credentials };
 }
 

@@ -5,11 +5,11 @@ import type { TranslationInputs } from "./inputs.ts";
 import { formatList } from "./messages.ts";
 import type { DesiredCondition } from "./views.ts";
 
-export const meshNotRunning = "MeshNotRunning";
-export const captureFailed = "CaptureFailed";
+export const meshNotRunningReason = "MeshNotRunning";
+export const captureFailedReason = "CaptureFailed";
 
 /** Says on how many nodes the mesh runs. Undefined if that is not known, as in `check`. */
-export function programmedOnNodes({
+export function meshProgrammedCondition({
   meshNodes,
   proxyStates,
 }: Pick<TranslationInputs, "meshNodes"> & Partial<Pick<TranslationInputs, "proxyStates">>):
@@ -22,7 +22,11 @@ export function programmedOnNodes({
   const behind = proxyStates?.get(gatewayOf(nodesConfiguration))?.behind;
   const tooOld = behind?.reason === "EnvoyTooOld" ? `; ${behind.message}` : "";
   if (nodes.kind === "none")
-    return summaryCondition("Programmed", meshNotRunning, `the mesh applies on no node: ${nodes.message}${tooOld}`);
+    return summaryCondition(
+      "Programmed",
+      meshNotRunningReason,
+      `the mesh applies on no node: ${nodes.message}${tooOld}`,
+    );
   const { ready, total, failing = [] } = nodes;
   const applies = `the mesh applies on ${ready} of ${total} nodes`;
   if (failing.length > 0) {
@@ -30,7 +34,7 @@ export function programmedOnNodes({
       "so requests from pods on those nodes bypass routes and filters, or fail; run gatewright doctor to find the cause";
     return summaryCondition(
       "Programmed",
-      captureFailed,
+      captureFailedReason,
       `${applies}: the capture test fails on ${formatList(failing)}, ${effect}`,
     );
   }
@@ -38,7 +42,7 @@ export function programmedOnNodes({
   return trueCondition("Programmed", "Programmed", `${applies}${gap}${tooOld}`);
 }
 
-function appliesNowhere({ meshNodes }: Pick<TranslationInputs, "meshNodes">): boolean {
+function meshRunsOnNoNode({ meshNodes }: Pick<TranslationInputs, "meshNodes">): boolean {
   const nodes = meshNodes?.get(nodesConfiguration);
   return nodes?.kind === "none" || nodes?.ready === 0;
 }
@@ -52,10 +56,10 @@ export function withMeshProgrammed(
   inputs: Pick<TranslationInputs, "meshNodes">,
 ): readonly DesiredCondition[] {
   const accepted = conditions.find(({ type, status }) => type === "Accepted" && status === "True");
-  const programmed = accepted && programmedOnNodes(inputs);
+  const programmed = accepted && meshProgrammedCondition(inputs);
   if (programmed === undefined) return conditions;
   const { reason, message } = programmed;
-  const verdict = appliesNowhere(inputs) ? falseCondition("Accepted", { reason, message }) : accepted;
+  const verdict = meshRunsOnNoNode(inputs) ? falseCondition("Accepted", { reason, message }) : accepted;
   return [...conditions.map((each) => (each === accepted ? (verdict ?? each) : each)), programmed];
 }
 
@@ -73,7 +77,7 @@ export function whyNoEnvoyRuns(
   gateway: string,
 ): string | undefined {
   if (configurationTraits(gateway).parentKind !== "Gateway")
-    return appliesNowhere(inputs) ? programmedOnNodes(inputs)?.message : undefined;
+    return meshRunsOnNoNode(inputs) ? meshProgrammedCondition(inputs)?.message : undefined;
   const state = inputs.proxyStates.get(gateway);
   return state?.kind === "pending" && !state.hasReadyEnvoy ? `no Envoy of Gateway ${gateway} is ready` : undefined;
 }

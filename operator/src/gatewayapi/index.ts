@@ -3,16 +3,16 @@ export {
   anyHost,
   compareSpecificity,
   coversHostname,
+  findShadowedHostnames,
   type GatewayListener,
   type HostShare,
-  hostsOwnedByOthers,
   includesPath,
-  isNothing,
+  isEmptyShare,
+  listenerServingHost,
   listenersOfGateway,
   matchesSelector,
-  ownerOfHost,
+  routesWithinShare,
   widerHostnames,
-  withinShare,
 } from "./attach/index.ts";
 export {
   type EnvoyFault,
@@ -35,11 +35,11 @@ export {
   type Unavailability,
   type UnservedRule,
 } from "./inputs.ts";
-export { classesThatServed, statedConfigOf } from "./classes.ts";
+export { classOfServedGateway, meshConfigWithoutDefaults } from "./classes.ts";
 export {
   addressRequest,
   assumedAddresses,
-  authorityDataOf,
+  caSourceObjectsOf,
   firstToExpire,
   lostProtections,
   parseTlsSecret,
@@ -47,8 +47,7 @@ export {
 export { mergeSettings } from "./merge-settings.ts";
 export {
   describePruned,
-  keptConfig,
-  lastGoodReference,
+  lastGoodParametersRef,
   lastKnownGood,
   type LastKnownGood,
   lastKnownGoodKey,
@@ -56,6 +55,7 @@ export {
   parseRevision,
   prunedAdvice,
   supersedes,
+  toSavedMeshConfig,
   type UsableCertificate,
   withEarlierCertificates,
   withRevision,
@@ -66,7 +66,7 @@ export {
   chainQuarantineKey,
   contentVersionOf,
   listenerQuarantineKey,
-  routesKeyOf,
+  routesRejectionKey,
   tlsTextOf,
 } from "./rejections.ts";
 export { configurationOf as proxyKeyOf, type ExtensionProblem, type ExtensionSpec } from "../core/ir/index.ts";
@@ -79,16 +79,16 @@ export {
 } from "./backend-objects.ts";
 export { isBackendKind } from "../core/store/index.ts";
 export {
-  asService,
+  backendAsService,
+  backendDefinitionOf,
   backendOfCluster,
-  definitionOf,
-  reportedBackendKinds,
-  tlsUseOf,
   backendsOfSlice,
-  hasPortOf,
-  sliceOwners,
   isSameDestination,
-  withoutCertificate,
+  reportedBackendKinds,
+  sliceHasServicePort,
+  sliceLabelsByKind,
+  stripClientCertSuffix,
+  tlsUseOf,
 } from "./backends/index.ts";
 export {
   dataRefsOf,
@@ -102,46 +102,46 @@ export {
 export {
   type DeclaredModule,
   declaredModules,
-  extensionContent,
   type ExtensionPlans,
+  extensionVersionId,
   isDeclaredGuard,
-  unmetNeeds,
+  missingRequirementsOf,
+  parseWorkloadAndPort,
   unsupportedPatches,
   validateExtension,
-  workloadOf,
 } from "./extensions/index.ts";
 export { meshSettingsOf } from "./mesh/index.ts";
 export { validateMeshConfig } from "./mesh-config.ts";
 export { defaultTrustDomain } from "./mtls/index.ts";
-export { patchRefusal } from "./proxy-patches.ts";
+export { invalidPatchMessage } from "./proxy-patches.ts";
 export { problemsOfConditions, problemsOfRules } from "./conditions.ts";
 export { type CauseSubject, describeProblem, type Problem, warningOf } from "./problem.ts";
 export { parentKey, parseParentKey } from "./listener-parents.ts";
 export {
   comparePrecedence,
   decidingCriterion,
-  disallowedFilters,
+  disallowedFilterProblems,
+  filterOrderErrorsOf,
   misdirectedRoute,
-  misordersOf,
   type PrecedenceKey,
   publicLabel,
+  reorderingWarningsOf,
   routeForClass,
   type RuleAccess,
   ruleAffectingFiltersOf,
-  swapsOf,
   warningsAtParent,
 } from "./routes/index.ts";
 export { parseRouteKey, placeholderUid, routeKey, type RouteKindName } from "./route-objects.ts";
 export {
-  allowedAnywhere,
   type BehindReason,
-  describeLeaving,
+  describeMtlsDisabling,
   envoyFaultsIn,
+  filtersAllowedAnywhere,
   notAllowedMessage,
+  rewordMissingAsInvalid,
   type RulesAtParent,
   statusKey,
   type StuckReason,
-  withInvalidObjects,
 } from "./status/index.ts";
 export { targetedServices } from "./refs/index.ts";
 export { createTranslation, type InspectedTranslation, type Translation } from "./translate.ts";
@@ -158,9 +158,9 @@ export type {
 } from "./views.ts";
 export { formatList } from "./messages.ts";
 export { entryText } from "./entry-text.ts";
-export { databaseField, databaseSecretProblems, databasesNamedBy } from "./databases.ts";
+export { databaseField, databaseSecretProblems, geoIpDatabasesOf } from "./databases.ts";
 export type { EnrolledPort, Enrolment } from "./enrolment.ts";
 export { subjectTitleOf, warningMs, warningTimeOf } from "./trust/index.ts";
 export { guardedTargetsOf, isProtectedFromPruning, prunedGuardWarning } from "./warnings/index.ts";
 export { translateBuffers } from "./buffers.ts";
-export { budgetOf } from "./namespace-budget.ts";
+export { budgetBytesOf } from "./namespace-budget.ts";

@@ -14,7 +14,7 @@ import {
   type ProviderState,
   type ProxyDeployment,
   type RouteObservation,
-  type ScriptStop,
+  type ScriptLimitViolation,
   type TrafficExtension,
 } from "../core/ir/index.ts";
 import type { Outbound, Sensitive, Table } from "../core/lib/index.ts";
@@ -84,7 +84,7 @@ export type TranslationInputs = {
    */
   readonly sessionKeys?: Table<Sensitive>;
   /** The scripts that Envoys have stopped at a limit, by `scriptNameOf`. Only statuses read them. */
-  readonly stoppedScripts?: Table<readonly ScriptStop[]>;
+  readonly stoppedScripts?: Table<readonly ScriptLimitViolation[]>;
   /** The proxies that have recently restarted a crashed wasm plugin, by its key. Only statuses read them. */
   readonly crashedPlugins?: Table<readonly string[]>;
   /** Keys of TrafficExtensions whose download has exceeded the time for which we hold back other changes. */
@@ -167,7 +167,7 @@ export type Placement = {
   readonly addresses: readonly PlacedAddress[];
   /** Addresses that the status lists only on request, such as the cluster IP of an exposed Gateway. */
   readonly furtherAddresses?: readonly PlacedAddress[];
-  /** Why requested addresses are unusable, by `requestKey`. */
+  /** Why requested addresses are unusable, by `requestedAddressKey`. */
   readonly unusableAddresses?: ReadonlyMap<string, string>;
   /** Why a load balancer does not serve all of its ports. */
   readonly balancerProblem?: string;

@@ -25,7 +25,7 @@ export type UsableCertificate = {
   readonly listenerFault?: string;
 };
 
-type KeptSettings = {
+type LastGoodSettings = {
   readonly key: string;
   /** The owner's resourceVersion when it last moved to another MeshConfig, class or name of defaults. */
   readonly revision?: number;
@@ -54,7 +54,7 @@ type KeptSettings = {
 
 /** The last known good input of the object with this `key`. */
 export type LastKnownGood = { readonly key: string } & (
-  | KeptSettings
+  | LastGoodSettings
   | {
       readonly kind: "Secret";
       readonly certificate: UsableCertificate;
@@ -93,7 +93,7 @@ export const lastGoodCertificates = (
   kept?.kind === "Secret" ? [kept.certificate, ...(kept.earlier ?? [])].filter((each) => each.uid === uid) : [];
 
 /** Enough for two bad renewals that come before Envoy has judged the first. */
-const maxEarlier = 2;
+const maxEarlierCertificates = 2;
 
 /**
  * Adds the earlier certificates to the entry that replaces `before`. An ACK cannot say when they are no longer needed:
@@ -104,7 +104,7 @@ export function withEarlierCertificates(next: LastKnownGood, before: LastKnownGo
   const { uid, certificate } = next.certificate;
   const known = lastGoodCertificates(before, uid);
   const start = known.findIndex((each) => each.certificate.certificateChain === certificate.certificateChain) + 1;
-  const earlier = known.slice(start, start + maxEarlier);
+  const earlier = known.slice(start, start + maxEarlierCertificates);
   return earlier.length === 0 ? next : { ...next, earlier };
 }
 
@@ -115,7 +115,10 @@ export function lastGoodGateway(inputs: WithLastKnownGood, gateway: Gateway) {
 }
 
 /** The reference to the last settings of a class. Undefined if those were the defaults. */
-export function lastGoodReference(inputs: WithLastKnownGood, className: string): GatewayClass["spec"]["parametersRef"] {
+export function lastGoodParametersRef(
+  inputs: WithLastKnownGood,
+  className: string,
+): GatewayClass["spec"]["parametersRef"] {
   const { metadata: { name = "", namespace = "" } = {}, spec = {} } =
     lastKnownGood(inputs, "GatewayClass", className)?.config ?? {};
   if (name === "" || Object.keys(spec).length === 0) return undefined;
@@ -123,7 +126,7 @@ export function lastGoodReference(inputs: WithLastKnownGood, className: string):
 }
 
 /** What is kept of a MeshConfig: its spec and its version. One without a name stands for the defaults. */
-export function keptConfig({ metadata = {}, spec = {} }: Partial<MeshConfig> = {}): MeshConfig {
+export function toSavedMeshConfig({ metadata = {}, spec = {} }: Partial<MeshConfig> = {}): MeshConfig {
   const { name = "", namespace = "", creationTimestamp, generation } = metadata;
   const version = creationTimestamp && generation ? { creationTimestamp, generation } : {};
   return { apiVersion: "config.aether.io/v1", kind: "MeshConfig", metadata: { name, namespace, ...version }, spec };
@@ -148,22 +151,25 @@ function wasWrittenLater(one: UsableCertificate, other: UsableCertificate): bool
   return one.certificate.certificateChain > other.certificate.certificateChain;
 }
 
-function hasLaterSettings(one: KeptSettings, other: KeptSettings): boolean {
+function hasLaterSettings(one: LastGoodSettings, other: LastGoodSettings): boolean {
   if (one.kind === "Gateway" && other.kind === "Gateway" && one.uid !== other.uid) return false;
-  if (referencesOf(one) !== referencesOf(other)) return (one.revision ?? 0) > (other.revision ?? 0);
+  if (settingsSourceOf(one) !== settingsSourceOf(other)) return (one.revision ?? 0) > (other.revision ?? 0);
   const [a, b] = [one.config?.metadata, other.config?.metadata];
   if (!a?.creationTimestamp || !a.generation || !b?.creationTimestamp || !b.generation) return false;
   return (Date.parse(a.creationTimestamp) - Date.parse(b.creationTimestamp) || a.generation - b.generation) > 0;
 }
 
-const referencesOf = (kept: KeptSettings): string =>
+const settingsSourceOf = (kept: LastGoodSettings): string =>
   `${kept.config?.metadata.name} ${kept.kind === "Gateway" ? kept.className : kept.defaults}`;
 
 /** Records when the owner switched to these settings. Other edits keep the revision, and so cause no write. */
-export function withRevision(next: KeptSettings, inputs: WithLastKnownGood & { readonly store: Store }): KeptSettings {
+export function withRevision(
+  next: LastGoodSettings,
+  inputs: WithLastKnownGood & { readonly store: Store },
+): LastGoodSettings {
   const before = lastKnownGood(inputs, next.kind, next.key);
   const owner = inputs.store.objects[next.kind].get(next.key);
-  const hasMoved = before !== undefined && referencesOf(before) !== referencesOf(next);
+  const hasMoved = before !== undefined && settingsSourceOf(before) !== settingsSourceOf(next);
   return { ...next, ...parseRevision(hasMoved ? owner?.metadata.resourceVersion : before?.revision) };
 }
 

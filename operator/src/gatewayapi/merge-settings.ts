@@ -4,7 +4,7 @@ import { type DefaultsName, namedDefaults } from "@gatewright/crd-types/internal
 import { schemas } from "@gatewright/crd-types/schemas";
 import { deepEqual, fieldAt, fieldsOf, isFields, loadOnUse, mergePatch, parseQuantity } from "../core/lib/index.ts";
 import type * as CrdRules from "./crd-rules.ts";
-import { classFieldsOfLog } from "./mesh-config.ts";
+import { classOnlyLogFields } from "./mesh-config.ts";
 
 export type SettingsLayers = {
   readonly defaults?: DefaultsName | undefined;
@@ -21,33 +21,33 @@ export type MergedSettings = {
 
 /** Merges the layers, with later ones taking precedence. The CRD's rules validate the result. */
 export function mergeSettings({ defaults = "none", ofClass = {}, ofGateway }: SettingsLayers): MergedSettings {
-  const named = withoutContradictions(namedDefaults[defaults], mergePatch(ofClass, ofGateway ?? {}));
-  const base: MeshConfigSpec = fieldsOf(mergePatch(named, ofClass));
-  if (ofGateway === undefined) return defaults === "none" ? { spec: ofClass } : validated(base, [named, ofClass]);
+  const preset = withoutContradictions(namedDefaults[defaults], mergePatch(ofClass, ofGateway ?? {}));
+  const base: MeshConfigSpec = fieldsOf(mergePatch(preset, ofClass));
+  if (ofGateway === undefined) return defaults === "none" ? { spec: ofClass } : withRuleCheck(base, [preset, ofClass]);
   return base.gatewayOverrides === "Merge"
-    ? validated(completeFromClass(ofGateway, base), [base, ofGateway])
+    ? withRuleCheck(completeFromClass(ofGateway, base), [base, ofGateway])
     : { spec: ofGateway };
 }
 
 /**
  * An object can be older than a rule, so a violation is reported only if no single layer already violates that rule.
  */
-function validated(spec: MeshConfigSpec, layers: readonly MeshConfigSpec[]): MergedSettings {
+function withRuleCheck(spec: MeshConfigSpec, layers: readonly MeshConfigSpec[]): MergedSettings {
   if (layers.some((layer) => deepEqual(layer, spec))) return { spec };
-  const contradiction = brokenRules(spec).find((rule) => !layers.flatMap(brokenRules).includes(rule));
+  const contradiction = violatedRules(spec).find((rule) => !layers.flatMap(violatedRules).includes(rule));
   return { spec, ...(contradiction !== undefined && { contradiction }) };
 }
 
 /** Loaded on first use, so that the operator starts without the CEL library. */
 const crdRules = loadOnUse<typeof CrdRules>("crd-rules", import.meta.url);
 
-const brokenRules = (spec: MeshConfigSpec): readonly string[] => [
+const violatedRules = (spec: MeshConfigSpec): readonly string[] => [
   ...crdRules()
     .ruleProblems(schemas.MeshConfig, { spec })
     .map(({ message }) => message.replace("Invalid value: ", "")),
   // Kubernetes has this rule for pods.
   ...Object.keys(spec.proxy?.resources?.requests ?? {})
-    .filter((name) => exceeds(spec, spec, name))
+    .filter((name) => requestExceedsLimit(spec, spec, name))
     .map((name) => `spec.proxy.resources: requests.${name} must not be above its limit`),
 ];
 
@@ -55,23 +55,24 @@ const amountIn = (spec: unknown, side: "requests" | "limits", name: string) =>
   parseQuantity(String(fieldAt(spec, "proxy", "resources", side, name))) ?? 0;
 
 /** A limit of 0 means no limit. */
-const exceeds = (requesting: unknown, limiting: unknown, name: string): boolean =>
+const requestExceedsLimit = (requesting: unknown, limiting: unknown, name: string): boolean =>
   amountIn(requesting, "requests", name) > (amountIn(limiting, "limits", name) || Number.POSITIVE_INFINITY);
 
 /** The named defaults without their memory request or limit, if that contradicts an explicit setting. */
-function withoutContradictions(named: MeshConfigSpec, stated: unknown): MeshConfigSpec {
-  const without = (side: string) => fieldsOf(mergePatch(named, { proxy: { resources: { [side]: { memory: null } } } }));
-  if (exceeds(stated, named, "memory")) return without("limits");
-  return exceeds(named, stated, "memory") ? without("requests") : named;
+function withoutContradictions(preset: MeshConfigSpec, explicit: unknown): MeshConfigSpec {
+  const without = (side: string) =>
+    fieldsOf(mergePatch(preset, { proxy: { resources: { [side]: { memory: null } } } }));
+  if (requestExceedsLimit(explicit, preset, "memory")) return without("limits");
+  return requestExceedsLimit(preset, explicit, "memory") ? without("requests") : preset;
 }
 
 /** A Gateway's settings, each completed from the same setting of its class. */
-export function completeFromClass(own: MeshConfigSpec, ofClass: MeshConfigSpec): MeshConfigSpec {
-  const base = inheritedPart(own, ofClass);
+export function completeFromClass(ofGateway: MeshConfigSpec, ofClass: MeshConfigSpec): MeshConfigSpec {
+  const base = inheritedPart(ofGateway, ofClass);
   const complete = (group: string, settings: object) =>
     Object.entries(settings).map(([name, value]) => [name, mergePatch(fieldAt(base, group, name), value)]);
   return Object.fromEntries(
-    Object.entries(own).map(([group, settings]) => [
+    Object.entries(ofGateway).map(([group, settings]) => [
       group,
       isFields(settings) ? Object.fromEntries(complete(group, settings)) : settings,
     ]),
@@ -85,7 +86,7 @@ function inheritedPart({ clients, proxy, telemetry }: MeshConfigSpec, ofClass: M
     ...ofClass,
     clients: {
       ...ofClass.clients,
-      trustedProxies: inheritedTrust(clients?.trustedProxies, ofClass.clients?.trustedProxies),
+      trustedProxies: inheritedTrustedProxies(clients?.trustedProxies, ofClass.clients?.trustedProxies),
     },
     proxy: { ...ofClass.proxy, service: inheritedService(proxy?.service, ofClass.proxy?.service) },
     telemetry: {
@@ -99,8 +100,8 @@ function inheritedPart({ clients, proxy, telemetry }: MeshConfigSpec, ofClass: M
  * If the Gateway trusts different proxies than its class, they may forward the class's header from any client. So the
  * Gateway's own `trustedProxies` inherits from the class's only if it names the same header itself.
  */
-const inheritedTrust = (own: TrustedProxies = {}, ofClass: TrustedProxies = {}) =>
-  own.header !== undefined && own.header.toLowerCase() === ofClass.header?.toLowerCase() ? ofClass : {};
+const inheritedTrustedProxies = (ofGateway: TrustedProxies = {}, ofClass: TrustedProxies = {}) =>
+  ofGateway.header !== undefined && ofGateway.header.toLowerCase() === ofClass.header?.toLowerCase() ? ofClass : {};
 
 const balancerFields = { loadBalancerClass: null, loadBalancerSourceRanges: null, udp: null };
 
@@ -111,13 +112,13 @@ const unsupportedFields: Readonly<Record<string, object>> = {
 };
 
 /** The annotations of `udp` replace those of the main Service, which may keep the load balancer internal. */
-const inheritedService = (own: ProxyService = {}, ofClass: ProxyService = {}) =>
-  own.udp?.annotations
+const inheritedService = (ofGateway: ProxyService = {}, ofClass: ProxyService = {}) =>
+  ofGateway.udp?.annotations
     ? { ...ofClass, udp: { annotations: ofClass.udp?.annotations ?? ofClass.annotations } }
-    : mergePatch(ofClass, unsupportedFields[own.type ?? ""] ?? {});
+    : mergePatch(ofClass, unsupportedFields[ofGateway.type ?? ""] ?? {});
 
 /** The rest of the log is inherited in `observability`, which resolves the class's references in the class's namespace. */
-function inheritedLog(own: AccessLog = {}, { format, json }: AccessLog = {}) {
+function inheritedLog(ofGateway: AccessLog = {}, { format, json }: AccessLog = {}) {
   const layout = { ...(format && { format }), ...(json && { json }) };
-  return (own.format ?? own.json) === undefined && classFieldsOfLog(layout).length === 0 ? layout : {};
+  return (ofGateway.format ?? ofGateway.json) === undefined && classOnlyLogFields(layout).length === 0 ? layout : {};
 }

@@ -3,10 +3,10 @@ import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import { manifest } from "../../../test/support/manifest.ts";
 import { createGraph } from "../core/lib/index.ts";
 import type { RejectedConfig } from "./inputs.ts";
-import { ignoredPart } from "./mesh-config.ts";
+import { ignoredSettingsProblem } from "./mesh-config.ts";
 
 const neglected = (extensionFilters: NonNullable<MeshConfig["spec"]>["extensionFilters"]) =>
-  ignoredPart(
+  ignoredSettingsProblem(
     manifest(
       "MeshConfig",
       { name: "mesh", namespace: "gatewright-system" },
@@ -15,7 +15,7 @@ const neglected = (extensionFilters: NonNullable<MeshConfig["spec"]>["extensionF
     createGraph().source<RejectedConfig>("quarantine"),
   )?.message;
 
-describe("ignoredPart()", () => {
+describe("ignoredSettingsProblem()", () => {
   it("names filters in lists that no HTTPFilter can name", () => {
     const allowed = ["envoy.filters.http.fault", "envoy.filters.http.header_mutaton"];
     assert.equal(

@@ -3,13 +3,13 @@ import { type AccessLog, type MeshConfig, MeshConfigReasonInvalid } from "@gatew
 import { formatProblem, type Table } from "../core/lib/index.ts";
 import { extensionFilterNames, filterSettingsIn } from "../filters/index.ts";
 import { signaturePolicyProblems } from "../modules/index.ts";
-import { guestsWithoutOwner, ownerProblems } from "./owner-list.ts";
+import { hostOwnerProblems, ownerlessGuestWarnings } from "./owner-list.ts";
 import { databaseProblems } from "./databases.ts";
 import { budgetProblems } from "./namespace-budget.ts";
 import type { RejectedConfig } from "./inputs.ts";
 import { formatList } from "./messages.ts";
 import { joinProblems, type Problem } from "./problem.ts";
-import { proxyProblems, replacedLabels } from "./proxy-settings.ts";
+import { overwrittenLabelWarnings, proxyProblems } from "./proxy-settings.ts";
 import { objectRejectionOf } from "./rejections.ts";
 import { unreadProblem } from "./unread.ts";
 
@@ -21,24 +21,24 @@ import { unreadProblem } from "./unread.ts";
 export function meshConfigProblem(mesh: MeshConfig, rootNamespace: string): Problem | undefined {
   const unread = unreadProblem(mesh, MeshConfigReasonInvalid);
   if (unread !== undefined || mesh.metadata.namespace === rootNamespace) return unread;
-  const classOnly = classFieldsOf(mesh);
+  const classOnly = classOnlyFieldsOf(mesh);
   if (classOnly.length === 0) return undefined;
   const message = `a MeshConfig outside of namespace ${rootNamespace} cannot have ${formatList(classOnly)}, which only a class may set`;
   return { reason: MeshConfigReasonInvalid, message };
 }
 
 /** The fields of a MeshConfig that a Gateway's parameters cannot set. */
-export const classFieldsOf = ({ spec = {} }: MeshConfig): readonly string[] => [
+export const classOnlyFieldsOf = ({ spec = {} }: MeshConfig): readonly string[] => [
   ...Object.keys(spec).flatMap((field) => (gatewayFields.has(field) ? [] : [`spec.${field}`])),
-  ...classFieldsOfProxy.flatMap((field) => (spec.proxy?.[field] === undefined ? [] : [`spec.proxy.${field}`])),
-  ...classFieldsOfLog(spec.telemetry?.accessLog),
+  ...classOnlyProxyFields.flatMap((field) => (spec.proxy?.[field] === undefined ? [] : [`spec.proxy.${field}`])),
+  ...classOnlyLogFields(spec.telemetry?.accessLog),
 ];
 
 /**
  * The fields of `proxy` that only a class may set. They give privileges to Envoy's pod, which any author of a Gateway
  * could otherwise obtain by letting the operator create that pod.
  */
-export const classFieldsOfProxy = [
+export const classOnlyProxyFields = [
   "serviceAccount",
   "volumes",
   "volumeMounts",
@@ -61,7 +61,11 @@ const gatewayFields = new Set([
  * The fields of an access log that only a class may set: a path other than /dev/stdout, and format commands that read
  * more than the request, such as `%ENVIRONMENT(…)%`.
  */
-export function classFieldsOfLog({ path = "/dev/stdout", format = "", json = {} }: AccessLog = {}): readonly string[] {
+export function classOnlyLogFields({
+  path = "/dev/stdout",
+  format = "",
+  json = {},
+}: AccessLog = {}): readonly string[] {
   const readsMore = (text: string) => formatProblem(text) !== undefined && formatProblem(text, "log") === undefined;
   return [
     ...(path === "/dev/stdout" ? [] : ["spec.telemetry.accessLog.path"]),
@@ -72,21 +76,21 @@ export function classFieldsOfLog({ path = "/dev/stdout", format = "", json = {} 
 }
 
 /** The MeshConfig with only the telemetry that a Gateway's parameters can set. */
-export function gatewaysTelemetry(mesh: MeshConfig): MeshConfig {
+export function withOnlyGatewayTelemetry(mesh: MeshConfig): MeshConfig {
   const { accessLog, ...rest } = mesh.spec?.telemetry ?? {};
-  const isOwn = accessLog !== undefined && classFieldsOfLog(accessLog).length === 0;
+  const isOwn = accessLog !== undefined && classOnlyLogFields(accessLog).length === 0;
   return { ...mesh, spec: { telemetry: { ...rest, ...(isOwn && { accessLog }) } } };
 }
 
 /** Warns of settings that another one of the same MeshConfig, or the operator, overrides. */
-export const overriddenFields = (mesh: MeshConfig): readonly Problem[] => [
-  ...overriddenScale(mesh),
-  ...replacedLabels(mesh),
-  ...unusedRoot(mesh),
-  ...guestsWithoutOwner(mesh),
+export const overriddenFieldWarnings = (mesh: MeshConfig): readonly Problem[] => [
+  ...overriddenScaleWarnings(mesh),
+  ...overwrittenLabelWarnings(mesh),
+  ...unusedTrustRootWarnings(mesh),
+  ...ownerlessGuestWarnings(mesh),
 ];
 
-function unusedRoot({ spec }: MeshConfig): readonly Problem[] {
+function unusedTrustRootWarnings({ spec }: MeshConfig): readonly Problem[] {
   const { trustRoot, identities } = spec?.modules?.signatures ?? {};
   if (trustRoot === undefined || identities !== undefined) return [];
   return [
@@ -105,7 +109,7 @@ export const signerProblems = ({ spec }: MeshConfig): readonly Problem[] =>
     message,
   }));
 
-function overriddenScale({ spec: { proxy = {} } = {} }: MeshConfig): readonly Problem[] {
+function overriddenScaleWarnings({ spec: { proxy = {} } = {} }: MeshConfig): readonly Problem[] {
   const beside = (other: string, ...fields: readonly (keyof typeof proxy)[]) =>
     fields
       .filter((field) => proxy[field] !== undefined)
@@ -148,13 +152,14 @@ export function validateMeshConfig(
 ): { readonly problems: readonly Problem[]; readonly warnings: readonly Problem[] } {
   const misplaced = meshConfigProblem(mesh, rootNamespace);
   return {
-    problems: [accessLogProblem(mesh) ?? [], wrongValues(mesh)].flat(),
-    warnings: misplaced === undefined ? [...unknownFilters(mesh), ...overriddenFields(mesh)] : [misplaced],
+    problems: [accessLogProblem(mesh) ?? [], invalidValueProblems(mesh)].flat(),
+    warnings:
+      misplaced === undefined ? [...unknownFilterProblems(mesh), ...overriddenFieldWarnings(mesh)] : [misplaced],
   };
 }
 
 /** The part of a MeshConfig that is in effect: if Envoy has rejected the access log's path, that path is left out. */
-export function effectivePart(mesh: MeshConfig, quarantine: Table<RejectedConfig>): MeshConfig {
+export function effectiveMeshConfig(mesh: MeshConfig, quarantine: Table<RejectedConfig>): MeshConfig {
   const { spec } = mesh;
   if (spec?.telemetry?.accessLog === undefined || objectRejectionOf(quarantine, "MeshConfig", mesh) === undefined)
     return mesh;
@@ -162,13 +167,15 @@ export function effectivePart(mesh: MeshConfig, quarantine: Table<RejectedConfig
   return { ...mesh, spec: { ...spec, telemetry: { ...spec.telemetry, accessLog } } };
 }
 
-export const ignoredPart = (mesh: MeshConfig, quarantine: Table<RejectedConfig>): Problem | undefined =>
-  joinProblems([ignoredLog(mesh, quarantine) ?? [], unknownFilters(mesh), wrongValues(mesh)].flat());
+export const ignoredSettingsProblem = (mesh: MeshConfig, quarantine: Table<RejectedConfig>): Problem | undefined =>
+  joinProblems(
+    [ignoredAccessLogProblem(mesh, quarantine) ?? [], unknownFilterProblems(mesh), invalidValueProblems(mesh)].flat(),
+  );
 
-/** The values that the CRD admits, but that no operator can use. */
-const wrongValues = (mesh: MeshConfig): readonly Problem[] => [
+/** The problems of the values that the CRD admits, but that no operator can use. */
+const invalidValueProblems = (mesh: MeshConfig): readonly Problem[] => [
   ...signerProblems(mesh),
-  ...ownerProblems(mesh),
+  ...hostOwnerProblems(mesh),
   ...budgetProblems(mesh.spec),
   ...filterSettingsIn(mesh.spec).problems.map(({ field, message }) => ({
     reason: MeshConfigReasonInvalid,
@@ -179,7 +186,7 @@ const wrongValues = (mesh: MeshConfig): readonly Problem[] => [
   ...proxyProblems(mesh),
 ];
 
-function ignoredLog(mesh: MeshConfig, quarantine: Table<RejectedConfig>): Problem | undefined {
+function ignoredAccessLogProblem(mesh: MeshConfig, quarantine: Table<RejectedConfig>): Problem | undefined {
   const problem = accessLogProblem(mesh);
   if (problem !== undefined)
     return { ...problem, message: `${problem.message}; only time, status and route are logged` };
@@ -194,7 +201,7 @@ function ignoredLog(mesh: MeshConfig, quarantine: Table<RejectedConfig>): Proble
 }
 
 /** Reports unknown names in the MeshConfig's lists of filters. Most such names are misspelled. */
-function unknownFilters({ spec }: MeshConfig): readonly Problem[] {
+function unknownFilterProblems({ spec }: MeshConfig): readonly Problem[] {
   const { allowed = [], alsoAllowed = [], order = [] } = spec?.extensionFilters ?? {};
   return Object.entries({ allowed, alsoAllowed, order }).flatMap(([list, names]) =>
     [...names.entries()]

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { budgetOf, budgetProblems } from "./namespace-budget.ts";
+import { budgetBytesOf, budgetProblems } from "./namespace-budget.ts";
 
 describe("a namespace's budget", () => {
   for (const [size, initial] of [
@@ -8,9 +8,9 @@ describe("a namespace's budget", () => {
   ] as const)
     it(`has ${initial} MiB in place of a mistyped ${size}, and says so`, () => {
       const spec = { namespaceBudget: { [size]: "64m" } };
-      assert.equal(budgetOf(spec, size), initial * 2 ** 20);
+      assert.equal(budgetBytesOf(spec, size), initial * 2 ** 20);
       assert.partialDeepStrictEqual(budgetProblems(spec), [{ field: `spec.namespaceBudget.${size}` }]);
-      assert.equal(budgetOf({ namespaceBudget: { [size]: "64Mi" } }, size), 64 * 2 ** 20);
-      assert.equal(budgetOf({}, size), undefined);
+      assert.equal(budgetBytesOf({ namespaceBudget: { [size]: "64Mi" } }, size), 64 * 2 ** 20);
+      assert.equal(budgetBytesOf({}, size), undefined);
     });
 });

@@ -7,32 +7,33 @@ import { formatMebibytes } from "../core/lib/index.ts";
 import { bytesOfSize } from "../filters/index.ts";
 import type { Problem } from "./problem.ts";
 
-const sizes = ["configuration", "bufferedBytes"] as const;
-type Size = (typeof sizes)[number];
+const byteBudgetFields = ["configuration", "bufferedBytes"] as const;
+type Size = (typeof byteBudgetFields)[number];
 
 /** The bytes that a new installation allows. They replace an invalid size, and warnings use them if a class sets none. */
-export const initialBudget = (size: Size): number => bytesOfSize(namedDefaults[latestDefaults].namespaceBudget[size]);
+export const defaultBudgetBytes = (size: Size): number =>
+  bytesOfSize(namedDefaults[latestDefaults].namespaceBudget[size]);
 
 const isOff = (value: string | number | undefined): boolean => String(value) === "0";
 const isValid = (value: string | number): boolean => isOff(value) || bytesOfSize(value) >= 2 ** 20;
 
-export function budgetOf(spec: MeshConfigSpec | undefined, size: Size): number | undefined {
+export function budgetBytesOf(spec: MeshConfigSpec | undefined, size: Size): number | undefined {
   const value = spec?.namespaceBudget?.[size];
   if (value === undefined || isOff(value)) return undefined;
-  return isValid(value) ? bytesOfSize(value) : initialBudget(size);
+  return isValid(value) ? bytesOfSize(value) : defaultBudgetBytes(size);
 }
 
 /** The class's limits on each namespace's requests in flight. */
 export function inFlightBudgetOf(spec: MeshConfigSpec | undefined): Pick<Proxy, "namespaceBudget"> {
-  const [requests, bufferedBytes] = [spec?.namespaceBudget?.requests, budgetOf(spec, "bufferedBytes")];
+  const [requests, bufferedBytes] = [spec?.namespaceBudget?.requests, budgetBytesOf(spec, "bufferedBytes")];
   const namespaceBudget = { ...(requests && { requests }), ...(bufferedBytes && { bufferedBytes }) };
   return Object.keys(namespaceBudget).length === 0 ? {} : { namespaceBudget };
 }
 
 export const budgetProblems = (spec: MeshConfigSpec | undefined): readonly Problem[] =>
-  sizes.flatMap((size) => {
+  byteBudgetFields.flatMap((size) => {
     const value = spec?.namespaceBudget?.[size];
     if (value === undefined || isValid(value)) return [];
-    const message = `must be a size of at least 1Mi, or 0 for no limit; the budget is ${formatMebibytes(initialBudget(size))} instead`;
+    const message = `must be a size of at least 1Mi, or 0 for no limit; the budget is ${formatMebibytes(defaultBudgetBytes(size))} instead`;
     return { reason: MeshConfigReasonInvalid, field: `spec.namespaceBudget.${size}`, message };
   });

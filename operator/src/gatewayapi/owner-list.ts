@@ -6,7 +6,7 @@ import { deepEqual } from "../core/lib/index.ts";
 import type { Problem } from "./problem.ts";
 
 /** What the entries of a list say about one hostname. */
-export type ListedHost = {
+export type HostOwnership = {
   /** Undefined if the hostname only has guests. */
   readonly owners?: readonly string[];
   readonly guests: readonly { readonly namespaces: readonly string[]; readonly prefixes: readonly string[] }[];
@@ -25,10 +25,10 @@ const byHostname = (list: readonly HostOwner[]) =>
   );
 
 /** The entries of a list by hostname. No namespace may use a hostname whose entries contradict each other. */
-export const listedHosts = (list: readonly HostOwner[]): ReadonlyMap<string, ListedHost> =>
-  new Map([...byHostname(list)].map(([hostname, entries]) => [hostname, listedHost(entries)]));
+export const parseHostOwners = (list: readonly HostOwner[]): ReadonlyMap<string, HostOwnership> =>
+  new Map([...byHostname(list)].map(([hostname, entries]) => [hostname, ownershipOfEntries(entries)]));
 
-function listedHost(entries: readonly OwnerEntry[]): ListedHost {
+function ownershipOfEntries(entries: readonly OwnerEntry[]): HostOwnership {
   if (contradictionsIn(entries).length > 0) return { owners: [], guests: [], isContradictory: true };
   const owners = entries.find(({ pathPrefixes }) => !pathPrefixes)?.namespaces.toSorted();
   const guests = entries.flatMap(({ namespaces, pathPrefixes }) =>
@@ -38,9 +38,9 @@ function listedHost(entries: readonly OwnerEntry[]): ListedHost {
 }
 
 function contradictionsIn(entries: readonly OwnerEntry[]): readonly Problem[] {
-  const owning = entries.find(({ pathPrefixes }) => !pathPrefixes);
-  if (owning === undefined || entries.length === 1) return [];
-  const other = `spec.hostOwners[${owning.index}]`;
+  const wholeHostEntry = entries.find(({ pathPrefixes }) => !pathPrefixes);
+  if (wholeHostEntry === undefined || entries.length === 1) return [];
+  const other = `spec.hostOwners[${wholeHostEntry.index}]`;
   return entries.flatMap(({ index, hostname, namespaces, pathPrefixes }) => {
     const problem = (message: string) => ({
       reason: MeshConfigReasonInvalid,
@@ -48,21 +48,21 @@ function contradictionsIn(entries: readonly OwnerEntry[]): readonly Problem[] {
       message,
     });
     if (pathPrefixes === undefined)
-      return deepEqual(namespaces.toSorted(), owning.namespaces.toSorted())
+      return deepEqual(namespaces.toSorted(), wholeHostEntry.namespaces.toSorted())
         ? []
         : problem(`gives ${hostname} to other namespaces than ${other} does; name all its owners in one entry`);
-    const owner = namespaces.find((namespace) => includesNamespace(owning.namespaces, namespace));
+    const owner = namespaces.find((namespace) => includesNamespace(wholeHostEntry.namespaces, namespace));
     return owner === undefined
       ? []
       : problem(`limits namespace ${owner} to some paths of ${hostname}, but ${other} gives it the whole host`);
   });
 }
 
-export const ownerProblems = ({ spec }: MeshConfig): readonly Problem[] =>
+export const hostOwnerProblems = ({ spec }: MeshConfig): readonly Problem[] =>
   [...byHostname(spec?.hostOwners ?? []).values()].flatMap(contradictionsIn);
 
 /** Warns of guests whose hosts have no owner: every namespace may use all paths of such a host. */
-export function guestsWithoutOwner({ spec }: MeshConfig): readonly Problem[] {
+export function ownerlessGuestWarnings({ spec }: MeshConfig): readonly Problem[] {
   const list = spec?.hostOwners ?? [];
   const owned = list.flatMap(({ hostname, pathPrefixes }) => (pathPrefixes ? [] : hostname));
   return list.flatMap(({ hostname, pathPrefixes }, index) =>
@@ -78,9 +78,9 @@ export function guestsWithoutOwner({ spec }: MeshConfig): readonly Problem[] {
 
 /** Replaces a contradictory list by that of the `last` settings, if they have a good one. */
 export function withLastValidOwners(config: MeshConfig, last: () => MeshConfig | undefined): MeshConfig {
-  const before = ownerProblems(config).length === 0 ? undefined : last();
-  const hostOwners = before?.spec?.hostOwners;
-  return before && hostOwners?.length && ownerProblems(before).length === 0
+  const previousConfig = hostOwnerProblems(config).length === 0 ? undefined : last();
+  const hostOwners = previousConfig?.spec?.hostOwners;
+  return previousConfig && hostOwners?.length && hostOwnerProblems(previousConfig).length === 0
     ? { ...config, spec: { ...config.spec, hostOwners } }
     : config;
 }

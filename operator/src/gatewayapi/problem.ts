@@ -46,7 +46,7 @@ export const describeProblems = (problems: readonly Pick<Problem, "field" | "mes
   formatList([...new Set(problems.map(describeProblem))], "; ");
 
 /** The path of a field below another. */
-export const joinFields = (base: string, field: string | undefined): string =>
+export const joinFieldPaths = (base: string, field: string | undefined): string =>
   field === undefined || field === "" ? base : field.startsWith("[") ? `${base}${field}` : `${base}.${field}`;
 
 /** Combines problems for a condition, which gets the reason of the first. Undefined if there are none. */
@@ -64,7 +64,7 @@ export const flattenProblem = (problem: Problem): readonly Problem[] =>
 export const prefixFields = (base: string, { parts, ...problem }: Problem): Problem => ({
   ...problem,
   ...(parts === undefined
-    ? { field: joinFields(base, problem.field) }
+    ? { field: joinFieldPaths(base, problem.field) }
     : { parts: parts.map((part) => prefixFields(base, part)) }),
 });
 
@@ -78,7 +78,7 @@ export const missingObject = (
 });
 
 /** The problem of an object that depends on the HTTPFilter `key`, which cannot be used. */
-export const unusableFilter = (key: string, message: string): Problem => ({
+export const unusableFilterProblem = (key: string, message: string): Problem => ({
   reason: "InvalidFilter",
   subject: { kind: "HTTPFilter", key, trouble: "invalid" },
   message,

@@ -1,8 +1,14 @@
-// Validates `spec.proxy.patches`, which change Envoy's Deployment, Service and other objects. It needs no Gateway. A
-// patch is applied to an outline of its object, which has only what the operator relies on, and must leave that outline
-// intact. Whether Kubernetes accepts the result is for the API server to say.
+// Validates `spec.proxy.patches`, which change Envoy's Deployment, Service and other objects. It needs no Gateway: each
+// patch is applied to a skeleton of its object, which has only the fields that the operator relies on, and must leave
+// them intact. Whether Kubernetes accepts the result is for the API server to say.
 import { MeshConfigReasonInvalid } from "@gatewright/crd-types/config/v1";
-import { applyPatch, ownFolders, ownPorts, patchKeys, type ProxyPatch } from "../core/ir/index.ts";
+import {
+  applyPatch,
+  mergeKeysByList,
+  type ProxyPatch,
+  reservedProxyFolders,
+  reservedProxyPorts,
+} from "../core/ir/index.ts";
 import {
   controllerAnnotation,
   fieldAt,
@@ -15,7 +21,7 @@ import {
 } from "../core/lib/index.ts";
 import { describeProblem, type Problem } from "./problem.ts";
 
-/** In an outline, a symbol marks a field that no patch may set or remove. Its description says why. */
+/** In a skeleton, a symbol marks a field that no patch may set or remove. Its description says why. */
 const reserved = Symbol("the operator relies on it");
 const useInstead = (field: string) => Symbol(`use ${field}`);
 const allReserved = (...names: readonly string[]): Fields => Object.fromEntries(names.map((name) => [name, reserved]));
@@ -27,7 +33,7 @@ const metadata = {
   annotations: allReserved(controllerAnnotation),
 };
 
-const container = (name: string, folders: readonly string[]) => ({
+const containerSkeleton = (name: string, folders: readonly string[]) => ({
   name,
   image: name === "envoy" ? useInstead("spec.proxy.image") : reserved,
   ...allReserved("command", "args", "restartPolicy"),
@@ -37,39 +43,39 @@ const container = (name: string, folders: readonly string[]) => ({
   })),
 });
 
-/** A patch may configure the volumes that are named in `empty`, or give them another source. */
-const volumes = (...empty: readonly string[]) => [
+/** A patch may configure the volumes that are named in `emptyDirs`, or give them another source. */
+const volumeSkeletons = (...emptyDirs: readonly string[]) => [
   ...["config", "identity"].map((name) => ({ name, ...allReserved("configMap", "secret") })),
-  ...empty.map((name) => ({ name })),
+  ...emptyDirs.map((name) => ({ name })),
 ];
 
-const envoy = {
-  ...container("envoy", Object.values(ownFolders)),
+const envoySkeleton = {
+  ...containerSkeleton("envoy", Object.values(reservedProxyFolders)),
   env: ["POD_NAME", "POD_NAMESPACE", "GATEWRIGHT_MEMORY_LIMIT"].map((name) => ({
     name,
     ...allReserved("value", "valueFrom"),
   })),
-  ports: [{ containerPort: ownPorts.management, protocol: "TCP", name: "management" }],
+  ports: [{ containerPort: reservedProxyPorts.management, protocol: "TCP", name: "management" }],
   readinessProbe: allReserved("httpGet", "tcpSocket", "exec", "grpc"),
   lifecycle: { preStop: useInstead("spec.proxy.drainSeconds") },
 };
 
-const workload = {
+const workloadSkeleton = {
   ...allReserved("selector", "paused"),
   template: {
     metadata: { labels, annotations: allReserved("gatewright.dev/config") },
     spec: {
       hostNetwork: useInstead("spec.proxy.network"),
       securityContext: { sysctls: [{ name: "net.ipv4.ip_unprivileged_port_start", value: "0" }] },
-      containers: [envoy],
-      initContainers: [container("agent", [ownFolders.agent, ownFolders.identity])],
-      volumes: volumes("work", "agent"),
+      containers: [envoySkeleton],
+      initContainers: [containerSkeleton("agent", [reservedProxyFolders.agent, reservedProxyFolders.identity])],
+      volumes: volumeSkeletons("work", "agent"),
     },
   },
 };
 
 /** Any port that the patch names may be a listener's port, and so may a port that it does not name. */
-function service(patch: object) {
+function serviceSkeleton(patch: object) {
   const named = listOf(fieldAt(patch, "spec", "ports")).map(fieldsOf);
   const address = useInstead("spec.addresses of the Gateway");
   return {
@@ -85,61 +91,65 @@ function service(patch: object) {
   };
 }
 
-const specs: Fields = {
-  Deployment: workload,
-  DaemonSet: workload,
+const specSkeletons: Fields = {
+  Deployment: workloadSkeleton,
+  DaemonSet: workloadSkeleton,
   HorizontalPodAutoscaler: allReserved("scaleTargetRef"),
   PodDisruptionBudget: allReserved("selector"),
   TrialPod: {
     restartPolicy: reserved,
     nodeSelector: allReserved("kubernetes.io/arch"),
-    containers: [container("envoy", ["/module", "/config", ownFolders.work])],
-    initContainers: [container("download", ["/module", ownFolders.identity, ownFolders.work])],
-    volumes: volumes("work", "module"),
+    containers: [containerSkeleton("envoy", ["/module", "/config", reservedProxyFolders.work])],
+    initContainers: [
+      containerSkeleton("download", ["/module", reservedProxyFolders.identity, reservedProxyFolders.work]),
+    ],
+    volumes: volumeSkeletons("work", "module"),
   },
 };
 
-function outlineOf({ kind, value }: ProxyPatch): Fields {
-  const spec = kind === "Service" ? service(value) : specs[kind];
+function skeletonFor({ kind, value }: ProxyPatch): Fields {
+  const spec = kind === "Service" ? serviceSkeleton(value) : specSkeletons[kind];
   return { metadata, ...(spec !== undefined && { spec }) };
 }
 
-/** Says what a patch has changed in an outline. `path` ends with the name of the field. */
-function violations(outline: unknown, patched: unknown, path: readonly string[]): readonly string[] {
+/** Says what a patch has changed in a skeleton. `path` ends with the name of the field. */
+function findReservedChanges(skeleton: unknown, patched: unknown, path: readonly string[]): readonly string[] {
   const at = path.join(".").replaceAll(".[", "[");
-  const why = (typeof outline === "symbol" ? outline : reserved).description;
+  const why = (typeof skeleton === "symbol" ? skeleton : reserved).description;
   if (patched === undefined) return [`must not remove ${at}: ${why}`];
-  if (Array.isArray(outline))
-    return listOf(outline).flatMap((item) => {
+  if (Array.isArray(skeleton))
+    return listOf(skeleton).flatMap((item) => {
       const [key = "", name] = Object.entries(fieldsOf(item))[0] ?? [];
-      const keys = patchKeys.get(path.at(-1) ?? "") ?? [key];
+      const keys = mergeKeysByList.get(path.at(-1) ?? "") ?? [key];
       const same = listOf(patched).find((other) => keys.every((each) => fieldOf(other, each) === fieldOf(item, each)));
-      return violations(item, same, [...path, `[${String(name)}]`]);
+      return findReservedChanges(item, same, [...path, `[${String(name)}]`]);
     });
-  if (isFields(outline))
-    return Object.entries(outline).flatMap(([name, each]) => violations(each, fieldOf(patched, name), [...path, name]));
-  return outline === patched ? [] : [`must not set ${at}: ${why}`];
+  if (isFields(skeleton))
+    return Object.entries(skeleton).flatMap(([name, each]) =>
+      findReservedChanges(each, fieldOf(patched, name), [...path, name]),
+    );
+  return skeleton === patched ? [] : [`must not set ${at}: ${why}`];
 }
 
 const invalid = (field: string, message: string): Problem => ({ reason: MeshConfigReasonInvalid, field, message });
 
 /** Finds directives that we do not know, and items that cannot be merged because they lack their key. */
-function malformed(value: unknown, field: string, isStrategic: boolean): readonly Problem[] {
+function findMalformedParts(value: unknown, field: string, isStrategic: boolean): readonly Problem[] {
   return Object.entries(fieldsOf(value)).flatMap(([name, each]) => {
     const at = `${field}.${name}`;
     if (name.startsWith("$") && !(isStrategic && name === "$patch" && (each === "delete" || each === "replace")))
       return invalid(at, "the only directives are $patch: delete and $patch: replace, with the type StrategicMerge");
-    if (!Array.isArray(each)) return malformed(each, at, isStrategic);
-    const keys = patchKeys.get(name)?.filter((key) => key !== "protocol");
+    if (!Array.isArray(each)) return findMalformedParts(each, at, isStrategic);
+    const keys = mergeKeysByList.get(name)?.filter((key) => key !== "protocol");
     return listOf(each).flatMap((item, index) =>
       fieldOf(item, "$patch") !== "replace" && keys?.every((key) => fieldOf(item, key) === undefined)
         ? invalid(`${at}[${index}]`, `needs ${keys.join(" or ")}`)
-        : malformed(item, `${at}[${index}]`, isStrategic),
+        : findMalformedParts(item, `${at}[${index}]`, isStrategic),
     );
   });
 }
 
-const topFields = (kind: string): readonly string[] =>
+const patchableTopFields = (kind: string): readonly string[] =>
   kind === "ServiceAccount"
     ? ["metadata", "automountServiceAccountToken", "imagePullSecrets", "secrets"]
     : ["metadata", "spec"];
@@ -149,18 +159,18 @@ export const patchProblems = (patches: readonly ProxyPatch[] = [], kind?: string
   patches.flatMap((patch, index) => {
     if (kind !== undefined && patch.kind !== kind) return [];
     const field = `spec.proxy.patches[${index}].value`;
-    const stray = Object.keys(patch.value).find((name) => !topFields(patch.kind).includes(name));
+    const stray = Object.keys(patch.value).find((name) => !patchableTopFields(patch.kind).includes(name));
     if (stray !== undefined)
-      return invalid(`${field}.${stray}`, `a patch can have only ${topFields(patch.kind).join(", ")}`);
-    const problems = malformed(patch.value, field, patch.type !== "JSONMerge");
+      return invalid(`${field}.${stray}`, `a patch can have only ${patchableTopFields(patch.kind).join(", ")}`);
+    const problems = findMalformedParts(patch.value, field, patch.type !== "JSONMerge");
     if (problems.length > 0) return problems;
-    const outline = outlineOf(patch);
-    const [breach] = violations(outline, applyPatch(outline, patch), []);
+    const skeleton = skeletonFor(patch);
+    const [breach] = findReservedChanges(skeleton, applyPatch(skeleton, patch), []);
     return breach === undefined ? [] : invalid(field, breach);
   });
 
 /** Why no object of a kind may be written; undefined if its patches are valid. */
-export function patchRefusal(patches: readonly ProxyPatch[] | undefined, kind: string): string | undefined {
+export function invalidPatchMessage(patches: readonly ProxyPatch[] | undefined, kind: string): string | undefined {
   const [problem] = patchProblems(patches, kind);
   return problem && `the class's MeshConfig has an invalid patch: ${describeProblem(problem)}`;
 }

@@ -2,7 +2,7 @@
 // for a Gateway, or that we overwrite.
 import { type MeshConfig, MeshConfigReasonInvalid, type Proxy } from "@gatewright/crd-types/config/v1";
 import { labelValueViolations, qualifiedNameViolations } from "@gatewright/crd-types/schema";
-import { ownFolders } from "../core/ir/index.ts";
+import { reservedProxyFolders } from "../core/ir/index.ts";
 import { ownLabels } from "../core/lib/index.ts";
 import type { Problem } from "./problem.ts";
 import { patchProblems } from "./proxy-patches.ts";
@@ -10,11 +10,11 @@ import { patchProblems } from "./proxy-patches.ts";
 export const proxyProblems = ({ spec: { proxy = {} } = {} }: MeshConfig): readonly Problem[] => [
   ...metadataProblems(proxy),
   ...mountProblems(proxy),
-  ...updateProblems(proxy),
+  ...rollingUpdateProblems(proxy),
   ...patchProblems(proxy.patches),
 ];
 
-export const replacedLabels = ({ spec: { proxy = {} } = {} }: MeshConfig): readonly Problem[] =>
+export const overwrittenLabelWarnings = ({ spec: { proxy = {} } = {} }: MeshConfig): readonly Problem[] =>
   labelsOf(proxy)
     .filter(({ key }) => Object.values<string>(ownLabels).includes(key))
     .map(({ field }) => ({ reason: "no-effect", field, message: "has no effect: the operator sets this label" }));
@@ -64,12 +64,12 @@ function metadataProblems(proxy: Proxy): readonly Problem[] {
  */
 const mountProblems = ({ volumeMounts = [] }: Proxy): readonly Problem[] =>
   volumeMounts.flatMap(({ mountPath }, index) =>
-    Object.values(ownFolders)
-      .filter((folder) => (folder === ownFolders.work ? mountPath === folder : isInFolder(mountPath, folder)))
+    Object.values(reservedProxyFolders)
+      .filter((folder) => (folder === reservedProxyFolders.work ? mountPath === folder : isInFolder(mountPath, folder)))
       .map((folder) => invalid(`spec.proxy.volumeMounts[${index}].mountPath`, `Envoy needs ${folder} for itself`)),
   );
 
-const updateProblems = ({ kind, rollingUpdate }: Proxy): readonly Problem[] =>
+const rollingUpdateProblems = ({ kind, rollingUpdate }: Proxy): readonly Problem[] =>
   kind === "DaemonSet" && rollingUpdate && Object.values(rollingUpdate).every((count) => count !== 0 && count !== "0%")
     ? [invalid("spec.proxy.rollingUpdate", "for a DaemonSet, maxSurge or maxUnavailable must be 0")]
     : [];

@@ -61,7 +61,7 @@ export const chainQuarantineKey = (proxy: ConfigurationKey, chain: string): stri
   quarantineKeyAs(ownerQuarantineKey(proxy), `chain ${chain}`);
 
 /** The key among rejected listeners for what the requests of one route table need: the table, its hosts, extensions. */
-export const routesKeyOf = (routeTable: string): string => `${routeTable}|routes`;
+export const routesRejectionKey = (routeTable: string): string => `${routeTable}|routes`;
 
 /** The certificates, keys and revocation lists of an object. Undefined if its kind cannot have any. */
 export function tlsTextOf(object: Change["object"]): string | undefined {

@@ -2,9 +2,9 @@
 import type { Graph, Table } from "../core/lib/index.ts";
 import type { Store, StoredKinds } from "../core/store/index.ts";
 
-const otherKinds = ["GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"] as const;
+const prefixedKinds = ["GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"] as const;
 
-export type RouteKindName = "HTTPRoute" | (typeof otherKinds)[number];
+export type RouteKindName = "HTTPRoute" | (typeof prefixedKinds)[number];
 
 /**
  * The `uid` of a placeholder Gateway or HTTPFilter, which a command creates if its files lack the real object. The real
@@ -20,9 +20,9 @@ export type RouteObject = {
 export const routeKey = (kind: RouteKindName, key: string): string => (kind === "HTTPRoute" ? key : `${kind} ${key}`);
 
 export function parseRouteKey(text: string): { readonly kind: RouteKindName; readonly key: string } {
-  const blank = text.indexOf(" ");
-  const kind = otherKinds.find((other) => other === text.slice(0, Math.max(blank, 0)));
-  return kind === undefined ? { kind: "HTTPRoute", key: text } : { kind, key: text.slice(blank + 1) };
+  const spaceIndex = text.indexOf(" ");
+  const kind = prefixedKinds.find((other) => other === text.slice(0, Math.max(spaceIndex, 0)));
+  return kind === undefined ? { kind: "HTTPRoute", key: text } : { kind, key: text.slice(spaceIndex + 1) };
 }
 
 export type RouteObjects = {
@@ -32,7 +32,7 @@ export type RouteObjects = {
 };
 
 export function createRouteObjects(graph: Graph, { objects }: Store): RouteObjects {
-  const keysOf = (kind: (typeof otherKinds)[number]) =>
+  const keysOf = (kind: (typeof prefixedKinds)[number]) =>
     graph.index<{ readonly kind?: string }>(`${kind} route keys`, objects[kind], (_, key) => [routeKey(kind, key)]);
   function read<K extends RouteKindName>(kind: K, key: string): Extract<RouteObject, { kind: K }> | undefined;
   function read(kind: RouteKindName, key: string) {
@@ -40,9 +40,9 @@ export function createRouteObjects(graph: Graph, { objects }: Store): RouteObjec
     return object && { kind, object };
   }
   return {
-    keys: [objects.HTTPRoute, ...otherKinds.map(keysOf)],
-    get: (wanted) => {
-      const { kind, key } = parseRouteKey(wanted);
+    keys: [objects.HTTPRoute, ...prefixedKinds.map(keysOf)],
+    get: (prefixedKey) => {
+      const { kind, key } = parseRouteKey(prefixedKey);
       return read(kind, key);
     },
   };

@@ -1,5 +1,5 @@
 // Reports in a status that Envoy has aborted the object's Lua script at its memory or instruction limit.
-import { type Origin, scriptNameOf, type ScriptStop } from "../core/ir/index.ts";
+import { type Origin, type ScriptLimitViolation, scriptNameOf } from "../core/ir/index.ts";
 import { falseCondition } from "./conditions.ts";
 import type { TranslationInputs } from "./inputs.ts";
 import { formatList } from "./messages.ts";
@@ -10,7 +10,7 @@ type ScriptOwner = {
   readonly spec: { readonly lua?: unknown };
 };
 
-const describeStop = ({ proxy, limit, limits }: ScriptStop): string =>
+const describeLimitViolation = ({ proxy, limit, limits }: ScriptLimitViolation): string =>
   `an Envoy of ${proxy} has stopped the script at ${limit === "memory" ? `${limits.memoryBytes / 2 ** 20} MiB of memory` : `${limits.instructions} instructions`}`;
 
 /** The condition `WithinLimits`, if that happened since the last edit. `effect` says what the request gets. */
@@ -20,9 +20,9 @@ export function luaLimitConditions(
   effect: string,
   { stoppedScripts }: TranslationInputs,
 ): readonly DesiredCondition[] {
-  const stops = spec.lua === undefined ? undefined : stoppedScripts?.get(scriptNameOf({ kind, namespace, name }));
-  if (stops === undefined) return [];
+  const violations = spec.lua === undefined ? undefined : stoppedScripts?.get(scriptNameOf({ kind, namespace, name }));
+  if (violations === undefined) return [];
   const remedy = "fix the script, or raise spec.trafficExtensions.luaLimits in the MeshConfig of the class";
-  const message = `${formatList(stops.map(describeStop), "; ")}; when that happens, ${effect}; ${remedy}`;
+  const message = `${formatList(violations.map(describeLimitViolation), "; ")}; when that happens, ${effect}; ${remedy}`;
   return [falseCondition("WithinLimits", { reason: "LimitExceeded", field: "spec.lua.inlineCode", message })];
 }

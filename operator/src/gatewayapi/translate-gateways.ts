@@ -16,7 +16,7 @@ import {
 } from "./attach/index.ts";
 import {
   type BackendReports,
-  createBackendBypasses,
+  createGuardBypassChecks,
   createPodSelection,
   indexTlsRefs,
   policyTargetsIn,
@@ -28,17 +28,17 @@ import {
   createBackendGuards,
   createClassFilters,
   createFetchAuthorities,
-  createUrlDeadlines,
   createFilters,
   createFilterServers,
   createFilterTargets,
   createRateLimitService,
   createServiceFilters,
-  type ServiceFilters,
+  createUrlCaDeadlines,
   type FilterTargets,
-  type RateLimitService,
   indexUrlBackends,
-  withKeyServers,
+  type RateLimitService,
+  type ServiceFilters,
+  withJwksServers,
   withUrlBackends,
 } from "./filters/index.ts";
 import {
@@ -47,27 +47,27 @@ import {
   type CertificateTables,
   clientCertificateOf,
   clientCertificateWarnings,
-  createAdmissions,
   createAttachedFilters,
   createBackendLimits,
   createCertificates,
   createClientSettings,
+  createDeclaredListeners,
+  createGatewayHostShares,
+  createGatewayPorts,
   createGateways,
   createGatewayTls,
-  createGuardedRoutes,
+  createGuardedRouteCheck,
   createGuardRequirements,
   createListenerBackends,
   createListenerClaims,
   createListenerClusters,
   createListenerGroups,
+  createListenerSetAdmissions,
   createListenerSets,
   createOverlaps,
   createOwnGateways,
   createParameters,
-  createPorts,
   createPortsWithHttp3,
-  createSharesOfGateways,
-  createStatedListeners,
   type GatewayParameters,
   indexDefaultGateways,
   indexFrontendAuthorities,
@@ -94,15 +94,15 @@ import {
   withMeshEntry,
   type XMeshView,
 } from "./mesh/index.ts";
-import { createEnrolments, type Enrolments, withMtls, withReceivedImports } from "./mtls/index.ts";
+import { createEnrolments, type Enrolments, exemptMtlsImports, withMtls } from "./mtls/index.ts";
 import { createTelemetry } from "./observability/index.ts";
 import { createGrants, type Grants } from "./refs/index.ts";
-import { withOwnCredentials } from "./routes/index.ts";
+import { readerWithCredentials } from "./routes/index.ts";
 import { type Authorities, authorityKey, createAuthorities } from "./trust/index.ts";
 import type { RouteSources } from "./translate-routes.ts";
 import type { ClassView, GatewaySide, ListenerSetView, TelemetryView } from "./views.ts";
 
-const allDeadlines = (graph: Graph, tables: readonly Table<number>[]): Table<number> =>
+const earliestDeadlines = (graph: Graph, tables: readonly Table<number>[]): Table<number> =>
   graph.join<number>("deadlines", {
     keysOf: tables,
     compute: (key) => Math.min(...tables.map((table) => table.get(key) ?? Infinity)),
@@ -140,33 +140,38 @@ export function createGatewaySide(
   // Classes first: they say which Gateways are ours, and nothing is computed for others.
   const { rootNamespace } = inputs.settings;
   const classes = createClasses(graph, inputs);
-  const own = createOwnGateways(graph, inputs, classes);
+  const ownGateways = createOwnGateways(graph, inputs, classes);
   const xmeshes = createXMeshes(graph, inputs);
   const mesh = createMesh(graph, classes, xmeshes, rootNamespace);
   // Grants and labels of namespaces decide who may refer to whom, so they come before any reference.
   const grants = createGrants(graph, inputs.store, inputs.settings);
   const labels = createNamespaceLabels(graph, inputs.store.objects.Namespace);
   // ListenerSets that a Gateway admits have listeners and certificates like its own.
-  const admissions = createAdmissions(graph, inputs, own, labels);
-  const certificates = createCertificates(graph, inputs, own, admissions);
+  const admissions = createListenerSetAdmissions(graph, inputs, ownGateways, labels);
+  const certificates = createCertificates(graph, inputs, ownGateways, admissions);
   const authorities = createAuthorities(graph, inputs, [
-    indexFrontendAuthorities(graph, own),
-    indexListenerAuthorities(graph, own),
+    indexFrontendAuthorities(graph, ownGateways),
+    indexListenerAuthorities(graph, ownGateways),
     indexListenerAuthorities(graph, inputs.store.objects.ListenerSet),
     indexPolicyAuthorities(graph, inputs.store),
     ...indexTlsRefs(graph, inputs.store, "authorities", (refs) => refs.authorities.map(authorityKey)),
   ]);
   // TLS settings for clients and backends apply to all listeners of a Gateway.
-  const { gatewayTls, clientCertificates } = createGatewayTls(graph, { own, grants, certificates, authorities });
+  const { gatewayTls, clientCertificates } = createGatewayTls(graph, {
+    own: ownGateways,
+    grants,
+    certificates,
+    authorities,
+  });
   // The mesh always denies external names: a node's Envoy runs in the node's network, where a tenant's DNS name could
   // lead it to the node's own loopback.
-  const backendLimits = withMeshEntry(graph, createBackendLimits(graph, own, classes), mesh, ({ config }) =>
+  const backendLimits = withMeshEntry(graph, createBackendLimits(graph, ownGateways, classes), mesh, ({ config }) =>
     backendLimitsOf("the mesh", { ...config.spec?.backends, externalNames: "Deny" }),
   );
   // Filters and backends come before listeners, which may refer to both.
   const classFilters = withMeshEntry(
     graph,
-    createClassFilters(graph, own, classes, rootNamespace),
+    createClassFilters(graph, ownGateways, classes, rootNamespace),
     mesh,
     (view) => view.filters,
   );
@@ -185,35 +190,35 @@ export function createGatewaySide(
   const rateLimitService = createRateLimitService(graph, classes, rootNamespace);
   const fetchAuthorities = createFetchAuthorities(graph, classes);
   const filters = createFilters(graph, { ...inputs, fetchAuthorities }, grants, readService, rateLimitService);
-  const readBackend = withKeyServers(graph, withUrlBackends(readService, filters), filters);
+  const readBackend = withJwksServers(graph, withUrlBackends(readService, filters), filters);
   const filterServers = createFilterServers(graph, inputs.store.objects.HTTPFilter, rateLimitService);
-  const asked = createListenerBackends(
+  const listenerCallouts = createListenerBackends(
     graph,
     inputs.store,
-    own,
+    ownGateways,
     readBackend,
     [indexUrlBackends(graph, filters)],
     filterServers,
   );
   const attachedFilters = createAttachedFilters(graph, inputs.store.objects.HTTPFilter, filterTargets.selectingParent);
-  const filterTables = { filters, classFilters, attachedFilters, listenerBackends: asked.listenerBackends };
+  const filterTables = { filters, classFilters, attachedFilters, listenerBackends: listenerCallouts.listenerBackends };
   // Parameters decide whether a Gateway is served at all.
-  const parameters = createParameters(graph, inputs, own, classes);
-  const clientSettings = createClientSettings(graph, inputs, { own, classes, parameters });
+  const parameters = createParameters(graph, inputs, ownGateways, classes);
+  const clientSettings = createClientSettings(graph, inputs, { own: ownGateways, classes, parameters });
   const serviceFilters = createServiceFilters(graph, inputs.store, filters, filterTargets);
   const telemetry = createTelemetry(graph, inputs, {
     classes,
     mesh,
     parameters,
     grants,
-    readBackend: withOwnCredentials(readBackend, serviceFilters),
+    readBackend: readerWithCredentials(readBackend, serviceFilters),
     backendLimits,
     clientCertificates,
   });
-  const shares = createSharesOfGateways(graph, { own, classes, parameters });
+  const shares = createGatewayHostShares(graph, { own: ownGateways, classes, parameters });
   // Listeners are validated before conflict detection, which depends on whether each can serve.
-  const stated = createStatedListeners(graph, inputs, {
-    own,
+  const validatedListeners = createDeclaredListeners(graph, inputs, {
+    own: ownGateways,
     admissions,
     grants,
     certificates,
@@ -223,15 +228,28 @@ export function createGatewaySide(
     backendLimits,
     shares,
   });
-  const guardRequirements = createGuardRequirements(graph, { own, classes, parameters });
-  const ofListeners = {
-    stated,
-    conflictsOf: createListenerClaims(graph, stated),
-    hasGuardedRoute: createGuardedRoutes(graph, inputs.store, filterTargets, labels, guardRequirements, stated),
+  const guardRequirements = createGuardRequirements(graph, { own: ownGateways, classes, parameters });
+  const listenerSources = {
+    stated: validatedListeners,
+    conflictsOf: createListenerClaims(graph, validatedListeners),
+    hasGuardedRoute: createGuardedRouteCheck(
+      graph,
+      inputs.store,
+      filterTargets,
+      labels,
+      guardRequirements,
+      validatedListeners,
+    ),
   };
   // A ListenerSet is served only if its Gateway is.
-  const gateways = createGateways(graph, inputs, { ...ofListeners, own, classes, gatewayTls, parameters });
-  const listenerSets = createListenerSets(graph, inputs, { ...ofListeners, admissions, gateways });
+  const gateways = createGateways(graph, inputs, {
+    ...listenerSources,
+    own: ownGateways,
+    classes,
+    gatewayTls,
+    parameters,
+  });
+  const listenerSets = createListenerSets(graph, inputs, { ...listenerSources, admissions, gateways });
   const listenerGroups = createListenerGroups(graph, gateways, listenerSets, shares);
   // Attachment needs the hostnames of all listeners of a port, because the most specific listener gets a request.
   const served = createServedHosts(graph, listenerGroups);
@@ -265,12 +283,12 @@ export function createGatewaySide(
     ...certificates,
     authorityDates: authorities.dates,
     listDates: authorities.listDates,
-    deadlines: allDeadlines(
+    deadlines: earliestDeadlines(
       graph,
       [
         certificates.deadlines,
         authorities.deadlines ?? [],
-        createUrlDeadlines(graph, { ...inputs, fetchAuthorities }, filters),
+        createUrlCaDeadlines(graph, { ...inputs, fetchAuthorities }, filters),
       ].flat(),
     ),
     clientCertificates,
@@ -288,17 +306,17 @@ export function createGatewaySide(
     serviceFilters,
     telemetry,
     listenerBackendKeys: [
-      ...asked.listenerBackendKeys,
+      ...listenerCallouts.listenerBackendKeys,
       graph.index("backendsOfTelemetry", telemetry, (view) => view.backends),
     ],
     listenerClusters: createListenerClusters(graph, { listenerGroups, clientCertificates }),
     proxies: translateProxies(graph, inputs, {
-      own,
+      own: ownGateways,
       classes,
       parameters,
       clientSettings,
       gateways,
-      ports: createPortsWithHttp3(graph, createPorts(graph, listenerGroups), listenerGroups, clientSettings),
+      ports: createPortsWithHttp3(graph, createGatewayPorts(graph, listenerGroups), listenerGroups, clientSettings),
     }),
   };
 }
@@ -345,7 +363,7 @@ function createBackendSide(
         clientCertificateOf({ kind: "XBackend", namespace }, ref, grants, certificates),
       certificateWarningsOf: (namespace, ref) =>
         clientCertificateWarnings({ kind: "XBackend", namespace }, ref, grants, certificates),
-      bypasses: withReceivedImports(createBackendBypasses(graph, store, guards, podsOf), enrolments),
+      bypasses: exemptMtlsImports(createGuardBypassChecks(graph, store, guards, podsOf), enrolments),
       withMtls: (plain) => withMtls(plain, enrolments),
       isFromFiles: settings.isOnlyController === true,
     },

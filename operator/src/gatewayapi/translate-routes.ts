@@ -51,21 +51,21 @@ import { createGrants } from "./refs/index.ts";
 import type { RouteObjects } from "./route-objects.ts";
 import {
   backendKeysOf,
+  clustersCalledBy,
   createFailover,
-  createLiveTables,
   createRequiredGuards,
   createRouteClusters,
   createRouteDefaults,
   createRouteTables,
-  createRules,
+  createServedRouteTables,
+  createTranslatedRules,
   createVirtualHosts,
   type Failover,
+  indexFailoverBackends,
   indexRoutesOfHost,
-  indexStandbys,
+  readerWithFailover,
   type RequiredGuards,
-  serversCalledBy,
   type TranslatedRouteTables,
-  withForwarded,
 } from "./routes/index.ts";
 import type { FilterView, GatewaySide, GuardRequirement, RulesView, TelemetryView } from "./views.ts";
 
@@ -145,12 +145,12 @@ export function createRouteSide(
     },
   });
   // Backends come before rules, which report unresolved references. Only referenced backends are read.
-  const ofRoutes = graph.index("backendsInUse", backendsOfRoute, (keys) => keys);
+  const routesByBackend = graph.index("backendsInUse", backendsOfRoute, (keys) => keys);
   // Extensions come before backends, which they may call, and before hosts, whose routes may override them.
   const serviceExtensions = gatewaySide.serviceExtensions ?? createServiceExtensions(graph, store, classes);
   const serviceUses = createServiceUses(graph, store, {
     serviceExtensions,
-    routesOfBackend: ofRoutes,
+    routesOfBackend: routesByBackend,
     routeObjects,
     attachments,
     grants,
@@ -166,9 +166,11 @@ export function createRouteSide(
     readBackend,
   });
   // The backends of identity providers: the operator fetches keys from them, and Envoy may do so too.
-  const calledBy = (view: FilterView) =>
+  const providerBackendsOf = (view: FilterView) =>
     providersOf(view).flatMap(({ backend, fallback }) => backend ?? fallback ?? []);
-  const ofProviders = graph.index("backendsOfProviders", filters, (view) => calledBy(view).map(({ key }) => key));
+  const providerBackends = graph.index("backendsOfProviders", filters, (view) =>
+    providerBackendsOf(view).map(({ key }) => key),
+  );
   const serviceFilters = gatewaySide.serviceFilters ?? createServiceFilters(graph, store, filters, targets);
   const failover = createFailover(store, { grants, readBackend, servicePolicies, serviceFilters });
   const enrolments = gatewaySide.enrolments ?? createEnrolments(graph, inputs, mesh);
@@ -181,15 +183,21 @@ export function createRouteSide(
     serviceFilters,
     telemetry,
   });
-  const standbys = indexStandbys(graph, store.objects.ServicePolicy);
+  const failoverBackends = indexFailoverBackends(graph, store.objects.ServicePolicy);
   const backends = createBackends(
     graph,
-    [ofRoutes, ofProviders, standbys, extensions.callouts.backends, ...gatewaySide.listenerBackendKeys],
-    withForwarded(readBackend, serviceFilters, failover),
+    [
+      routesByBackend,
+      providerBackends,
+      failoverBackends,
+      extensions.callouts.backends,
+      ...gatewaySide.listenerBackendKeys,
+    ],
+    readerWithFailover(readBackend, serviceFilters, failover),
   );
 
   // Rules do not know where they are attached: an edit of a listener translates none of them again.
-  const rules = createRules(graph, inputs, {
+  const rules = createTranslatedRules(graph, inputs, {
     own: attachments,
     routeObjects,
     grantsOf,
@@ -210,9 +218,11 @@ export function createRouteSide(
       extensions.callouts.clusters,
       // The mesh applies the filters of a Service also to routes that do not have it as a backend.
       graph.index("clustersOfServiceFilters", serviceFilters, ({ filters: all }) =>
-        serversCalledBy(all.flatMap(({ extension }) => extension ?? [])),
+        clustersCalledBy(all.flatMap(({ extension }) => extension ?? [])),
       ),
-      graph.index("clustersOfProviders", filters, (view) => calledBy(view).map(({ cluster }) => cluster.name)),
+      graph.index("clustersOfProviders", filters, (view) =>
+        providerBackendsOf(view).map(({ cluster }) => cluster.name),
+      ),
       ...(telemetry ? [graph.index("clustersOfTelemetry", telemetry, collectorsOf)] : []),
       graph.index("clustersOfListeners", gatewaySide.listenerClusters, (names) => names),
     ],
@@ -226,7 +236,10 @@ export function createRouteSide(
   const routesOfHost = indexRoutesOfHost(graph, attachments);
   const budgets = createBudgets(graph, { ...gatewaySide, rules, routesOfHost, routeDefaults });
   // Hosts come last: they join the rules of all routes with the listeners that these are attached to.
-  const live = createLiveTables(graph, listenerGroups, [indexCapturedTables(graph, attachments), receivers.rules]);
+  const servedRouteTables = createServedRouteTables(graph, listenerGroups, [
+    indexCapturedTables(graph, attachments),
+    receivers.rules,
+  ]);
   const virtualHosts = createVirtualHosts(
     graph,
     {
@@ -245,13 +258,13 @@ export function createRouteSide(
       receivedRules: receivers.rules,
       guards,
     },
-    live,
+    servedRouteTables,
     rules,
     extensions.extendHost,
     (key) => createdAt(inputs.store.objects.HTTPFilter.get(key) ?? { metadata: {} }),
   );
   // Route tables come after hosts, because the number of its hosts decides whether a table uses VHDS.
-  const routeTables = createRouteTables(graph, { classes, gateways }, live, virtualHosts);
+  const routeTables = createRouteTables(graph, { classes, gateways }, servedRouteTables, virtualHosts);
   return {
     rules,
     filters,

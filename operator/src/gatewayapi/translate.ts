@@ -1,23 +1,23 @@
 // Wires up the translation of Gateway API objects to the IR, from which xDS is built, and to statuses. Each step is a
 // table that caches its results by key, and reads the steps before it.
 
-import type { ClientSettings, Ir, Listener, MeshNode, WantedProvider } from "../core/ir/index.ts";
+import type { ClientSettings, Ir, Listener, MeshNode, ProviderFetchSpec } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import type { WantedDatabase } from "../modules/index.ts";
 import type { Budgets } from "./budgets/index.ts";
-import { createWantedDatabases } from "./databases.ts";
+import { createDesiredDatabases } from "./databases.ts";
 import type { ExtensionPlans, TranslatedExtensions } from "./extensions/index.ts";
-import { type ClassFilters, createWantedProviders } from "./filters/index.ts";
+import { type ClassFilters, createDesiredProviders } from "./filters/index.ts";
 import {
   type CertificateView,
   createBackendSecretUses,
+  createClasslessGateways,
   createClusterUses,
   createHttp3,
   createInFlightLimits,
   createInFlightSettings,
-  createListenerNeeds,
   createListeners,
-  createUnclaimedGateways,
+  createSecretTables,
   createWaitingGateways,
   type GatewayParameters,
   isDeniedCluster,
@@ -30,7 +30,7 @@ import { createMeshNodes, type Enrolments, withCallerIdentity } from "./mtls/ind
 import {
   createFastTables,
   createHttpsTables,
-  createSmallTables,
+  createSmallBucketTables,
   createSplitTables,
   type RequiredGuards,
 } from "./routes/index.ts";
@@ -54,7 +54,7 @@ export type Translation = {
   readonly ir: Ir;
   readonly extensionPlans: ExtensionPlans;
   /** The identity providers whose keys must be fetched, by the namespace of the HTTPFilters that use them. */
-  readonly providerOrders: Table<readonly WantedProvider[]>;
+  readonly providerOrders: Table<readonly ProviderFetchSpec[]>;
   /**
    * The GeoIP databases to fetch, by the name of the class. It is optional because programs written for earlier
    * releases build a `Translation` without it.
@@ -128,11 +128,11 @@ export type InspectedTranslation = Omit<Translation, "enrolments" | "meshNodes">
 /** Creates the tables. Work happens when the graph settles, and only for entries whose inputs changed. */
 export function createTranslation(graph: Graph, inputs: TranslationInputs): Translation {
   // Gateways first: routes need to know where they are attached.
-  const side = createGatewaySide(graph, inputs);
-  const { classes, gateways, listenerGroups, attachments, proxies, mesh, enrolments, telemetry } = side;
-  const { classFilters, clientSettings, clientCertificates, backendLimits, xmeshes } = side;
-  const inFlightSettings = createInFlightSettings(graph, side.proxies);
-  const routes = createRouteSide(graph, inputs, { ...side, inFlightSettings });
+  const gatewaySide = createGatewaySide(graph, inputs);
+  const { classes, gateways, listenerGroups, attachments, proxies, mesh, enrolments, telemetry } = gatewaySide;
+  const { classFilters, clientSettings, clientCertificates, backendLimits, xmeshes } = gatewaySide;
+  const inFlightSettings = createInFlightSettings(graph, gatewaySide.proxies);
+  const routes = createRouteSide(graph, inputs, { ...gatewaySide, inFlightSettings });
   const { rules, filters, virtualHosts, clusters, endpoints } = routes;
   const guards = routes.guards && { guards: routes.guards };
   // Listeners come after rules, because their filter chains contain the backends of TCP, TLS and UDP routes.
@@ -145,28 +145,28 @@ export function createTranslation(graph: Graph, inputs: TranslationInputs): Tran
     rules,
     ...guards,
     ...(routes.budgets && { standInsAt: routes.budgets.standInsAt }),
-    borders: side.borders,
+    borders: gatewaySide.borders,
     telemetry,
   });
-  const ofServices = createCapturedListeners(graph, inputs, {
+  const meshServiceListeners = createCapturedListeners(graph, inputs, {
     mesh,
     attachments,
     rules,
-    routeObjects: side.routeObjects,
-    filteredPorts: side.filteredPorts,
+    routeObjects: gatewaySide.routeObjects,
+    filteredPorts: gatewaySide.filteredPorts,
     telemetry,
   });
-  const captured = withCallerIdentity(graph, ofServices, enrolments, { virtualHosts, clusters });
-  const extended = graph.join<Listener>("extendedListeners", {
-    keysOf: [listeners, captured],
-    compute: (key) => routes.extensions.extendListener(key, listeners.get(key) ?? captured.get(key)),
+  const meshListeners = withCallerIdentity(graph, meshServiceListeners, enrolments, { virtualHosts, clusters });
+  const extendedListeners = graph.join<Listener>("extendedListeners", {
+    keysOf: [listeners, meshListeners],
+    compute: (key) => routes.extensions.extendListener(key, listeners.get(key) ?? meshListeners.get(key)),
     equal: Object.is,
   });
   // HTTP/3 comes after extensions, some of which rule it out.
-  const http3 = createHttp3(graph, inputs, extended, proxies);
+  const http3 = createHttp3(graph, inputs, extendedListeners, proxies);
   const allListeners = graph.join<Listener>("allListeners", {
-    keysOf: [extended, http3.listeners, routes.receivers.listener],
-    compute: (key) => extended.get(key) ?? http3.listeners.get(key) ?? routes.receivers.listener.get(key),
+    keysOf: [extendedListeners, http3.listeners, routes.receivers.listener],
+    compute: (key) => extendedListeners.get(key) ?? http3.listeners.get(key) ?? routes.receivers.listener.get(key),
     equal: Object.is,
   });
   const clusterUses = createClusterUses(graph, routes.clusterUses, allListeners, (use) =>
@@ -184,16 +184,16 @@ export function createTranslation(graph: Graph, inputs: TranslationInputs): Tran
     ...chains,
     ...split,
     listenerGroups,
-    shares: side.shares,
+    shares: gatewaySide.shares,
   });
-  const smallLimitTables = createSmallTables(graph, { ...chains, virtualHosts });
+  const smallLimitTables = createSmallBucketTables(graph, { ...chains, virtualHosts });
   const backendSecrets = createBackendSecretUses(graph, clusterUses, clusters);
-  const served = graph.deferrable(() => createServedRules(graph, inputs, { ...side, ...routes }));
+  const servedRules = graph.deferrable(() => createServedRules(graph, inputs, { ...gatewaySide, ...routes }));
   return {
     ir: {
       proxies,
       listeners: allListeners,
-      ...createListenerNeeds(graph, listeners, side.certificates, clientCertificates, backendSecrets),
+      ...createSecretTables(graph, listeners, gatewaySide.certificates, clientCertificates, backendSecrets),
       routeTables: withRouteAttributes(graph, withHttp3(graph, routeTables, http3), telemetry),
       virtualHosts,
       virtualHostsOf: routes.virtualHostsOf,
@@ -210,36 +210,36 @@ export function createTranslation(graph: Graph, inputs: TranslationInputs): Tran
         graph,
         inputs,
         {
-          ...side,
+          ...gatewaySide,
           ...routes,
           clusters,
-          listeners: extended,
+          listeners: extendedListeners,
           ...chains,
           inFlight,
           splitViews,
           smallLimitTables,
           chainLimits,
         },
-        served,
+        servedRules,
       ),
     ),
-    ...served,
+    ...servedRules,
     classes,
     listenerGroups,
     extensionPlans: routes.extensions.plans,
-    providerOrders: createWantedProviders(graph, filters, endpoints),
-    databaseOrders: createWantedDatabases(graph, inputs.store, classes, classFilters),
+    providerOrders: createDesiredProviders(graph, filters, endpoints),
+    databaseOrders: createDesiredDatabases(graph, inputs.store, classes, classFilters),
     sitesSelectedBy: routes.extensions.selectedBy,
     gateways,
-    unclaimed: createUnclaimedGateways(graph, inputs),
+    unclaimed: createClasslessGateways(graph, inputs),
     waiting: createWaitingGateways(graph, gateways),
     attachments,
     rules,
     filters,
     classFilters,
     clientSettings,
-    parameters: side.parameters,
-    hostShares: side.shares,
+    parameters: gatewaySide.parameters,
+    hostShares: gatewaySide.shares,
     tlsPolicies: routes.tlsPolicies,
     mesh,
     enrolments,
@@ -247,9 +247,9 @@ export function createTranslation(graph: Graph, inputs: TranslationInputs): Tran
     xmeshes,
     ...guards,
     ...(routes.budgets && { budgets: routes.budgets }),
-    certificates: side.certificates,
-    authorityDates: side.authorityDates,
-    listDates: side.listDates,
-    deadlines: side.deadlines,
+    certificates: gatewaySide.certificates,
+    authorityDates: gatewaySide.authorityDates,
+    listDates: gatewaySide.listDates,
+    deadlines: gatewaySide.deadlines,
   };
 }

@@ -2,7 +2,7 @@ import type { Store } from "../core/store/index.ts";
 import type { TranslationSettings } from "./inputs.ts";
 
 /** Why nothing in a namespace can be referred to; undefined if the operator watches it. */
-export const whyUnwatched = (
+export const unwatchedNamespaceReason = (
   store: Store,
   settings: TranslationSettings | undefined,
   namespace: string,

@@ -15,6 +15,7 @@ import type {
   FilterServer,
   GatewayKey,
   PathChange,
+  ProviderFetchSpec,
   ProxyPort,
   RequestFilter,
   Route,
@@ -23,7 +24,6 @@ import type {
   Telemetry,
   TlsParameters,
   UdpProxy,
-  WantedProvider,
 } from "../core/ir/index.ts";
 import type { DatabaseKind, Table } from "../core/lib/index.ts";
 import type { FixedResponse } from "../filters/index.ts";
@@ -435,7 +435,7 @@ export type FilterView =
     };
 
 /**
- * An identity provider whose keys an HTTPFilter needs. `createWantedProviders` later adds the endpoints of `backend` to
+ * An identity provider whose keys an HTTPFilter needs. `createDesiredProviders` later adds the endpoints of `backend` to
  * its `order`.
  */
 export type ProviderUse = {
@@ -443,7 +443,7 @@ export type ProviderUse = {
   /** The provider's name, in a filter that has several providers. */
   readonly name?: string | undefined;
   /** What to fetch. The field keeps this name because a release exports it. */
-  readonly order: WantedProvider;
+  readonly order: ProviderFetchSpec;
   readonly backend?: { readonly key: string; readonly cluster: Cluster };
   /** Where Envoy itself fetches the keys while no operator responds: at `backend`, or else at the host of the URL. */
   readonly fallback?: { readonly key: string; readonly cluster: Cluster; readonly url: string };

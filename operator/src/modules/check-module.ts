@@ -4,9 +4,9 @@ import { ModuleFault } from "./fault.ts";
 import { assertRequiredHooks, readNativeModule, takesRouteConfig } from "./native.ts";
 import type { FileRequest, ModulePolicy, ReadyModule } from "./types.ts";
 import {
+  boundOpenVersionRange,
   claimBuiltFor,
   claimForAbi,
-  closeRange,
   parseEnvoyVersion,
   type VersionClaim,
   versionClaimProblem,
@@ -36,8 +36,8 @@ export async function checkModule(
     await (request.kind === "wasm" ? assertWasm(file.path) : assertDatabase(file, request.kind));
     return { acceptsRouteConfig: false };
   } catch (error) {
-    const isContent = error instanceof ModuleFault && error.reason !== "IncompatibleVersion";
-    if (!isContent || request.sha256 !== file.sha256) throw error;
+    const isContentFault = error instanceof ModuleFault && error.reason !== "IncompatibleVersion";
+    if (!isContentFault || request.sha256 !== file.sha256) throw error;
     throw new ModuleFault(error.reason, error.message, { isFinal: true });
   }
 }
@@ -59,12 +59,12 @@ async function checkNative(
     acceptsRouteConfig: takesRouteConfig(native),
     ...(native.startsThreads && { startsThreads: true }),
   };
-  const running = parseEnvoyVersion(envoyVersion);
-  if (running === undefined) throw new TypeError(`"${envoyVersion}" is not an Envoy version`);
+  const runningVersion = parseEnvoyVersion(envoyVersion);
+  if (runningVersion === undefined) throw new TypeError(`"${envoyVersion}" is not an Envoy version`);
   const claimOfExtension = builtForEnvoy === undefined ? undefined : claimBuiltFor(builtForEnvoy);
   const claimOfAbi = native.abiVersion === undefined ? undefined : claimForAbi(native.abiVersion);
-  const stated = closeRange(claim, claimOfAbi) ?? claimOfExtension ?? claimOfAbi;
-  const problem = versionClaimProblem(stated, running);
+  const effectiveClaim = boundOpenVersionRange(claim, claimOfAbi) ?? claimOfExtension ?? claimOfAbi;
+  const problem = versionClaimProblem(effectiveClaim, runningVersion);
   if (problem === undefined) return checked;
   if (enforceEnvoyVersion) throw new ModuleFault("IncompatibleVersion", problem);
   return { ...checked, warning: `${problem}; it is loaded all the same, since versions are not enforced` };

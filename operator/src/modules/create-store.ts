@@ -36,7 +36,7 @@ type ModuleSlot = {
 };
 
 const purgeIntervalMs = 3_600_000;
-const unusedMs = 24 * 3_600_000;
+const purgeAfterUnusedMs = 24 * 3_600_000;
 
 export function createModuleStore(options: ModuleStoreOptions): RunningModuleStore {
   const { logger, clock = systemClock } = options;
@@ -46,13 +46,13 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
   const { jobs } = store;
   let slots: ReadonlyMap<string, ModuleSlot> = new Map();
 
-  const createJob = ({ job, wanted }: ModuleSlot, stopped: AbortSignal): DownloadJob =>
+  const createJob = ({ job, wanted: desired }: ModuleSlot, stopped: AbortSignal): DownloadJob =>
     new DownloadJob({
-      wanted,
+      wanted: desired,
       clock,
       logger,
       stopped,
-      obtain: (signal, onFetch) => obtain(wanted, signal, onFetch),
+      obtain: (signal, onFetch) => obtain(desired, signal, onFetch),
       onProgress: () => store.notify([...slots].flatMap(([key, slot]) => (slot.job === job ? [key] : []))),
     });
 
@@ -65,27 +65,28 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
   function stateOf(slot: ModuleSlot): ModuleState {
     const { previous } = slot;
     const progress = jobs.get(slot.job)?.progress ?? { kind: "pending" };
-    if (progress.kind === "ready") return toReady(progress.module, slot);
+    if (progress.kind === "ready") return toReadyModule(progress.module, slot);
     if (progress.kind === "pending") return { ...progress, ...(previous && { previous }) };
     // The job has failed, so fall back on an earlier module that has passed the current signature policy.
     const { earlier, ...failure } = progress;
-    const kept = previous && isTrusted(previous, slot) ? previous : earlier && toReady(earlier, slot);
-    return { ...failure, ...(kept && { previous: kept }) };
+    const fallback =
+      previous && passedSignaturePolicy(previous, slot) ? previous : earlier && toReadyModule(earlier, slot);
+    return { ...failure, ...(fallback && { previous: fallback }) };
   }
 
   /** The module that stays in use while its replacement is fetched. */
-  function readyOf(slot: ModuleSlot | undefined): ReadyModule | undefined {
+  function usableModuleOf(slot: ModuleSlot | undefined): ReadyModule | undefined {
     const state = slot && stateOf(slot);
     return state?.kind === "ready" ? state : state?.previous;
   }
 
   function hashesInUse(): ReadonlySet<string> {
-    return new Set([...slots.values()].flatMap((slot) => readyOf(slot)?.sha256 ?? []));
+    return new Set([...slots.values()].flatMap((slot) => usableModuleOf(slot)?.sha256 ?? []));
   }
 
   const stopPurging = repeatEvery(clock, purgeIntervalMs, () => {
     cache
-      .purge(hashesInUse(), unusedMs)
+      .purge(hashesInUse(), purgeAfterUnusedMs)
       .catch((error: unknown) => logger.warn({ err: error }, "the cache of modules could not be purged"));
   });
 
@@ -94,21 +95,21 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
     cache,
     fileOf,
     hashesInUse,
-    trusts: (key, module) => isTrusted(module, slots.get(key)),
+    trusts: (key, module) => passedSignaturePolicy(module, slots.get(key)),
     want: (modules) => {
       const before = slots;
       slots = new Map(
-        [...modules].map(([key, wanted]) => {
-          const job = downloadKey(wanted);
+        [...modules].map(([key, desired]) => {
+          const job = downloadKey(desired);
           const old = before.get(key);
-          const slot = { wanted, job, previous: undefined, policyId: policyIdOf(wanted.policy.signatures) };
+          const slot = { wanted: desired, job, previous: undefined, policyId: policyIdOf(desired.policy.signatures) };
           if (old?.job === job) return [key, { ...slot, previous: old.previous }];
           // Keep the old module while the new one is fetched. If it has not passed the signature policy, keep it only
           // if this very edit changes the policy. Otherwise repeated edits could keep an unverified module running for
           // ever.
-          const previous = readyOf(old);
-          const stays = previous && (old?.policyId !== slot.policyId || isTrusted(previous, slot));
-          return [key, stays ? { ...slot, previous } : slot];
+          const previous = usableModuleOf(old);
+          const keepsPrevious = previous && (old?.policyId !== slot.policyId || passedSignaturePolicy(previous, slot));
+          return [key, keepsPrevious ? { ...slot, previous } : slot];
         }),
       );
       // Of the slots that share a job, the first creates it.
@@ -116,9 +117,9 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
       for (const slot of slots.values()) if (!byJob.has(slot.job)) byJob.set(slot.job, slot);
       store.want(byJob, createJob);
       // An edit triggers another attempt: the author may have corrected the image, its label or its signature.
-      for (const [key, { job, wanted }] of slots) {
+      for (const [key, { job, wanted: desired }] of slots) {
         const old = before.get(key);
-        const isEdited = old?.job === job && old.wanted.edition !== wanted.edition;
+        const isEdited = old?.job === job && old.wanted.edition !== desired.edition;
         if (isEdited && jobs.get(job)?.progress.kind === "failed") store.wake(job);
       }
     },
@@ -134,19 +135,21 @@ export function createModuleStore(options: ModuleStoreOptions): RunningModuleSto
   };
 }
 
-const toReady = (module: ObtainedModule, { wanted, policyId }: ModuleSlot): ReadyModule => ({
+const toReadyModule = (module: ObtainedModule, { wanted: desired, policyId }: ModuleSlot): ReadyModule => ({
   kind: "ready",
   sha256: module.sha256,
   source: { kind: "file", path: module.path },
   acceptsRouteConfig: module.acceptsRouteConfig,
   ...(module.startsThreads && { startsThreads: true }),
-  ...(wanted.settings !== undefined && { settings: wanted.settings }),
+  ...(desired.settings !== undefined && { settings: desired.settings }),
   ...(module.warning !== undefined && { warning: module.warning }),
   ...(policyId !== undefined && { verifiedUnder: policyId }),
 });
 
-const isTrusted = ({ verifiedUnder }: Pick<ReadyModule, "verifiedUnder">, slot: ModuleSlot | undefined): boolean =>
-  slot?.policyId === undefined || slot.policyId === verifiedUnder;
+const passedSignaturePolicy = (
+  { verifiedUnder }: Pick<ReadyModule, "verifiedUnder">,
+  slot: ModuleSlot | undefined,
+): boolean => slot?.policyId === undefined || slot.policyId === verifiedUnder;
 
 /** A key that is equal for requests that can share a download. */
 function downloadKey({ request, policy }: WantedModule): string {

@@ -71,13 +71,13 @@ export async function fetchFromSource(
     source.kind === "http"
       ? await fetchFile(source.url, request, policy, context)
       : await readLocalFile(source, policy, context);
-  const signer = await signerOfFile(source, path, policy, context);
+  const signer = await verifyDetachedSignature(source, path, policy, context);
   const name = basename(source.kind === "http" ? source.url.pathname : source.path).replace(/\..*$/, "");
   const collector = createFileCollector(context.folder, request.kind);
   await unpackFile(path, collector, new UnpackBudget(policy.maxBytes));
   return {
     ...chooseModuleFile(collector, { request, name, digests: [] }),
-    claim: claimOf([], collector.manifest()),
+    claim: declaredEnvoyVersions([], collector.manifest()),
     signer,
   };
 }
@@ -86,7 +86,7 @@ export async function fetchFromSource(
  * Verifies the signature of a module that is not in an image. The signature is in a second file, whose name adds a
  * suffix. It covers the download as it is: an archive is verified before it is unpacked.
  */
-async function signerOfFile(
+async function verifyDetachedSignature(
   source: Exclude<SourceUrl, { kind: "image" }>,
   path: string,
   { signatures }: ModulePolicy,
@@ -176,7 +176,7 @@ async function fetchImage(
   if (await isKnown(digests)) return { kind: "known", digests, signer };
 
   const annotations = image.annotations.map((each) => each[envoyVersionAnnotation]);
-  if (isNative) assertEnvoyVersion(claimOf(annotations, undefined), policy);
+  if (isNative) assertEnvoyVersion(declaredEnvoyVersions(annotations, undefined), policy);
   const config = await readImageConfig(repository, image.config, name);
   if (isNative && config?.architecture !== undefined && config.architecture !== architecture)
     throw new ModuleFault(
@@ -184,7 +184,7 @@ async function fetchImage(
       `${name} is for linux/${config.architecture}, not linux/${architecture}`,
     );
   const versions = [...annotations, config?.labels[envoyVersionAnnotation]];
-  if (isNative) assertEnvoyVersion(claimOf(versions, undefined), policy);
+  if (isNative) assertEnvoyVersion(declaredEnvoyVersions(versions, undefined), policy);
 
   if (sumOf(image.layers, ({ size }) => size) > policy.maxBytes)
     throw new ModuleFault("TooLarge", `${name} has more than ${policy.maxBytes} bytes`);
@@ -203,7 +203,7 @@ async function fetchImage(
   const stem = reference.repository.split("/").at(-1) ?? "";
   return {
     ...chooseModuleFile(collector, { request, name: stem, digests }),
-    claim: claimOf(versions, collector.manifest()),
+    claim: declaredEnvoyVersions(versions, collector.manifest()),
     signer,
   };
 }
@@ -234,9 +234,12 @@ function assertEnvoyVersion(
 }
 
 /** The Envoy versions that a module declares: by the first of `versions` that is set, or else its manifest.yaml. */
-function claimOf(versions: readonly (string | undefined)[], manifest: string | undefined): VersionClaim | undefined {
-  const stated = versions.find((version) => version !== undefined);
-  if (stated !== undefined) return claimBuiltFor(stated);
+function declaredEnvoyVersions(
+  versions: readonly (string | undefined)[],
+  manifest: string | undefined,
+): VersionClaim | undefined {
+  const declaredVersion = versions.find((version) => version !== undefined);
+  if (declaredVersion !== undefined) return claimBuiltFor(declaredVersion);
   return manifest === undefined ? undefined : claimInManifest(manifest);
 }
 

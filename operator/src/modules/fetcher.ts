@@ -47,35 +47,35 @@ export type Fetcher = {
 };
 
 /** The limit is for each host and namespace, so that downloads that hang do not delay the modules of others. */
-const maxDownloads = 4;
+const maxParallelDownloads = 4;
 
 export const hostArchitecture: string = process.arch === "x64" ? "amd64" : process.arch;
 
 export function createFetcher(cache: ModuleCache, clock: Clock, options: FetcherOptions): Fetcher {
   const counters: ModuleCounters = { hits: 0, fetches: 0, fetchSeconds: 0, results: new Map() };
   const semaphores = new Map<string, Semaphore>();
-  let recent: { readonly key: string; readonly client: HttpClient } | undefined;
+  let cachedClient: { readonly key: string; readonly client: HttpClient } | undefined;
 
   /**
    * The HTTP client for a policy. It is reused, since loading the CAs is slow, and most installations have one policy.
    */
   function clientOf(policy: FetchPolicy = {}): HttpClient {
     const key = JSON.stringify(policy);
-    if (recent?.key === key) return recent.client;
+    if (cachedClient?.key === key) return cachedClient.client;
     const { caCertificates, insecureHosts = [], proxiedHosts = [] } = policy;
     const { allowedCIDRs: allowed = [], blockedCIDRs: refused = [] } = policy;
     const addresses = { allowed, refused, allowsLoopback: options.allowsLoopback === true };
-    recent = {
+    cachedClient = {
       key,
       client: createHttpClient({ addresses, insecureHosts, proxiedHosts, authorities: [caCertificates ?? []].flat() }),
     };
-    return recent.client;
+    return cachedClient.client;
   }
 
-  async function limited<T>({ url, requester }: FileRequest, download: () => Promise<T>): Promise<T> {
+  async function runThrottledDownload<T>({ url, requester }: FileRequest, download: () => Promise<T>): Promise<T> {
     const [host = ""] = url.replace(/^\w+:\/\//, "").split("/");
     const key = `${host} ${namespaceOf(requester)}`;
-    const semaphore = semaphores.get(key) ?? new Semaphore(maxDownloads);
+    const semaphore = semaphores.get(key) ?? new Semaphore(maxParallelDownloads);
     semaphores.set(key, semaphore);
     const count = (result: "Success" | ModuleFailureReason) =>
       counters.results.set(result, (counters.results.get(result) ?? 0) + 1);
@@ -114,7 +114,7 @@ export function createFetcher(cache: ModuleCache, clock: Clock, options: Fetcher
       peer: options.peer?.(),
       throttle: (download) => {
         isHit = false;
-        return limited(request, download);
+        return runThrottledDownload(request, download);
       },
     };
     const module = await obtainModule({ ...request, ...(pullSecret && { pullSecret }) }, policy, context);

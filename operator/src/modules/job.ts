@@ -58,7 +58,7 @@ export class DownloadJob implements FetchJob {
     let cached: ObtainedModule | undefined;
     this.#isBusy = true;
     try {
-      const module = await obtain(signal, (earlier) => this.#awaitSource((cached = earlier)));
+      const module = await obtain(signal, (earlier) => this.#startSlowDownloadTimer((cached = earlier)));
       this.#endAttempt();
       if (!stopped.aborted) this.#succeed(module);
       return {};
@@ -73,12 +73,12 @@ export class DownloadJob implements FetchJob {
    * during a copy from another replica, since that replica serves the Envoys meanwhile. A local file gets no timer: it
    * cannot hang as a server can.
    */
-  #awaitSource(earlier: ObtainedModule | undefined): void {
+  #startSlowDownloadTimer(earlier: ObtainedModule | undefined): void {
     if (/^file:/i.test(this.#options.wanted.request.url)) return;
     const message = `the download has not finished after ${slowDownloadMs / 1000} s and continues`;
     this.#cancelTimer = this.#options.clock.after(slowDownloadMs, () => {
       if (this.#progress.kind !== "pending" || this.#options.stopped.aborted) return;
-      if (earlier === undefined) this.#set({ kind: "failed", reason: "FetchFailed", message });
+      if (earlier === undefined) this.#setProgress({ kind: "failed", reason: "FetchFailed", message });
       else this.#succeed({ ...earlier, warning: `an earlier download is in use: ${message}` });
     });
   }
@@ -93,7 +93,7 @@ export class DownloadJob implements FetchJob {
     const { requester, url } = wanted.request;
     logger.info({ extension: requester, url, sha256: module.sha256 }, "the module is fetched and verified");
     if (module.warning !== undefined) logger.warn({ extension: requester, url }, module.warning);
-    this.#set({ kind: "ready", module });
+    this.#setProgress({ kind: "ready", module });
   }
 
   #fail(error: unknown, earlier: ObtainedModule | undefined): NextAttempt {
@@ -104,7 +104,7 @@ export class DownloadJob implements FetchJob {
     const { reason, message } = fault;
     const hasChanged = this.#progress.kind !== "failed" || this.#progress.message !== message;
     if (hasChanged) logger.warn({ extension: requester, url, reason, problem: message }, "the module cannot be used");
-    this.#set({ kind: "failed", reason, message, ...(earlier && isSignatureReason(reason) && { earlier }) });
+    this.#setProgress({ kind: "failed", reason, message, ...(earlier && isSignatureReason(reason) && { earlier }) });
     if (fault.isFinal) return {};
     return {
       withinMs: permanentBackoff.maxMs,
@@ -112,7 +112,7 @@ export class DownloadJob implements FetchJob {
     };
   }
 
-  #set(progress: DownloadProgress): void {
+  #setProgress(progress: DownloadProgress): void {
     this.#progress = progress;
     this.#options.onProgress();
   }

@@ -43,25 +43,26 @@ export async function obtainModule(
     ...(await checkModule(module, request, policy, architecture)),
   });
   const key = moduleCacheKey(request, policy, architecture);
-  const found =
+  const cached =
     (await cache.find(key)) ??
     (peer && (await copyFromPeer(peer, cache, { key, kind: request.kind, maxBytes: policy.maxBytes, signal })));
-  const known = found && matchesRequestedHash(found, request) && isSigned(found, policy) ? found : undefined;
+  const usableCached =
+    cached && matchesRequestedHash(cached, request) && hasAcceptedSigner(cached, policy) ? cached : undefined;
   const isPinnedFallback = context.isFallback === true && request.sha256 !== undefined;
-  if (known !== undefined && (!mustRecheckSource(request, policy) || isPinnedFallback)) {
+  if (usableCached !== undefined && (!mustRecheckSource(request, policy) || isPinnedFallback)) {
     try {
-      return await check(known);
+      return await check(usableCached);
     } catch (error) {
       // The cached module is for another Envoy version. Ask the source again: the image may state another by now.
       if (!(error instanceof ModuleFault) || error.reason !== "IncompatibleVersion") throw error;
     }
   }
-  context.onFetch(known && (await check(known).catch(() => undefined)));
+  context.onFetch(usableCached && (await check(usableCached).catch(() => undefined)));
   try {
-    return await check(await throttle(() => fetchIntoCache(key, found, request, policy, context)));
+    return await check(await throttle(() => fetchIntoCache(key, cached, request, policy, context)));
   } catch (error) {
-    if (known === undefined || !(error instanceof ModuleFault) || !error.isPassing) throw error;
-    return { ...(await check(known)), warning: `an earlier download is in use: ${error.message}` };
+    if (usableCached === undefined || !(error instanceof ModuleFault) || !error.isPassing) throw error;
+    return { ...(await check(usableCached)), warning: `an earlier download is in use: ${error.message}` };
   }
 }
 
@@ -99,7 +100,7 @@ async function fetchIntoCache(
 const matchesRequestedHash = ({ sha256, digests }: CachedModule, request: FileRequest): boolean =>
   request.sha256 === undefined || [sha256, ...digests].includes(request.sha256);
 
-const isSigned = ({ signers = [] }: CachedModule, { signatures }: ModulePolicy): boolean =>
+const hasAcceptedSigner = ({ signers = [] }: CachedModule, { signatures }: ModulePolicy): boolean =>
   signatures === undefined || signers.some((signer) => policyAcceptsSigner(signatures, signer));
 
 /**

@@ -11,30 +11,30 @@ type StoredSettings = { readonly config?: string; readonly filled?: FilledFields
 const parseSettings = (settings: string): StoredSettings =>
   settings.includes('"filled":') ? JSON.parse(settings) : {};
 
-/** What settings store in place of the values. */
+/** Returns what settings store in place of the values. */
 export const toFilledFields = ({ version, byVersion }: ModuleValues): FilledFields => ({
   fields: Object.keys(byVersion[version] ?? {}),
   version,
 });
 
 /** A process that has never seen the values of a revision gives it the current ones. */
-const versionFor = ({ version }: FilledFields, values: ModuleValues): string =>
+const availableValuesVersion = ({ version }: FilledFields, values: ModuleValues): string =>
   version in values.byVersion ? version : values.version;
 
-const valueOf = (field: string, filled: FilledFields, values: ModuleValues | undefined) =>
-  values?.byVersion[versionFor(filled, values)]?.[field];
+const fieldValueOf = (field: string, filled: FilledFields, values: ModuleValues | undefined) =>
+  values?.byVersion[availableValuesVersion(filled, values)]?.[field];
 
 /** Whether there is a value for each field that these settings leave open. */
 export function hasAllValues(settings: string, values: ModuleValues | undefined): boolean {
   const { filled } = parseSettings(settings);
-  return filled?.fields.every((field) => valueOf(field, filled, values) !== undefined) ?? true;
+  return filled?.fields.every((field) => fieldValueOf(field, filled, values) !== undefined) ?? true;
 }
 
 /** The settings with the version of the values that they would get. */
 export function effectiveSettings(settings: string, values: ModuleValues | undefined): string {
   const { filled, ...rest } = parseSettings(settings);
   if (filled === undefined || values === undefined) return settings;
-  return JSON.stringify({ ...rest, filled: { ...filled, version: versionFor(filled, values) } });
+  return JSON.stringify({ ...rest, filled: { ...filled, version: availableValuesVersion(filled, values) } });
 }
 
 /** Adds to the current values those earlier ones that any of these settings need. */
@@ -54,7 +54,7 @@ export function filledSettings({ settings = "{}", values }: Pick<WantedModule, "
   if (filled === undefined) return settings;
   const config: object = JSON.parse(rest.config || "{}");
   for (const field of filled.fields)
-    fillField(config, "", stepsOfField(field), valueOf(field, filled, values)?.reveal() ?? "");
+    fillField(config, "", stepsOfField(field), fieldValueOf(field, filled, values)?.reveal() ?? "");
   return JSON.stringify({ ...rest, config: JSON.stringify(config) });
 }
 

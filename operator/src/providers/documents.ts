@@ -62,13 +62,13 @@ function formatKey(key: Fields): string | undefined {
 export const discoveryUrlOf = (issuer: string): string =>
   `${issuer.replace(/\/$/, "")}/.well-known/openid-configuration`;
 
-export type Discovered = {
+export type OidcDiscoveryDocument = {
   readonly kind: "discovered";
   readonly keysUrl: string | undefined;
   readonly endpoints: Omit<Provider, "keys">;
 };
 
-export function parseDiscovery(text: string, issuer: string): Discovered | InvalidDocument {
+export function parseDiscovery(text: string, issuer: string): OidcDiscoveryDocument | InvalidDocument {
   const document = parseJson(text);
   if (!isFields(document) || typeof document["issuer"] !== "string")
     return invalid("is not an OIDC discovery document");
@@ -82,15 +82,15 @@ export function parseDiscovery(text: string, issuer: string): Discovered | Inval
     tokenEndpoint: document["token_endpoint"],
     endSessionEndpoint: document["end_session_endpoint"],
   });
-  return { kind: "discovered", keysUrl: urlOf(document["jwks_uri"]), endpoints };
+  return { kind: "discovered", keysUrl: validHttpUrl(document["jwks_uri"]), endpoints };
 }
 
 function endpointsOf(fields: Fields): Omit<Provider, "keys"> {
   const urls = ["authorizationEndpoint", "tokenEndpoint", "endSessionEndpoint"].flatMap((name) => {
-    const url = urlOf(fields[name]);
+    const url = validHttpUrl(fields[name]);
     return url === undefined ? [] : [[name, url] as const];
   });
-  const issuerOfTenants = urlOf(fields["issuerOfTenants"]);
+  const issuerOfTenants = validHttpUrl(fields["issuerOfTenants"]);
   return {
     ...Object.fromEntries(urls),
     ...(fields["needsBasicAuth"] === true && { needsBasicAuth: true }),
@@ -98,7 +98,7 @@ function endpointsOf(fields: Fields): Omit<Provider, "keys"> {
   };
 }
 
-const urlOf = (value: unknown): string | undefined =>
+const validHttpUrl = (value: unknown): string | undefined =>
   typeof value === "string" && /^https?:\/\/[!-~]{1,2048}$/.test(value) && URL.canParse(value) ? value : undefined;
 
 /** The result of a successful fetch, as it is saved. */
@@ -109,7 +109,7 @@ export function parseSavedProvider(text: string): FetchedProvider | undefined {
   // An earlier release may have saved more keys than a fetch accepts.
   const set = parseKeySet(textOf(fieldOf(provider, "keys")), Infinity);
   if (set.kind === "invalid" || typeof atMs !== "number" || !(atMs > 0)) return undefined;
-  const keysUrl = urlOf(fieldOf(provider, "keysUrl"));
+  const keysUrl = validHttpUrl(fieldOf(provider, "keysUrl"));
   return {
     provider: { keys: set.keys, ...(keysUrl !== undefined && { keysUrl }), ...endpointsOf(fieldsOf(provider)) },
     // The time is capped, because one in the future would let the keys outlast their maximum age.

@@ -1,6 +1,6 @@
 // Fetches an identity provider's OIDC discovery document and JWKS, by URL or through a Service.
 import { type PeerCertificate, checkServerIdentity } from "node:tls";
-import type { Provider, WantedProvider, UpstreamTls } from "../core/ir/index.ts";
+import type { Provider, ProviderFetchSpec, UpstreamTls } from "../core/ir/index.ts";
 import { secureContextWith, systemCaBundle } from "../core/lib/index.ts";
 import {
   createHttpClient,
@@ -18,7 +18,7 @@ const maxDocumentBytes = 1024 * 1024;
 
 /** Makes one attempt. Errors are worded for the filter's author. `nextTurn` lets other work run before parsing. */
 export async function fetchProvider(
-  wanted: WantedProvider,
+  wanted: ProviderFetchSpec,
   client: HttpClient,
   signal: AbortSignal,
   nextTurn: () => Promise<void>,
@@ -47,7 +47,7 @@ export async function fetchProvider(
 
 /** The client obeys the administrator's fetch policies. `attempt` rotates through the endpoints of a Service. */
 export function createProviderClient(
-  { authorities, backend }: WantedProvider,
+  { authorities, backend }: ProviderFetchSpec,
   rules: ProviderFetchRules,
   attempt: number,
 ): HttpClient {
@@ -69,7 +69,7 @@ export function createProviderClient(
 }
 
 function fixedUpstreamOf(
-  { service, servers, tls }: NonNullable<WantedProvider["backend"]>,
+  { service, servers, tls }: NonNullable<ProviderFetchSpec["backend"]>,
   attempt: number,
 ): FixedUpstream {
   const server = servers[attempt % servers.length];

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { type KeyProvider, makeSigningKey, startKeyProvider } from "../../../test/support/key-provider.ts";
-import type { WantedProvider } from "../core/ir/index.ts";
+import type { ProviderFetchSpec } from "../core/ir/index.ts";
 import { silentLogger } from "../core/lib/index.ts";
 import type { FetchPolicy } from "../modules/index.ts";
 import { createProviderStore, type ProviderStore } from "./store.ts";
@@ -9,7 +9,7 @@ describe("createProviderStore()", () => {
   const [one, two] = [makeSigningKey("one").jwk, makeSigningKey("two").jwk];
   let provider: KeyProvider;
   let store: ProviderStore;
-  let wanted: WantedProvider;
+  let wanted: ProviderFetchSpec;
   let timers: Set<{ readonly delayMs: number; readonly action: () => void }>;
   let saved: Map<string, string>;
   let [nowMs, changes] = [0, 0];

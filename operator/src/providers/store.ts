@@ -16,7 +16,7 @@
 // still share the CPU. A higher minimum for `refreshInterval` would invalidate stored filters, and would not limit
 // retries. An edited provider is fetched at once, and only the API server limits the rate of such edits.
 import { setImmediate as nextTick } from "node:timers/promises";
-import type { WantedProvider, ProviderState } from "../core/ir/index.ts";
+import type { ProviderFetchSpec, ProviderState } from "../core/ir/index.ts";
 import {
   type Clock,
   createFetchStore,
@@ -51,9 +51,9 @@ export type ProviderStoreOptions = {
 
 export type ProviderStore = {
   /** Sets all wanted providers, and the administrator's rules. Returns at once. */
-  readonly want: (all: readonly WantedProvider[], policies: readonly FetchPolicy[]) => void;
+  readonly want: (all: readonly ProviderFetchSpec[], policies: readonly FetchPolicy[]) => void;
   readonly isWanted: (id: string) => boolean;
-  readonly state: (wanted: WantedProvider) => ProviderState;
+  readonly state: (wanted: ProviderFetchSpec) => ProviderState;
   /**
    * Returns a provider's keys when Envoy has seen a token that the known keys do not verify. It fetches them first,
    * unless it did so a moment ago. The result is empty if that fetch has failed, and undefined if no provider has this
@@ -69,7 +69,7 @@ export type ProviderStore = {
 };
 
 type ProviderJob = FetchJob & {
-  wanted: WantedProvider;
+  wanted: ProviderFetchSpec;
   fetched: FetchedProvider | undefined;
   savedAtMs: number;
   /** The result of the last attempt. Undefined before the first. */
@@ -92,7 +92,7 @@ const firstFetchWaitMs = 2_000;
 const saveIntervalMs = 60_000;
 
 export function createProviderStore(options: ProviderStoreOptions): ProviderStore {
-  const { logger, memory, allowsLoopback = false, clock = systemClock, nowMs = Date.now } = options;
+  const { logger, memory: savedKeysCache, allowsLoopback = false, clock = systemClock, nowMs = Date.now } = options;
   const store = createFetchStore<ProviderJob>(clock);
   const { jobs } = store;
   const counts = { Success: 0, Failure: 0 };
@@ -100,11 +100,11 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
   let lastTurn = Promise.resolve();
 
   /** Making a client and parsing take CPU, so they run one at a time, with other work between them. */
-  const nextTurn = (): Promise<void> => (lastTurn = lastTurn.then(() => nextTick()));
+  const yieldToEventLoop = (): Promise<void> => (lastTurn = lastTurn.then(() => nextTick()));
 
   async function attempt(job: ProviderJob): Promise<NextAttempt> {
     const before = [job.fetched?.provider, job.outcome];
-    const { demand } = job;
+    const { demand: onDemandFetch } = job;
     const result = await fetchOnce(job, job.attempts++);
     if (job.stopped.aborted) return {};
     if (result.kind === "fetched") recordSuccess(job, { provider: result.provider, atMs: nowMs() });
@@ -112,22 +112,27 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
     // Notify even after a repeated failure, because the keys may have passed their maximum age by now.
     if (result.kind === "failed" || !deepEqual(before, [job.fetched?.provider, job.outcome])) store.notify();
     job.tried.resolve();
-    demand?.done.resolve();
+    onDemandFetch?.done.resolve();
     const { refreshMs: withinMs, minPauseMs = 0 } = job.wanted;
     if (result.kind === "fetched") return { withinMs };
     return { withinMs, retry: { ...retryBackoff, minPauseMs: Math.max(result.retryAfterMs, minPauseMs) } };
   }
 
   async function fetchOnce({ wanted, stopped }: ProviderJob, turn: number) {
-    const late = new AbortController();
-    const cancel = clock.after(timeoutMs, () => late.abort());
+    const timeout = new AbortController();
+    const cancel = clock.after(timeoutMs, () => timeout.abort());
     try {
       const client = createProviderClient(wanted, { policies, allowsLoopback }, turn);
-      const provider = await fetchProvider(wanted, client, AbortSignal.any([stopped, late.signal]), nextTurn);
+      const provider = await fetchProvider(
+        wanted,
+        client,
+        AbortSignal.any([stopped, timeout.signal]),
+        yieldToEventLoop,
+      );
       return { kind: "fetched", provider } as const;
     } catch (error) {
-      const message = late.signal.aborted
-        ? `${sourceOf(wanted)} did not answer within ${timeoutMs / 1_000} s`
+      const message = timeout.signal.aborted
+        ? `${providerUrlOf(wanted)} did not answer within ${timeoutMs / 1_000} s`
         : printable(messageOf(error));
       return { kind: "failed", message, retryAfterMs: error instanceof ModuleFault ? error.retryAfterMs : 0 } as const;
     } finally {
@@ -138,27 +143,27 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
   function recordSuccess(job: ProviderJob, fetched: FetchedProvider): void {
     counts.Success++;
     const isNew = !deepEqual(fetched.provider, job.fetched?.provider);
-    if (isNew || job.outcome?.failure !== undefined) logger.info({ url: sourceOf(job.wanted) }, "fetched keys");
+    if (isNew || job.outcome?.failure !== undefined) logger.info({ url: providerUrlOf(job.wanted) }, "fetched keys");
     job.fetched = fetched;
     job.outcome = {};
     if (!isNew && fetched.atMs - job.savedAtMs < saveIntervalMs) return;
     job.savedAtMs = fetched.atMs;
-    memory.write(job.wanted.id, JSON.stringify(fetched));
+    savedKeysCache.write(job.wanted.id, JSON.stringify(fetched));
   }
 
   function recordFailure(job: ProviderJob, failure: string): void {
     counts.Failure++;
     if (job.outcome?.failure === undefined)
-      logger.warn({ url: sourceOf(job.wanted), reason: failure }, "keys cannot be fetched");
+      logger.warn({ url: providerUrlOf(job.wanted), reason: failure }, "keys cannot be fetched");
     job.outcome = { failure };
     // Take the saved keys if they are newer, since another replica may still reach the provider.
     const saved = restoreSaved(job.wanted.id);
     if (saved !== undefined && saved.atMs > (job.fetched?.atMs ?? 0)) job.fetched = saved;
   }
 
-  const restoreSaved = (id: string) => parseSavedProvider(memory.read(id) ?? "");
+  const restoreSaved = (id: string) => parseSavedProvider(savedKeysCache.read(id) ?? "");
 
-  function createJob(wanted: WantedProvider, stopped: AbortSignal): ProviderJob {
+  function createJob(wanted: ProviderFetchSpec, stopped: AbortSignal): ProviderJob {
     const state = {
       wanted,
       fetched: restoreSaved(wanted.id),
@@ -166,16 +171,16 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
       attempts: 0,
       tried: Promise.withResolvers<void>(),
     };
-    const job: ProviderJob = { ...state, stopped, turn: nextTurn, attempt: () => attempt(job) };
+    const job: ProviderJob = { ...state, stopped, turn: yieldToEventLoop, attempt: () => attempt(job) };
     stopped.addEventListener("abort", () => job.demand?.done.resolve());
     return job;
   }
 
-  function want(all: readonly WantedProvider[], newPolicies: readonly FetchPolicy[]): void {
+  function want(all: readonly ProviderFetchSpec[], newPolicies: readonly FetchPolicy[]): void {
     const hasNewRules = !deepEqual(policies, newPolicies);
     policies = newPolicies;
-    const byId = new Map<string, WantedProvider>();
-    for (const wanted of all) byId.set(wanted.id, mostFrequent(wanted, byId.get(wanted.id)));
+    const byId = new Map<string, ProviderFetchSpec>();
+    for (const wanted of all) byId.set(wanted.id, mergeRefreshSettings(wanted, byId.get(wanted.id)));
     for (const [id, job] of jobs) {
       const wanted = byId.get(id);
       if (wanted === undefined) continue;
@@ -230,7 +235,7 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
         kind: "gauge",
         labels: ["url"],
         read: () =>
-          [...Map.groupBy(jobs.values(), ({ wanted }) => sourceOf(wanted))].map(([url, same]) => ({
+          [...Map.groupBy(jobs.values(), ({ wanted }) => providerUrlOf(wanted))].map(([url, same]) => ({
             labels: { url },
             value: (nowMs() - Math.min(...same.map(({ fetched }) => fetched?.atMs ?? -Infinity))) / 1_000,
           })),
@@ -248,9 +253,9 @@ export function createProviderStore(options: ProviderStoreOptions): ProviderStor
 }
 
 /** Of two wanted providers with the same id, takes the one that refreshes more often, so that no namespace slows down another. */
-const mostFrequent = (wanted: WantedProvider, other = wanted): WantedProvider => ({
+const mergeRefreshSettings = (wanted: ProviderFetchSpec, other = wanted): ProviderFetchSpec => ({
   ...(other.refreshMs < wanted.refreshMs ? other : wanted),
   minPauseMs: Math.min(wanted.minPauseMs ?? 0, other.minPauseMs ?? 0),
 });
 
-const sourceOf = ({ keysUrl, issuer = "" }: WantedProvider): string => keysUrl ?? issuer;
+const providerUrlOf = ({ keysUrl, issuer = "" }: ProviderFetchSpec): string => keysUrl ?? issuer;

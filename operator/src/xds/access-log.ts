@@ -9,9 +9,15 @@ import type { AccessLog, Collector } from "../core/ir/index.ts";
 import { compareText } from "../core/lib/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { textFormat } from "../filters/index.ts";
-import { allLogFilters, buildLogFilter, failedHandshake, maybeAtLogin, pastLogins } from "./log-filter.ts";
+import {
+  allLogFilters,
+  buildLogFilter,
+  failedHandshakeFilter,
+  maybeOauthRefusalFilter,
+  notOauthRefusalFilter,
+} from "./log-filter.ts";
 
-const details = "response.code_details";
+const codeDetails = "response.code_details";
 
 /** Our names for the reasons for which Envoy's `oauth2` refuses a request, by the start of Envoy's own text. */
 const loginRefusals = Object.entries({
@@ -19,13 +25,13 @@ const loginRefusals = Object.entries({
   "Failed to get access token": "no_access_token",
   "OAuth server returned": "provider_error",
   CSRF: "csrf_mismatch",
-}).map(([start, name]) => `${details}.startsWith('${start}') ? 'oauth.${name}' : `);
+}).map(([baseFormat, name]) => `${codeDetails}.startsWith('${baseFormat}') ? 'oauth.${name}' : `);
 
 /**
  * `RESPONSE_CODE_DETAILS` without credentials. The details of `oauth2` are sentences that end in the request's query or
  * the provider's response, so we replace them with fixed names. We recognize them by their capital first letter.
  */
-export const safeDetails = `%CEL(${details} < 'A' || ${details} >= 'a' ? ${details} : ${loginRefusals.join("")}'oauth.refused')%`;
+export const redactedCodeDetails = `%CEL(${codeDetails} < 'A' || ${codeDetails} >= 'a' ? ${codeDetails} : ${loginRefusals.join("")}'oauth.refused')%`;
 
 /**
  * Envoy's default format, plus the route name and the cluster, which identify the objects behind a line. The query is
@@ -34,7 +40,7 @@ export const safeDetails = `%CEL(${details} < 'A' || ${details} >= 'a' ? ${detai
 const defaultFormat = [
   "[%START_TIME%]",
   '"%REQ(:METHOD)% %PATH(NQ:ORIG_OR_PATH)% %PROTOCOL%"',
-  `%RESPONSE_CODE% %RESPONSE_FLAGS% ${safeDetails}`,
+  `%RESPONSE_CODE% %RESPONSE_FLAGS% ${redactedCodeDetails}`,
   "%BYTES_RECEIVED% %BYTES_SENT% %DURATION%",
   '"%DOWNSTREAM_REMOTE_ADDRESS%" "%REQ(:AUTHORITY)%" "%REQ(USER-AGENT)%" "%REQ(X-REQUEST-ID)%"',
   '"%ROUTE_NAME%" "%UPSTREAM_CLUSTER%" "%UPSTREAM_HOST%"',
@@ -45,9 +51,13 @@ type Batching = { readonly batchBytes?: number };
 
 type AccessLogInit = Init<typeof AccessLogSchema>;
 
-export function buildAccessLog(log: AccessLog & Batching, isTraced = false, start = defaultFormat): AccessLogInit {
-  const usual = [start, isTraced && "%TRACE_ID%", log.hasAttempts && "attempts=%UPSTREAM_REQUEST_ATTEMPT_COUNT%"];
-  const [name, value] = loggerOf(log, log.format ?? usual.filter(Boolean).join(" "));
+export function buildAccessLog(log: AccessLog & Batching, isTraced = false, baseFormat = defaultFormat): AccessLogInit {
+  const defaultParts = [
+    baseFormat,
+    isTraced && "%TRACE_ID%",
+    log.hasAttempts && "attempts=%UPSTREAM_REQUEST_ATTEMPT_COUNT%",
+  ];
+  const [name, value] = loggerNameAndConfig(log, log.format ?? defaultParts.filter(Boolean).join(" "));
   return {
     name: `envoy.access_loggers.${name}`,
     configType: { case: "typedConfig", value },
@@ -56,23 +66,23 @@ export function buildAccessLog(log: AccessLog & Batching, isTraced = false, star
 }
 
 /**
- * The loggers for the requests of a chain. `safeDetails` costs as much as the rest of the line, so on the fast path a
- * second logger leaves it out for the requests that no login can have refused.
+ * The loggers for the requests of a chain. `redactedCodeDetails` costs as much as the rest of the line, so on the fast
+ * path a second logger leaves it out for the requests that no login can have refused.
  */
 export function buildLogsOfRequests(log: AccessLog, isTraced: boolean, isFast: boolean): readonly AccessLogInit[] {
   const redacting = buildAccessLog(log, isTraced);
   if (!isFast || (log.format ?? log.json ?? log.collector) !== undefined) return [redacting];
-  const plain = buildAccessLog(log, isTraced, defaultFormat.replace(safeDetails, "%RESPONSE_CODE_DETAILS%"));
+  const plain = buildAccessLog(log, isTraced, defaultFormat.replace(redactedCodeDetails, "%RESPONSE_CODE_DETAILS%"));
   const userFilter = buildLogFilter(log);
-  const only = (
+  const withLogFilter = (
     { name = "", configType = { case: undefined } }: AccessLogInit,
-    filter: typeof pastLogins,
+    filter: typeof notOauthRefusalFilter,
   ): AccessLogInit => ({
     name,
     configType,
     filter: allLogFilters(userFilter ? [filter, userFilter] : [filter]),
   });
-  return [only(plain, pastLogins), only(redacting, maybeAtLogin)];
+  return [withLogFilter(plain, notOauthRefusalFilter), withLogFilter(redacting, maybeOauthRefusalFilter)];
 }
 
 /**
@@ -92,18 +102,20 @@ const handshakeFields = {
 
 /** The logs of a listener itself. Envoy consults them when a connection ends. */
 export const buildHandshakeLogs = (log: AccessLog | undefined): AccessLogInit[] =>
-  log?.logsFailedHandshakes ? [{ ...buildAccessLog(withFields(log, handshakeFields)), filter: failedHandshake }] : [];
+  log?.logsFailedHandshakes
+    ? [{ ...buildAccessLog(withFields(log, handshakeFields)), filter: failedHandshakeFilter }]
+    : [];
 
 /** The logs of the router. In their lines, the status, flags, duration and pod are those of one attempt. Envoy does not give them the attempt's number. */
 export const buildAttemptLogs = (log: AccessLog | undefined): AccessLogInit[] =>
   log?.logsEachAttempt ? [buildAccessLog(withFields(log, { attempted_pod: "%UPSTREAM_HOST%" }))] : [];
 
-function loggerOf(
+function loggerNameAndConfig(
   { path, collector, serviceName, json, batchBytes }: AccessLog & Batching,
   format: string,
 ): readonly [name: string, config: Any] {
   if (collector !== undefined) {
-    const values = sorted(json ?? {}).map(([key, text]) => ({ key, value: stringValue(text) }));
+    const values = sortedEntries(json ?? {}).map(([key, text]) => ({ key, value: stringValue(text) }));
     const content = json ? { attributes: { values } } : { body: stringValue(format.trimEnd()) };
     const config = {
       grpcService: collectorService(collector),
@@ -133,9 +145,9 @@ export const collectorService = ({ cluster, authority, headers }: Collector): In
 });
 
 /** Sorts the members, because equal configuration must give equal bytes. */
-const sorted = (members: NonNullable<AccessLog["json"]>) =>
+const sortedEntries = (members: NonNullable<AccessLog["json"]>) =>
   Object.entries(members).toSorted(([left], [right]) => compareText(left, right));
 
 /** The format for JSON lines. Envoy adds the newline. */
 const jsonFormat = (members: NonNullable<AccessLog["json"]>) =>
-  ({ case: "jsonFormat", value: Object.fromEntries(sorted(members)) }) as const;
+  ({ case: "jsonFormat", value: Object.fromEntries(sortedEntries(members)) }) as const;

@@ -15,18 +15,18 @@ export type RangeVerdicts = {
 };
 
 /** The family and the leading bits of a range. A range contains those whose text starts with its own. */
-function bitsOf({ address, prefixLength }: AddressRange): string {
+function prefixBitsOf({ address, prefixLength }: AddressRange): string {
   const { first, bits } = parseIpRange(address);
   return (bits === 32 ? "4" : "6") + first.toString(2).padStart(bits, "0").slice(0, prefixLength);
 }
 
-function containment(ranges: readonly AddressRange[]): (bits: string) => boolean {
-  const own = new Set(ranges.map(bitsOf));
-  const lengths = [...new Set([...own].map(({ length }) => length))];
-  return (bits) => lengths.some((length) => own.has(bits.slice(0, length)));
+function createContainsTest(ranges: readonly AddressRange[]): (bits: string) => boolean {
+  const prefixes = new Set(ranges.map(prefixBitsOf));
+  const lengths = [...new Set([...prefixes].map(({ length }) => length))];
+  return (bits) => lengths.some((length) => prefixes.has(bits.slice(0, length)));
 }
 
-const everybody = ["0.0.0.0", "::"].map((address) => ({ address, prefixLength: 0 }));
+const allAddressRanges = ["0.0.0.0", "::"].map((address) => ({ address, prefixLength: 0 }));
 
 /**
  * Combines lists, once for all hosts of a TLS listener. Two ranges are either disjoint or nested, so all addresses with
@@ -38,15 +38,15 @@ export const rangeVerdictsOf = memoize((lists: readonly AddressList[]): RangeVer
     ranges: withMappedRanges(ranges),
     except: withMappedRanges(except),
   }));
-  const tests = normalized.map(({ action, ranges, except }) => {
-    const [isListed, isExcepted] = [containment(ranges), containment(except)];
+  const admissionTests = normalized.map(({ action, ranges, except }) => {
+    const [isListed, isExcepted] = [createContainsTest(ranges), createContainsTest(except)];
     return (bits: string) => isExcepted(bits) || isListed(bits) === (action === "allow");
   });
   // Envoy rejects a listener that has a range twice, in any notation.
-  const all = [...everybody, ...normalized.flatMap(({ ranges, except }) => [...ranges, ...except])];
+  const allRanges = [...allAddressRanges, ...normalized.flatMap(({ ranges, except }) => [...ranges, ...except])];
   const [admitted, refused]: [AddressRange[], AddressRange[]] = [[], []];
-  for (const [bits, range] of new Map(all.map((each) => [bitsOf(each), each])))
-    (tests.every((admits) => admits(bits)) ? admitted : refused).push(range);
+  for (const [bits, range] of new Map(allRanges.map((each) => [prefixBitsOf(each), each])))
+    (admissionTests.every((admits) => admits(bits)) ? admitted : refused).push(range);
   return { admitted, refused, version: hash("sha256", JSON.stringify([admitted, refused])).slice(0, 16) };
 });
 

@@ -70,12 +70,12 @@ export function adsIdentityFiles(options: AdsIdentity): Readonly<Record<string, 
       },
     },
   };
-  return { [fileOf(identityName)]: secretFile(identity), [fileOf(trustName)]: secretFile(trust) };
+  return { [sdsFileNameOf(identityName)]: buildSdsFile(identity), [sdsFileNameOf(trustName)]: buildSdsFile(trust) };
 }
 
-const fileOf = (secret: string): string => `${secret}.json`;
+const sdsFileNameOf = (secret: string): string => `${secret}.json`;
 
-function secretFile(secret: Init<typeof SecretSchema>): JsonObject {
+function buildSdsFile(secret: Init<typeof SecretSchema>): JsonObject {
   const response = create(DiscoveryResponseSchema, { resources: [create(AnySchema, packAny(SecretSchema, secret))] });
   return readableMessage(messageToJson(DiscoveryResponseSchema, response));
 }
@@ -87,7 +87,7 @@ export function adsTransportSocket({ configFolder, serverName }: AdsIdentity) {
     sdsConfig: {
       configSourceSpecifier: {
         case: "pathConfigSource",
-        value: { path: `${configFolder}/${fileOf(name)}`, watchedDirectory: { path: configFolder } },
+        value: { path: `${configFolder}/${sdsFileNameOf(name)}`, watchedDirectory: { path: configFolder } },
       },
     },
   });

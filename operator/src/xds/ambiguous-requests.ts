@@ -4,12 +4,12 @@
 // A guarded host refuses all methods with lower-case letters. Making each filter case-insensitive instead would not
 // cover scripts, external servers and regexes.
 import type { ClientSettings, KeptSlashes } from "../core/ir/index.ts";
-import { buildRespond, escapedSlash, headerByRegex } from "../filters/index.ts";
+import { buildRespond, escapedSlash, regexHeaderMatcher } from "../filters/index.ts";
 
-export const escapedDotsFilter = "gatewright.escaped-dots";
-export const lowerCaseMethodFilter = "gatewright.method-case";
+export const escapedDotsFilterName = "gatewright.escaped-dots";
+export const lowerCaseMethodFilterName = "gatewright.method-case";
 
-function refusing(name: string, ...headers: NonNullable<Parameters<typeof buildRespond>[1]>) {
+function buildBadRequestFilter(name: string, ...headers: NonNullable<Parameters<typeof buildRespond>[1]>) {
   const { typedConfig = {} } = buildRespond({ status: 400 }, headers);
   return { name, configType: { case: "typedConfig", value: typedConfig } } as const;
 }
@@ -20,24 +20,27 @@ const slash = `(?:/|${escapedSlash})`;
  * Matches dot segments beside an escaped slash, since a backend that decodes `/a/..%2Fb` serves `/b`. Envoy has
  * resolved those between plain slashes by now.
  */
-const hasEscapedDots = headerByRegex(":path", String.raw`[^?]*${slash}\.\.?(?:(?:${slash}|[;?]).*)?`);
-const escapedDots = refusing(escapedDotsFilter, hasEscapedDots);
+const hasEscapedDots = regexHeaderMatcher(":path", String.raw`[^?]*${slash}\.\.?(?:(?:${slash}|[;?]).*)?`);
+const rejectEscapedDots = buildBadRequestFilter(escapedDotsFilterName, hasEscapedDots);
 
 /** A first test spares most paths the regex. Only the fast path has it, since it changes the chain. */
 const hasDot = {
   name: ":path",
   headerMatchSpecifier: { case: "stringMatch", value: { matchPattern: { case: "contains", value: "." } } },
 } as const;
-const fastEscapedDots = refusing(escapedDotsFilter, hasDot, hasEscapedDots);
+const rejectEscapedDotsFast = buildBadRequestFilter(escapedDotsFilterName, hasDot, hasEscapedDots);
 
 /** Refuses methods with lower-case letters. Django and Flask read `delete` as `DELETE`, and guards do not. */
-const methodCase = refusing(lowerCaseMethodFilter, headerByRegex(":method", ".*[a-z].*"));
+const rejectLowerCaseMethod = buildBadRequestFilter(
+  lowerCaseMethodFilterName,
+  regexHeaderMatcher(":method", ".*[a-z].*"),
+);
 
-export const refuseAmbiguous = (
+export const ambiguousRequestFilters = (
   { keepsEscapedSlashes }: KeptSlashes,
   { allowsCustomMethods }: ClientSettings,
   isFast = false,
 ) => [
-  ...(keepsEscapedSlashes ? [isFast ? fastEscapedDots : escapedDots] : []),
-  ...(allowsCustomMethods ? [methodCase] : []),
+  ...(keepsEscapedSlashes ? [isFast ? rejectEscapedDotsFast : rejectEscapedDots] : []),
+  ...(allowsCustomMethods ? [rejectLowerCaseMethod] : []),
 ];

@@ -1,8 +1,8 @@
 // Builds Envoy's bootstrap configuration.
 //
 // Envoy's watchdogs end a hung Envoy. We use no liveness probe for that: a probe reaches only one worker, and a kill by
-// the kubelet does not count as a crash, so the module that hangs would not be withdrawn. Process 1 ignores SIGABRT, so
-// the pod shares its process namespace, to report the true signal. A pod with a sidecar does not, since Envoy could
+// the kubelet does not count as a crash, so the module that hangs would not be rolled back. Process 1 ignores SIGABRT,
+// so the pod shares its process namespace, to report the true signal. A pod with a sidecar does not, since Envoy could
 // read the sidecar's files; it reports SIGSEGV.
 import { isIP } from "node:net";
 import { create, type JsonObject } from "@bufbuild/protobuf";
@@ -17,14 +17,19 @@ import type { AddressSchema } from "@gatewright/crd-types/proto/envoy/config/cor
 import { ApiConfigSource_ApiType, ApiVersion } from "@gatewright/crd-types/proto/envoy/config/core/v3/config_source_pb";
 import { maxModuleBytes, maxRegexProgramSize } from "../core/ir/index.ts";
 import { type AdsIdentity, adsTransportSocket } from "./ads-identity.ts";
-import { type CapturePoint, captureListener, originalDestinationCluster, portsApartFromClients } from "./mesh/index.ts";
+import {
+  captureListener,
+  type CapturePoint,
+  originalDestinationCluster,
+  portCollisionBindConfig,
+} from "./mesh/index.ts";
 import { backendResolver, systemResolver } from "./dns-discovery.ts";
 import { buildOverloadManager, type OverloadOptions } from "./overload.ts";
 import { adminPaths, adminUpstream, type DrainHook, probeListener } from "./probe-listener.ts";
 import { adsConfigSource, type Init, messageToJson } from "../core/proto/index.ts";
 import { addProviderCalls, providerCallStatistics } from "./provider-calls.ts";
 import { readableMessage } from "./readable.ts";
-import { speakingHttp } from "./typed-config.ts";
+import { packHttpProtocolOptions } from "./typed-config.ts";
 
 /** A Unix socket's path, or an IP address or host name and a port. */
 export type SocketLocation = { readonly path: string } | { readonly address: string; readonly port: number };
@@ -55,7 +60,9 @@ export type BootstrapOptions = OverloadOptions & {
 
 /** JSON for `envoy -c`. Everything else comes over ADS. */
 export function buildBootstrap(options: BootstrapOptions): JsonObject {
-  return readableMessage(messageToJson(BootstrapSchema, addProviderCalls(create(BootstrapSchema, bootstrap(options)))));
+  return readableMessage(
+    messageToJson(BootstrapSchema, addProviderCalls(create(BootstrapSchema, bootstrapFields(options)))),
+  );
 }
 
 type BootstrapInit = Init<typeof BootstrapSchema>;
@@ -65,10 +72,10 @@ export const adsCluster = "gatewright-ads";
 // Envoy's default backoff doubles up to 30 seconds: an outage of 4 seconds would delay the reconnection by 11.
 const retryBackOff = { baseInterval: durationFromMs(200), maxInterval: durationFromMs(2_000) };
 
-const bootstrap = (options: BootstrapOptions): BootstrapInit => ({
+const bootstrapFields = (options: BootstrapOptions): BootstrapInit => ({
   node: { id: options.nodeId ?? "", cluster: options.nodeCluster },
   admin: {
-    address: address(options.admin),
+    address: toEnvoyAddress(options.admin),
     ...(options.probePort !== undefined && { allowPaths: adminPaths(options.drain) }),
   },
   dynamicResources: {
@@ -97,13 +104,13 @@ const bootstrap = (options: BootstrapOptions): BootstrapInit => ({
       ...(options.capture === undefined ? [] : [captureListener(options.capture)]),
     ],
     clusters: [
-      adsUpstream(options),
-      ...(options.probePort === undefined ? [] : [adminUpstream(address(options.admin))]),
+      buildAdsCluster(options),
+      ...(options.probePort === undefined ? [] : [adminUpstream(toEnvoyAddress(options.admin))]),
       ...(options.capture === undefined ? [] : [originalDestinationCluster()]),
     ],
   },
   ...(options.capture?.transparentMark !== undefined && {
-    clusterManager: { upstreamBindConfig: portsApartFromClients },
+    clusterManager: { upstreamBindConfig: portCollisionBindConfig },
   }),
   ...processSettings,
   // This affects only the metrics of listeners with `dropsIdleMetrics`.
@@ -121,7 +128,7 @@ const watchdogs = {
   mainThreadWatchdog: { killTimeout: durationFromMs(300_000) },
 };
 
-const unreadStatistics = String.raw`cluster\..*\.(circuit_breakers\..*|lb_.*|update_.*|assignment_.*)`;
+const unusedStatsPattern = String.raw`cluster\..*\.(circuit_breakers\..*|lb_.*|update_.*|assignment_.*)`;
 
 /**
  * Moves the names of users' objects into labels. Envoy would leave these names, or what follows their first dot, in the
@@ -129,7 +136,7 @@ const unreadStatistics = String.raw`cluster\..*\.(circuit_breakers\..*|lb_.*|upd
  * metric's name, and the inner one becomes the label. Each expression starts with a literal word, so that Envoy does
  * not run it on other statistics.
  */
-const namesAsLabels = [
+const statsTagPatterns = [
   ["route_table", String.raw`^http\.[^.]+\.rds\.(?:vhds\.)?((.+)\.)\w+$`],
   ["secret", String.raw`^sds\.((.+)\.)\w+$`],
   ["secret", String.raw`^listener\.[^.]+\.ssl\.certificate\.((.+)\.)\w+$`],
@@ -147,13 +154,13 @@ export const processSettings: BootstrapInit = {
   typedDnsResolverConfig: backendResolver,
   deferredStatOptions: { enableDeferredCreationStats: true },
   statsConfig: {
-    statsTags: namesAsLabels.map(([tagName, value]) => ({ tagName, tagValue: { case: "regex", value } })),
+    statsTags: statsTagPatterns.map(([tagName, value]) => ({ tagName, tagValue: { case: "regex", value } })),
     statsMatcher: {
       statsMatcher: {
         case: "exclusionList",
         value: {
           patterns: [
-            { matchPattern: { case: "safeRegex", value: { regex: unreadStatistics } } },
+            { matchPattern: { case: "safeRegex", value: { regex: unusedStatsPattern } } },
             ...providerCallStatistics.map((value) => ({ matchPattern: { case: "prefix", value } }) as const),
           ],
         },
@@ -183,11 +190,11 @@ export const processSettings: BootstrapInit = {
   },
 };
 
-function adsUpstream({ ads, identity, prefersIPv6 = false }: BootstrapOptions): Init<typeof ClusterSchema> {
-  const isName = "address" in ads && isIP(ads.address) === 0;
+function buildAdsCluster({ ads, identity, prefersIPv6 = false }: BootstrapOptions): Init<typeof ClusterSchema> {
+  const isHostname = "address" in ads && isIP(ads.address) === 0;
   return {
     name: adsCluster,
-    ...(isName
+    ...(isHostname
       ? {
           typedDnsResolverConfig: systemResolver,
           // Ask first for the IP family that the operator's Service has. After an empty response, the resolver would
@@ -201,9 +208,9 @@ function adsUpstream({ ads, identity, prefersIPv6 = false }: BootstrapOptions): 
     ...(identity && { transportSocket: adsTransportSocket(identity) }),
     loadAssignment: {
       clusterName: adsCluster,
-      endpoints: [{ lbEndpoints: [{ hostIdentifier: { case: "endpoint", value: { address: address(ads) } } }] }],
+      endpoints: [{ lbEndpoints: [{ hostIdentifier: { case: "endpoint", value: { address: toEnvoyAddress(ads) } } }] }],
     },
-    typedExtensionProtocolOptions: speakingHttp({
+    typedExtensionProtocolOptions: packHttpProtocolOptions({
       upstreamProtocolOptions: {
         case: "explicitHttpConfig",
         value: {
@@ -219,7 +226,7 @@ function adsUpstream({ ads, identity, prefersIPv6 = false }: BootstrapOptions): 
   };
 }
 
-function address(location: SocketLocation): Init<typeof AddressSchema> {
+function toEnvoyAddress(location: SocketLocation): Init<typeof AddressSchema> {
   if ("path" in location) return { address: { case: "pipe", value: { path: location.path } } };
   const portSpecifier = { case: "portValue", value: location.port } as const;
   return { address: { case: "socketAddress", value: { address: location.address, portSpecifier } } };

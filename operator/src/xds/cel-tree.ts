@@ -9,16 +9,16 @@ export const celString =
   (stringValue: string): CelNode =>
   (nextId) => ({ id: nextId(), constExpr: { stringValue } });
 
-const select =
+const fieldSelection =
   (testOnly: boolean) =>
   (name: string, field: string): CelNode =>
   (nextId) => ({ id: nextId(), selectExpr: { operand: { id: nextId(), identExpr: { name } }, field, testOnly } });
 
 /** `name.field` */
-export const celAttribute = select(false);
+export const celAttribute = fieldSelection(false);
 
-/** `celHas(name.field)` */
-export const celHas = select(true);
+/** `has(name.field)` */
+export const celHas = fieldSelection(true);
 
 /** Calls a function or an operator, such as `_==_`. */
 export const celCall =

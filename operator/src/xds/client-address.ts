@@ -21,41 +21,41 @@ import { SourcePortInputSchema } from "@gatewright/crd-types/proto/envoy/extensi
 import type { ClientSettings } from "../core/ir/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { type Mutation, writeHeader } from "../filters/index.ts";
-import { byValue, headerMatches, matcherAction, matcherWhen, nestedMatcher } from "./filters/index.ts";
+import { exactOrPrefixMatcher, headerMatches, matcherAction, matcherWhen, nestedMatcher } from "./filters/index.ts";
 import { typedFilter } from "./typed-config.ts";
 
-const header = "x-forwarded-for";
+const forwardedForHeader = "x-forwarded-for";
 
 /**
  * Matches a list of addresses that has an entry with a port, brackets, or the prefix that maps IPv4 to IPv6. Joined
  * together, the capture groups give the same list, with the last such entry reduced to its bare address.
  */
-export const decoratedAddress = String.raw`^(.*,|)[ \t]*(?:\[?::[fF]{4}:(\d+\.[\d.]+)\]?(?::\d+)?|(\d+\.[\d.]+):\d+|\[([\w:.]+)\](?::\d+)?)[ \t]*(,.*|)$`;
+export const decoratedAddressPattern = String.raw`^(.*,|)[ \t]*(?:\[?::[fF]{4}:(\d+\.[\d.]+)\]?(?::\d+)?|(\d+\.[\d.]+):\d+|\[([\w:.]+)\](?::\d+)?)[ \t]*(,.*|)$`;
 
-const list = `request.headers["${header}"]`;
+const forwardedForCel = `request.headers["${forwardedForHeader}"]`;
 
 /**
  * A format string for the list with one entry reduced to its bare address. It is empty if no entry needs that, and
  * Envoy then leaves the header alone. Envoy compiles the pattern of `re.extract` for each call, so cheaper tests come
  * first.
  */
-const bareValue = String.raw`%CEL(${list}.contains(":") && ${list}.matches(r"${decoratedAddress}") ? re.extract(${list}, r"${decoratedAddress}", r"\1\2\3\4\5") : "")%`;
+const bareAddressFormat = String.raw`%CEL(${forwardedForCel}.contains(":") && ${forwardedForCel}.matches(r"${decoratedAddressPattern}") ? re.extract(${forwardedForCel}, r"${decoratedAddressPattern}", r"\1\2\3\4\5") : "")%`;
 
 /** An early header mutation that reduces one entry of `X-Forwarded-For` to its bare address, and keeps the others. */
-export const bareAddress = writeHeader(header, bareValue, Append.OVERWRITE_IF_EXISTS);
+export const bareAddressMutation = writeHeader(forwardedForHeader, bareAddressFormat, Append.OVERWRITE_IF_EXISTS);
 
 /** Matches the last value of a list, as its only group. */
-export const lastOfList = String.raw`([^, \t]+)[, \t]*$`;
+export const lastEntryPattern = String.raw`([^, \t]+)[, \t]*$`;
 
 /**
- * Like `lastOfList`, for values that always end in a port. CloudFront writes even IPv6 addresses that way, without
- * brackets.
+ * Like `lastEntryPattern`, for values that always end in a port. CloudFront writes even IPv6 addresses that way,
+ * without brackets.
  */
-export const lastBeforePort = String.raw`([^, \t]+?)(?::\d+)?[, \t]*$`;
+export const lastEntryWithPortPattern = String.raw`([^, \t]+?)(?::\d+)?[, \t]*$`;
 
 /**
- * The value of `X-Forwarded-For` if a required header is missing. It is not an address, so `refuseUnreadable` refuses
- * the request.
+ * The value of `X-Forwarded-For` if a required header is missing. It is not an address, so `unreadableAddressFilters`
+ * refuses the request.
  */
 export const missingAddress = "missing";
 
@@ -64,24 +64,24 @@ export const missingAddress = "missing";
  * the client. Envoy's own extension for such a header reads neither ports nor lists, and would leave a client's
  * `X-Forwarded-For` for backends to believe.
  */
-export function copyAddress(name: string, isRequired: boolean): Mutation {
-  const named = `request.headers["${name}"]`;
-  const last =
+export function copyAddressMutation(name: string, isRequired: boolean): Mutation {
+  const headerCel = `request.headers["${name}"]`;
+  const lastValueCel =
     name.toLowerCase() === "cloudfront-viewer-address"
-      ? `re.extract(${named}, r"${lastBeforePort}", r"\\1")`
-      : `(${named}.contains(",") ? re.extract(${named}, r"${lastOfList}", r"\\1") : ${named})`;
-  const hasValue = `(${named}.contains(",") ? ${named}.matches(r"${lastOfList}") : ${named} != "")`;
-  const value = `%CEL("${name}" in request.headers && ${hasValue} ? ${last} : "${isRequired ? missingAddress : ""}")%`;
-  return writeHeader(header, value, Append.ADD_IF_ABSENT);
+      ? `re.extract(${headerCel}, r"${lastEntryWithPortPattern}", r"\\1")`
+      : `(${headerCel}.contains(",") ? re.extract(${headerCel}, r"${lastEntryPattern}", r"\\1") : ${headerCel})`;
+  const hasValue = `(${headerCel}.contains(",") ? ${headerCel}.matches(r"${lastEntryPattern}") : ${headerCel} != "")`;
+  const value = `%CEL("${name}" in request.headers && ${hasValue} ? ${lastValueCel} : "${isRequired ? missingAddress : ""}")%`;
+  return writeHeader(forwardedForHeader, value, Append.ADD_IF_ABSENT);
 }
 
-export const unreadableAddress = "gatewright.unreadable-address";
+export const unreadableAddressFilterName = "gatewright.unreadable-address";
 
 /**
  * A filter for the connections of trusted proxies. It refuses a request if its `X-Forwarded-For` has enough entries to
  * name the client, but Envoy could not read an address there.
  */
-export function refuseUnreadable(
+export function unreadableAddressFilters(
   trusted: ClientSettings["trustedProxies"],
   isFromTrusted: boolean,
 ): readonly Init<typeof HttpFilterSchema>[] {
@@ -89,18 +89,18 @@ export function refuseUnreadable(
   // Matches a header with enough entries to name the client. Envoy has appended the proxy's address by now, so there is
   // one comma for each trusted hop.
   const regex = String.raw`(?:[^,]*,){${trusted?.kind === "hops" ? trusted.count : 1}}\C*`;
-  const unread = matcherWhen(
-    headerMatches(header, regex, header),
-    decision("unreadable-x-forwarded-for", RBAC_Action.DENY),
+  const denyIfUnreadable = matcherWhen(
+    headerMatches(forwardedForHeader, regex, forwardedForHeader),
+    rbacAction("unreadable-x-forwarded-for", RBAC_Action.DENY),
     allow,
   );
   // A client address with the port 0 comes from the header. So Envoy could read the header, and the request passes.
-  const byPort = byValue("port", packAny(SourcePortInputSchema, {}), [["0", allow]]);
-  const matcher = { ...byPort, onNoMatch: nestedMatcher(unread) };
-  return [typedFilter(unreadableAddress, packAny(RBACSchema, { matcher }))];
+  const byPort = exactOrPrefixMatcher("port", packAny(SourcePortInputSchema, {}), [["0", allow]]);
+  const matcher = { ...byPort, onNoMatch: nestedMatcher(denyIfUnreadable) };
+  return [typedFilter(unreadableAddressFilterName, packAny(RBACSchema, { matcher }))];
 }
 
-const decision = (name: string, verdict: RBAC_Action) =>
+const rbacAction = (name: string, verdict: RBAC_Action) =>
   matcherAction(name, packAny(ActionSchema, { name, action: verdict }));
 
-const allow = decision("allow", RBAC_Action.ALLOW);
+const allow = rbacAction("allow", RBAC_Action.ALLOW);

@@ -5,18 +5,24 @@ import { Cluster_DiscoveryType, ClusterSchema } from "@gatewright/crd-types/prot
 import { HealthStatus } from "@gatewright/crd-types/proto/envoy/config/core/v3/health_check_pb";
 import { ClusterConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/clusters/composite/v3/cluster_pb";
 import type { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
-import { type Cluster, maxHeaders, membersOf, negotiatesHttp2, statsNameOf } from "../core/ir/index.ts";
+import { type Cluster, failoverMemberClusters, maxHeaders, negotiatesHttp2, statsNameOf } from "../core/ir/index.ts";
 import { adsConfigSource, encode, type Init, packAny, protoRegistry, typeUrl } from "../core/proto/index.ts";
 import { dnsDiscovery } from "./dns-discovery.ts";
 import { loadAssignment } from "./endpoints.ts";
-import { attemptsOf, retryPolicyOf } from "./failover.ts";
-import { backendHttp2, keepingHeaderCase } from "./http-options.ts";
+import { clusterPerAttempt, retryPolicyOf } from "./failover.ts";
+import { backendHttp2Options, preserveHeaderCaseOptions } from "./http-options.ts";
 import { tcpKeepalive } from "./connections.ts";
 import { podClusterSettings } from "./mesh/index.ts";
-import { encodedBody, type EncodedResource, type ProblemDetail, type ResourceBuild, withFields } from "./resource.ts";
-import { alsoIfUnreached, receiverRetryPolicy, upgradeRetryPolicy } from "./retry-policy.ts";
+import {
+  appendFields,
+  type EncodedResource,
+  type ProblemDetail,
+  type ResourceBuild,
+  resourceFromBytes,
+} from "./resource.ts";
+import { receiverRetryPolicy, upgradeRetryPolicy, withRetryOnUnreachedPod } from "./retry-policy.ts";
 import { hashPolicies, trafficSettings } from "./traffic-policy.ts";
-import { speakingHttp } from "./typed-config.ts";
+import { packHttpProtocolOptions } from "./typed-config.ts";
 import { upstreamFilters } from "./upstream-filters/index.ts";
 import { upstreamSocket } from "./upstream-tls.ts";
 
@@ -34,11 +40,11 @@ export function buildCluster(cluster: Cluster, context: ClusterContext): Resourc
   // In statistics, Envoy cuts a cluster's name at the first dot, so dots become `_`. No Kubernetes name has a `_`, so
   // names stay distinct.
   const statsName = statsNameOf(cluster);
-  const own = create(ClusterSchema, {
+  const specificFields = create(ClusterSchema, {
     name: cluster.name,
     connectTimeout: durationFromMs(cluster.connectTimeoutMs),
     ...(statsName !== cluster.name && { altStatName: statsName }),
-    ...discovery(cluster),
+    ...discoverySettings(cluster),
     ...(transportSocket && { transportSocket }),
   });
   const violations = tlsViolations(cluster, context);
@@ -50,8 +56,8 @@ export function buildCluster(cluster: Cluster, context: ClusterContext): Resourc
     };
   }
   // Appends the already encoded settings that many clusters share. Protobuf merges concatenated messages.
-  const body = Buffer.concat([encode(ClusterSchema, own), sharedPart(cluster)]);
-  return { encoded: encodedBody(typeUrl(ClusterSchema), body), problems: [] };
+  const body = Buffer.concat([encode(ClusterSchema, specificFields), encodeSharedSettings(cluster)]);
+  return { encoded: resourceFromBytes(typeUrl(ClusterSchema), body), problems: [] };
 }
 
 /** Finds what Envoy rejects beyond its field rules, and references that would never resolve. */
@@ -63,19 +69,21 @@ function tlsViolations({ tls }: Cluster, { hasSecret }: ClusterContext): readonl
   return messages.map((message) => ({ path: "transport_socket", message }));
 }
 
-function composite(clusters: readonly string[]): ClusterInit {
+function compositeClusterType(clusters: readonly string[]): ClusterInit {
   const typedConfig = packAny(ClusterConfigSchema, { clusters: clusters.map((name) => ({ name })) });
   return { clusterDiscoveryType: { case: "clusterType", value: { name: "envoy.clusters.composite", typedConfig } } };
 }
 
-function discovery(cluster: Cluster): ClusterInit {
+function discoverySettings(cluster: Cluster): ClusterInit {
   const { name, endpoints, ruleRetries } = cluster;
   if (endpoints.kind === "eds") return { clusterDiscoveryType: { case: "type", value: Cluster_DiscoveryType.EDS } };
-  if (endpoints.kind === "attempts") return composite(endpoints.clusters);
+  if (endpoints.kind === "attempts") return compositeClusterType(endpoints.clusters);
   // A composite cluster goes by the number of the attempt, which Envoy's TCP proxy does not count. So TCP gets an
   // aggregate cluster.
-  if (endpoints.kind === "failover" && cluster.protocol === "tcp") return aggregate(membersOf(cluster));
-  if (endpoints.kind === "failover") return composite(attemptsOf(endpoints.members, ruleRetries !== undefined));
+  if (endpoints.kind === "failover" && cluster.protocol === "tcp")
+    return aggregateClusterType(failoverMemberClusters(cluster));
+  if (endpoints.kind === "failover")
+    return compositeClusterType(clusterPerAttempt(endpoints.members, ruleRetries !== undefined));
   if (endpoints.kind === "pod") return podClusterSettings(endpoints.port);
   // The endpoint of a tunnel differs for each proxy, so `tunnels.ts` adds it.
   if (endpoints.kind === "none" || endpoints.tunnel !== undefined)
@@ -98,7 +106,7 @@ export function withBackendSettings(
   cluster: Cluster,
   settings: BackendSettings,
 ): EncodedResource {
-  return withFields(encoded, ClusterSchema, { typedExtensionProtocolOptions: httpOptions(cluster, settings) });
+  return appendFields(encoded, ClusterSchema, { typedExtensionProtocolOptions: httpOptions(cluster, settings) });
 }
 
 /**
@@ -114,24 +122,24 @@ export function withWriteTimeout(
   if (protocol !== "tcp" || writeTimeoutMs === undefined || process.platform !== "linux") return encoded;
   const value = { case: "intValue", value: BigInt(writeTimeoutMs) } as const;
   const socketOptions = [{ description: "TCP_USER_TIMEOUT", level: 6n, name: 18n, value }];
-  return withFields(encoded, ClusterSchema, { upstreamBindConfig: { socketOptions } });
+  return appendFields(encoded, ClusterSchema, { upstreamBindConfig: { socketOptions } });
 }
 
-const sharedParts = new Map<string, Uint8Array>();
+const sharedSettingsCache = new Map<string, Uint8Array>();
 
 /**
  * Encodes the settings that do not depend on a cluster's name. They are cached, because there is a cluster for each
  * Service, and most have the same settings.
  */
-function sharedPart(cluster: Cluster): Uint8Array {
+function encodeSharedSettings(cluster: Cluster): Uint8Array {
   const { endpoints, protocol, ruleRetries, keepsSessions, hasSessions, isPerClient = false, keepaliveMs } = cluster;
   const key = `${endpoints.kind} ${protocol} ${ruleRetries !== undefined} ${keepsSessions} ${hasSessions} ${cluster.followsSession} ${cluster.followsPicker} ${cluster.mtls?.carries}`;
   const isPlain =
     (cluster.traffic ?? cluster.credentials ?? cluster.servesTokens ?? cluster.countsRounds) === undefined &&
     endpoints.kind !== "failover";
   const isShared = isPlain && !isPerClient && keepaliveMs === undefined;
-  let part = isShared ? sharedParts.get(key) : undefined;
-  if (part === undefined) {
+  let encodedSettings = isShared ? sharedSettingsCache.get(key) : undefined;
+  if (encodedSettings === undefined) {
     const settings = create(ClusterSchema, {
       // Drop an endpoint as soon as Kubernetes removes it, even if it passes Envoy's health check.
       ignoreHealthOnHostRemoval: true,
@@ -143,10 +151,10 @@ function sharedPart(cluster: Cluster): Uint8Array {
       connectionPoolPerDownstreamConnection: isPerClient,
       typedExtensionProtocolOptions: httpOptions(cluster),
     });
-    part = encode(ClusterSchema, settings);
-    if (isShared) sharedParts.set(key, part);
+    encodedSettings = encode(ClusterSchema, settings);
+    if (isShared) sharedSettingsCache.set(key, encodedSettings);
   }
-  return part;
+  return encodedSettings;
 }
 
 /** The health states in which an endpoint keeps its sessions. */
@@ -157,7 +165,7 @@ const lbConfigOf = ({ keepsSessions, hasSessions, label, priorities }: Cluster) 
   // down.
   healthyPanicThreshold: { value: 0 },
   ...((keepsSessions ?? hasSessions) && { overrideHostStatus: { statuses: [...sessionHealthStates] } }),
-  // Envoy would hold a change of health back for up to a second, and with it the switch to or from a standby.
+  // Envoy would hold a change of health back for up to a second, and with it the switch to or from a failover backend.
   ...((label ?? priorities) !== undefined && { updateMergeWindow: durationFromMs(0) }),
 });
 
@@ -168,7 +176,9 @@ const lbConfigOf = ({ keepsSessions, hasSessions, label, priorities }: Cluster) 
 const defaultBufferBytes = 32_768;
 
 const httpOptions = (cluster: Cluster, settings: BackendSettings = {}) =>
-  cluster.protocol === "tcp" || cluster.protocol === "udp" ? {} : speakingHttp(protocolOptions(cluster, settings));
+  cluster.protocol === "tcp" || cluster.protocol === "udp"
+    ? {}
+    : packHttpProtocolOptions(protocolOptions(cluster, settings));
 
 function protocolOptions(
   cluster: Cluster,
@@ -186,7 +196,7 @@ function protocolOptions(
     hashPolicy: hashPolicies(traffic),
     httpFilters: upstreamFilters(cluster),
     // The default retry policy is set once on the cluster instead of on every route.
-    ...(ruleRetries === undefined && { retryPolicy: ownRetryPolicy(cluster) }),
+    ...(ruleRetries === undefined && { retryPolicy: clusterRetryPolicy(cluster) }),
     ...(endpoints.kind === "attempts" && { retryPolicy: upgradeRetryPolicy(endpoints.clusters.length) }),
   };
 }
@@ -195,8 +205,8 @@ function httpVersions(
   cluster: Cluster,
   keepsHeaderCase = false,
 ): NonNullable<Init<typeof HttpProtocolOptionsSchema>["upstreamProtocolOptions"]> {
-  const http1 = keepsHeaderCase ? keepingHeaderCase : {};
-  const http2 = backendHttp2(cluster.traffic?.buffers);
+  const http1 = keepsHeaderCase ? preserveHeaderCaseOptions : {};
+  const http2 = backendHttp2Options(cluster.traffic?.buffers);
   if (cluster.endpoints.kind === "pod")
     return { case: "useDownstreamProtocolConfig", value: { httpProtocolOptions: {}, http2ProtocolOptions: http2 } };
   if (negotiatesHttp2(cluster))
@@ -208,10 +218,10 @@ function httpVersions(
   return { case: "explicitHttpConfig", value: { protocolConfig } };
 }
 
-function ownRetryPolicy(cluster: Cluster) {
+function clusterRetryPolicy(cluster: Cluster) {
   if (cluster.endpoints.kind === "pod") return receiverRetryPolicy;
   const policy = retryPolicyOf(cluster);
-  return cluster.mtls?.carries === "requests" ? alsoIfUnreached(policy) : policy;
+  return cluster.mtls?.carries === "requests" ? withRetryOnUnreachedPod(policy) : policy;
 }
 
 function idleTimeoutOf({ mtls, isPerClient }: Cluster): number {
@@ -239,7 +249,7 @@ const defaultIdleTimeoutMs = 900;
 const perClientIdleTimeoutMs = 30_000;
 
 /** An aggregate cluster sends traffic to the first of `clusters` that exists in this Envoy and is healthy. */
-export function aggregate(clusters: readonly string[]): Init<typeof ClusterSchema> {
+export function aggregateClusterType(clusters: readonly string[]): Init<typeof ClusterSchema> {
   const json = {
     "@type": "type.googleapis.com/envoy.extensions.clusters.aggregate.v3.ClusterConfig",
     clusters: [...clusters],

@@ -41,7 +41,7 @@ export const dnsDiscovery = (
  * search domains, `db.other` would resolve to a Service in another namespace. Queries time out after 2 + 4 seconds
  * instead of Envoy's 75.
  */
-export const backendResolver: Init<typeof TypedExtensionConfigSchema> = resolver({
+export const backendResolver: Init<typeof TypedExtensionConfigSchema> = caresResolver({
   dnsResolverOptions: { noDefaultSearchDomain: true },
   queryTimeoutSeconds: 2n,
   queryTries: 2,
@@ -51,8 +51,8 @@ export const backendResolver: Init<typeof TypedExtensionConfigSchema> = resolver
  * The DNS resolver for the operator's address. It uses the pod's search domains, since that address may be a short
  * name.
  */
-export const systemResolver: Init<typeof TypedExtensionConfigSchema> = resolver({});
+export const systemResolver: Init<typeof TypedExtensionConfigSchema> = caresResolver({});
 
-function resolver(config: Init<typeof CaresDnsResolverConfigSchema>): Init<typeof TypedExtensionConfigSchema> {
+function caresResolver(config: Init<typeof CaresDnsResolverConfigSchema>): Init<typeof TypedExtensionConfigSchema> {
   return { name: "envoy.network.dns_resolver.cares", typedConfig: packAny(CaresDnsResolverConfigSchema, config) };
 }

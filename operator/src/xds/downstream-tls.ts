@@ -6,22 +6,25 @@ import {
 import { DownstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import type { ClientValidation, DownstreamTls, TlsParameters } from "../core/ir/index.ts";
 import { adsConfigSource, type Init, packAny } from "../core/proto/index.ts";
-import { validatedBy } from "./trust-bundle.ts";
+import { validationContextFor } from "./trust-bundle.ts";
 import { typedFilter } from "./typed-config.ts";
 
 type ContextInit = Init<typeof DownstreamTlsContextSchema>;
 
-type ContextArguments = Parameters<typeof contextOf>;
+type ContextArguments = Parameters<typeof buildDownstreamTlsContext>;
 
 export function downstreamTlsSocket(...args: ContextArguments) {
-  const value = packAny(DownstreamTlsContextSchema, contextOf(...args));
+  const value = packAny(DownstreamTlsContextSchema, buildDownstreamTlsContext(...args));
   return typedFilter("envoy.transport_sockets.tls", value);
 }
 
 /** The transport socket for QUIC. It has no settings for versions, since QUIC always uses TLS 1.3. */
 export function downstreamQuicSocket(...[{ certificates, clients }, hasSecret, defaults]: ContextArguments) {
   const value = packAny(QuicDownstreamTransportSchema, {
-    downstreamTlsContext: contextOf({ certificates, alpnProtocols: ["h3"], ...(clients && { clients }) }, hasSecret),
+    downstreamTlsContext: buildDownstreamTlsContext(
+      { certificates, alpnProtocols: ["h3"], ...(clients && { clients }) },
+      hasSecret,
+    ),
     // 0-RTT is off, because whoever records a request that was sent that way can replay it.
     enableEarlyData: false,
     enableResumption: clients === undefined && defaults?.sessionResumption !== "Disabled",
@@ -30,13 +33,13 @@ export function downstreamQuicSocket(...[{ certificates, clients }, hasSecret, d
 }
 
 /** Terminates TLS with those of the certificates that exist. */
-function contextOf(
+function buildDownstreamTlsContext(
   { certificates, alpnProtocols, clients, parameters }: DownstreamTls,
   hasSecret: (name: string) => boolean,
   defaults?: TlsParameters,
 ): ContextInit {
   return {
-    ...(clients && clientRules(clients)),
+    ...(clients && clientCertSettings(clients)),
     ...(defaults?.sessionResumption === "Disabled" && withoutResumption),
     commonTlsContext: {
       ...((parameters ?? defaults) && { tlsParams: tlsParams(parameters, defaults) }),
@@ -44,26 +47,26 @@ function contextOf(
       tlsCertificateSdsSecretConfigs: certificates
         .filter(hasSecret)
         .map((name) => ({ name, sdsConfig: adsConfigSource() })),
-      ...(clients && { validationContextType: clientTrust(clients) }),
+      ...(clients && { validationContextType: clientValidationContext(clients) }),
     },
   };
 }
 
-const protocols = {
+const tlsProtocolByVersion = {
   "1.0": TlsProtocol.TLSv1_0,
   "1.1": TlsProtocol.TLSv1_1,
   "1.2": TlsProtocol.TLSv1_2,
   "1.3": TlsProtocol.TLSv1_3,
 };
 
-export function tlsParams(own: TlsParameters = {}, defaults: TlsParameters = {}) {
-  const { minVersion = "1.2", maxVersion = "1.3", ciphers = [] } = { ...defaults, ...own };
+export function tlsParams(explicit: TlsParameters = {}, defaults: TlsParameters = {}) {
+  const { minVersion = "1.2", maxVersion = "1.3", ciphers = [] } = { ...defaults, ...explicit };
   // If a listener or policy states a minimum or maximum version that conflicts with the default of the other bound, the stated
   // one becomes the only version.
-  const only = minVersion > maxVersion ? (own.minVersion ?? maxVersion) : undefined;
+  const singleVersion = minVersion > maxVersion ? (explicit.minVersion ?? maxVersion) : undefined;
   return {
-    tlsMinimumProtocolVersion: protocols[only ?? minVersion],
-    tlsMaximumProtocolVersion: protocols[only ?? maxVersion],
+    tlsMinimumProtocolVersion: tlsProtocolByVersion[singleVersion ?? minVersion],
+    tlsMaximumProtocolVersion: tlsProtocolByVersion[singleVersion ?? maxVersion],
     cipherSuites: [...ciphers],
   };
 }
@@ -72,7 +75,7 @@ export function tlsParams(own: TlsParameters = {}, defaults: TlsParameters = {})
  * The TLS settings that demand client certificates. Sessions are not resumed, because a resumed session presents no
  * certificate.
  */
-const clientRules = ({ accept }: ClientValidation): ContextInit =>
+const clientCertSettings = ({ accept }: ClientValidation): ContextInit =>
   accept === "any" ? {} : { requireClientCertificate: accept === "valid", ...withoutResumption };
 
 const withoutResumption = {
@@ -84,8 +87,8 @@ const withoutResumption = {
  * The settings for verifying clients. Revocation lists need no field, since Envoy applies those that it finds among the
  * CAs.
  */
-const clientTrust = ({ authorities, accept, revocation }: ClientValidation) =>
-  validatedBy(authorities, {
+const clientValidationContext = ({ authorities, accept, revocation }: ClientValidation) =>
+  validationContextFor(authorities, {
     trustChainVerification: accept === "any" ? Verification.ACCEPT_UNTRUSTED : Verification.VERIFY_TRUST_CHAIN,
     onlyVerifyLeafCertCrl: revocation === "leaf",
   });

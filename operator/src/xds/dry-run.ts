@@ -6,7 +6,7 @@ import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/rout
 import type { Origin, RouteTable, TrafficExtension, VirtualHost } from "../core/ir/index.ts";
 import { encode, type Init, typeUrl } from "../core/proto/index.ts";
 import type { FilterConfigs, LimitInstance } from "./filters/index.ts";
-import { encodedBody, type EncodedResource } from "./resource.ts";
+import { type EncodedResource, resourceFromBytes } from "./resource.ts";
 import { buildRouteTable, buildVirtualHost } from "./route/index.ts";
 import { buildExtensionGroup, type ExtensionGroup } from "./traffic-extension/index.ts";
 
@@ -21,13 +21,13 @@ const encodeHost = (host: Init<typeof VirtualHostSchema>) => encode(VirtualHostS
 
 /** A host without the parts that are left out. It may lack auth filters, so it gets a hostname that no request has. */
 const strippedHost = (host: VirtualHost, hostname: string, table: RouteTable, { isLeftOut }: DryRun): Uint8Array =>
-  buildVirtualHost({ ...without(host, isLeftOut), host: hostname }, table.name, table.routeAttributes).encoded?.body ??
-  new Uint8Array();
+  buildVirtualHost({ ...omitLeftOutParts(host, isLeftOut), host: hostname }, table.name, table.routeAttributes).encoded
+    ?.body ?? new Uint8Array();
 
 /** Envoy builds a host's routes and filters before it looks at the hostnames, and rejects a duplicate hostname. */
-export function buildDryHost(name: string, host: VirtualHost, table: RouteTable, run: DryRun): EncodedResource {
+export function buildDryRunHost(name: string, host: VirtualHost, table: RouteTable, run: DryRun): EncodedResource {
   const parts = [strippedHost(host, run.mark, table, run), encodeHost({ name, domains: [run.mark] })];
-  return encodedBody(typeUrl(VirtualHostSchema), Buffer.concat(parts));
+  return resourceFromBytes(typeUrl(VirtualHostSchema), Buffer.concat(parts));
 }
 
 type TableContent = {
@@ -40,7 +40,7 @@ type TableContent = {
  * Envoy builds a table's own filters first, and then its hosts in their order. `name` may be that of a part. The table
  * never asks for VHDS, since Envoy would then remember its hosts although it rejects them.
  */
-export function buildDryTable(name: string, content: TableContent, table: RouteTable, run: DryRun): EncodedResource {
+export function buildDryRunTable(name: string, content: TableContent, table: RouteTable, run: DryRun): EncodedResource {
   const bodies = [
     ...content.hosts.map((host, at) => strippedHost(host, `${at}.${run.mark}`, table, run)),
     encodeHost({ name: run.mark, domains: [run.mark, run.mark] }),
@@ -54,17 +54,17 @@ export function buildDryTable(name: string, content: TableContent, table: RouteT
 }
 
 /** The stage may lack guards, so it starts with a filter that refuses all requests. Its last script fails to load. */
-export function buildDryStage(
+export function buildDryRunStage(
   name: string,
   group: ExtensionGroup,
   { mark, isLeftOut }: DryRun,
 ): EncodedResource | undefined {
   const [first] = group.extensions;
   if (group.stage === "network" || first === undefined) return undefined;
-  const { ofService: _, ...model } = first;
+  const { ofService: _, ...template } = first;
   const stub = (role: string, code: TrafficExtension["code"]): TrafficExtension => ({
-    ...model,
-    origin: { ...model.origin, namespace: "dry_run", name: role },
+    ...template,
+    origin: { ...template.origin, namespace: "dry_run", name: role },
     code,
   });
   const extensions = [
@@ -76,19 +76,20 @@ export function buildDryStage(
 }
 
 /** Copies a part of the IR without the routes, filters and overrides that are left out, whichever list they are in. */
-function without<T>(part: T, isLeftOut: DryRun["isLeftOut"]): T;
-function without(part: unknown, isLeftOut: DryRun["isLeftOut"]): unknown {
+function omitLeftOutParts<T>(part: T, isLeftOut: DryRun["isLeftOut"]): T;
+function omitLeftOutParts(part: unknown, isLeftOut: DryRun["isLeftOut"]): unknown {
   if (Array.isArray(part))
     return part.flatMap((item: unknown) =>
-      hasOrigin(item) && isLeftOut(item.origin) ? [] : [without(item, isLeftOut)],
+      hasOrigin(item) && isLeftOut(item.origin) ? [] : [omitLeftOutParts(item, isLeftOut)],
     );
-  if (!isPlain(part)) return part;
+  if (!isObjectLiteral(part)) return part;
   return Object.fromEntries(
-    Object.entries(part).map(([key, value]) => [key, key === "config" ? value : without(value, isLeftOut)]),
+    Object.entries(part).map(([key, value]) => [key, key === "config" ? value : omitLeftOutParts(value, isLeftOut)]),
   );
 }
 
-const isPlain = (value: unknown): value is Readonly<Record<string, unknown>> =>
+const isObjectLiteral = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
 
-const hasOrigin = (value: unknown): value is { readonly origin: Origin } => isPlain(value) && isPlain(value["origin"]);
+const hasOrigin = (value: unknown): value is { readonly origin: Origin } =>
+  isObjectLiteral(value) && isObjectLiteral(value["origin"]);

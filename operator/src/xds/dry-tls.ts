@@ -29,15 +29,15 @@ export type SecretMaterial = TlsCertificate | string;
 
 const tlsSocket = "envoy.transport_sockets.tls";
 
-const contextOf = (material: SecretMaterial): Init<typeof CommonTlsContextSchema> =>
+const inlineTlsContextOf = (material: SecretMaterial): Init<typeof CommonTlsContextSchema> =>
   typeof material === "string"
     ? { validationContextType: { case: "validationContext", value: { trustedCa: inlineSource(material) } } }
     : { tlsCertificates: [keyPairOf(material)] };
 
 /** Tries each material in a TLS context for backends. The mark is the name of a transport socket that Envoy lacks. */
-export function buildDryCluster(materials: readonly SecretMaterial[], mark: string): EncodedResource {
+export function buildDryRunCluster(materials: readonly SecretMaterial[], mark: string): EncodedResource {
   const sockets = materials.map((each) =>
-    typedFilter(tlsSocket, packAny(UpstreamTlsContextSchema, { commonTlsContext: contextOf(each) })),
+    typedFilter(tlsSocket, packAny(UpstreamTlsContextSchema, { commonTlsContext: inlineTlsContextOf(each) })),
   );
   const transportSocketMatches = [...sockets, { name: mark }].map((transportSocket, index) => ({
     name: String(index),
@@ -46,15 +46,18 @@ export function buildDryCluster(materials: readonly SecretMaterial[], mark: stri
   return encodeResource(ClusterSchema, { name: dryRunName, transportSocketMatches });
 }
 
-const markingChain = (mark: string) => ({ filterChainMatch: { serverNames: [mark] }, transportSocket: { name: mark } });
+const invalidMarkerChain = (mark: string) => ({
+  filterChainMatch: { serverNames: [mark] },
+  transportSocket: { name: mark },
+});
 
 /** Tries each certificate in a filter chain of its own. */
-export function buildDryListener(
+export function buildDryRunListener(
   certificates: readonly { readonly certificate: TlsCertificate; readonly isForQuic: boolean }[],
   mark: string,
 ): EncodedResource {
   const chains = certificates.map(({ certificate, isForQuic }, index) => {
-    const downstreamTlsContext = { commonTlsContext: contextOf(certificate) };
+    const downstreamTlsContext = { commonTlsContext: inlineTlsContextOf(certificate) };
     const transportSocket = isForQuic
       ? typedFilter("envoy.transport_sockets.quic", packAny(QuicDownstreamTransportSchema, { downstreamTlsContext }))
       : typedFilter(tlsSocket, packAny(DownstreamTlsContextSchema, downstreamTlsContext));
@@ -64,7 +67,7 @@ export function buildDryListener(
     name: dryRunName,
     // Envoy binds an address only after it has built all filter chains.
     address: { address: { case: "socketAddress", value: { address: "127.0.0.1", portSpecifier: anyPort } } },
-    filterChains: [...chains, markingChain(mark)],
+    filterChains: [...chains, invalidMarkerChain(mark)],
   });
 }
 
@@ -76,18 +79,18 @@ type SecretLookup = (name: string) => EncodedResource | undefined;
  * Returns a function that builds a dry run of a TCP listener with some of its filter chains, by their names in the IR.
  * The chains that `chainsOf` derives from one have its name, a blank and more.
  */
-export function dryRunsOfChains(
+export function createChainDryRunBuilder(
   encoded: EncodedResource,
   secrets: SecretLookup,
 ): (names: readonly string[], mark: string) => EncodedResource {
-  const { $typeName: _, filterChains, ...head } = fromBinary(ListenerSchema, encoded.body);
+  const { $typeName: _, filterChains, ...listenerFields } = fromBinary(ListenerSchema, encoded.body);
   const byName = Map.groupBy(filterChains, ({ name }) => name.replace(/ .*/, ""));
   for (const chain of filterChains) inlineSecrets(chain, secrets);
   return (names, mark) =>
     encodeResource(ListenerSchema, {
-      ...head,
+      ...listenerFields,
       name: dryRunName,
-      filterChains: [...names.flatMap((name) => byName.get(name) ?? []), markingChain(mark)],
+      filterChains: [...names.flatMap((name) => byName.get(name) ?? []), invalidMarkerChain(mark)],
     });
 }
 

@@ -7,7 +7,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/endpoint/v3/endpoint_pb";
 import type { LbEndpointSchema } from "@gatewright/crd-types/proto/envoy/config/endpoint/v3/endpoint_components_pb";
 import type { Cluster, EndpointAddress, Endpoints } from "../core/ir/index.ts";
-import { keepsAllFactor } from "./failover.ts";
+import { noSpilloverFactor } from "./failover.ts";
 import { type EncodedResource, encodeResource, type ResourceBuild } from "./resource.ts";
 import { labelMetadata } from "./upstream-filters/index.ts";
 import { contentVersion } from "./version.ts";
@@ -18,7 +18,7 @@ type EndpointSettings = Partial<Pick<Cluster, "label" | "traffic" | "protocol" |
 
 /** The endpoints of a cluster. Omits invalid IP addresses, for which Envoy would reject the whole cluster. */
 export function buildEndpoints({ cluster, addresses }: Endpoints, settings: EndpointSettings = {}): ResourceBuild {
-  const encoded = withHints(cluster, addresses.filter(isUsable), settings);
+  const encoded = encodeWithTopologyHints(cluster, addresses.filter(isUsable), settings);
   const unusable = addresses.filter((address) => !isUsable(address));
   if (unusable.length === 0) return { encoded, problems: [] };
   const violations = unusable.map(({ address, port }) => ({
@@ -33,27 +33,27 @@ export function buildEndpoints({ cluster, addresses }: Endpoints, settings: Endp
  * does: those for nodes before those for zones, and each kind only if all ready endpoints have it. The other endpoints
  * stay at a lower priority, for sessions and for when health checks fail. https://kep.k8s.io/3015
  */
-function withHints(
+function encodeWithTopologyHints(
   cluster: string,
   addresses: readonly EndpointAddress[],
   settings: EndpointSettings,
 ): EncodedResource {
   const shared = encodeResource(ClusterLoadAssignmentSchema, loadAssignment(cluster, addresses, settings));
   const ready = addresses.filter(({ isDraining }) => !isDraining);
-  const kinds = (["forNodes", "forZones"] as const).filter(
+  const hintKinds = (["forNodes", "forZones"] as const).filter(
     (kind) => ready.length > 0 && ready.every((each) => each[kind]),
   );
-  if (kinds.length === 0 || addresses.length < 2) return shared;
+  if (hintKinds.length === 0 || addresses.length < 2) return shared;
   const variants = new Map<string, EncodedResource>();
-  const hints = JSON.stringify(addresses.map((each) => kinds.map((kind) => each[kind])));
+  const hints = JSON.stringify(addresses.map((each) => hintKinds.map((kind) => each[kind])));
   return {
     ...shared,
     version: contentVersion(Buffer.from(shared.version + hints)),
     variantAt: ({ node = "", zone = "" }) => {
-      for (const kind of kinds) {
+      for (const kind of hintKinds) {
         const name = kind === "forNodes" ? node : zone;
-        const known = variants.get(`${kind} ${name}`);
-        if (known !== undefined) return known;
+        const cachedVariant = variants.get(`${kind} ${name}`);
+        if (cachedVariant !== undefined) return cachedVariant;
         const { near, far = [] } = Object.groupBy(addresses, (each) => (each[kind]?.includes(name) ? "near" : "far"));
         if (near === undefined) continue;
         const message = loadAssignment(cluster, near, settings);
@@ -79,17 +79,17 @@ export function loadAssignment(
   const { priorities, protocol, label } = settings;
   const endpoints =
     priorities?.flatMap((_, priority) =>
-      byZone(
+      localityEndpointsOf(
         addresses.filter((each) => each.priority === priority),
         settings,
       ).map((zone) => ({ ...zone, priority })),
-    ) ?? byZone(addresses, settings);
-  const hasStandbys = priorities !== undefined || (protocol === "tcp" && label !== undefined);
-  const policy = hasStandbys && { policy: { overprovisioningFactor: keepsAllFactor } };
+    ) ?? localityEndpointsOf(addresses, settings);
+  const hasFailover = priorities !== undefined || (protocol === "tcp" && label !== undefined);
+  const policy = hasFailover && { policy: { overprovisioningFactor: noSpilloverFactor } };
   return create(ClusterLoadAssignmentSchema, { clusterName: cluster, endpoints, ...policy });
 }
 
-function byZone(addresses: readonly EndpointAddress[], { label, traffic }: EndpointSettings) {
+function localityEndpointsOf(addresses: readonly EndpointAddress[], { label, traffic }: EndpointSettings) {
   const checkedPort = traffic?.healthCheck?.port;
   function endpointOf({ address, port, weight, isDraining }: EndpointAddress): Init<typeof LbEndpointSchema> {
     const socketAddress = { address, portSpecifier: { case: "portValue", value: port } } as const;

@@ -7,7 +7,7 @@ import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-
 import type { LocalReplyConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { Init } from "../core/proto/index.ts";
 import { textFormat } from "../filters/index.ts";
-import { allLogFilters, byExpression, byHeader, statusAtLeast } from "./log-filter.ts";
+import { allLogFilters, celLogFilter, headerLogFilter, statusAtLeast } from "./log-filter.ts";
 
 const textByStatus = {
   401: ["Login required", "You must log in to see this page."],
@@ -19,37 +19,37 @@ const textByStatus = {
   504: ["The site took too long to answer", "Try again later."],
 };
 
-const html = ([title, advice]: readonly string[]) => `'${title}</h1><p>${advice}'`;
+const htmlLiteralOf = ([title, advice]: readonly string[]) => `'${title}</h1><p>${advice}'`;
 
-const words = [
-  ...Object.entries(textByStatus).map(([status, each]) => `response.code == ${status} ? ${html(each)}`),
-  `response.code < 500 ? ${html(["The request was refused", "This site cannot serve it."])}`,
-  html(["The site is unavailable", "The problem is on our side. Try again later."]),
+const messageCel = [
+  ...Object.entries(textByStatus).map(([status, each]) => `response.code == ${status} ? ${htmlLiteralOf(each)}`),
+  `response.code < 500 ? ${htmlLiteralOf(["The request was refused", "This site cannot serve it."])}`,
+  htmlLiteralOf(["The site is unavailable", "The problem is on our side. Try again later."]),
 ].join(" : ");
 
 /**
  * A client may choose its request ID, and Envoy cannot escape HTML. So the page omits an ID that could be markup or a
  * message.
  */
-const requestId = `'x-request-id' in request.headers && size(request.id) <= 128 && request.id.matches('^[-A-Za-z0-9_.:=+/|]+$') ? request.id : 'not shown'`;
+const requestIdCel = `'x-request-id' in request.headers && size(request.id) <= 128 && request.id.matches('^[-A-Za-z0-9_.:=+/|]+$') ? request.id : 'not shown'`;
 
 /**
  * The Content Security Policy is in the page and not in a header, since a header would also apply to a page that
  * replaces this one.
  */
-const page = [
+const pageTemplate = [
   '<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">',
   `<meta http-equiv="content-security-policy" content="default-src 'none'; style-src 'unsafe-inline'">`,
   "<title>Error %RESPONSE_CODE%</title><style>html{color-scheme:light dark;font:1rem/1.5 system-ui,sans-serif}",
   "main{max-width:36rem;margin:18vh auto;padding:1rem;overflow-wrap:anywhere}code{display:inline-block;user-select:all}</style>",
-  `<main><h1>%CEL(${words})%</p><p><small>Error %RESPONSE_CODE%, request ID <code>%CEL(${requestId})%</code></small></p></main></html>\n`,
+  `<main><h1>%CEL(${messageCel})%</p><p><small>Error %RESPONSE_CODE%, request ID <code>%CEL(${requestIdCel})%</code></small></p></main></html>\n`,
 ].join("");
 
 /**
  * Parts of the response code details of the replies whose bodies Envoy writes itself. Scripts, modules and servers
  * write their own bodies, and choose any details. Each pattern is short, since Envoy limits its size.
  */
-const ownDetails = [
+const envoyReplyDetailPatterns = [
   "^(direct_response|route_not_found|cluster_not_found|no_healthy_|upstream_|overload)",
   "^(rbac_|jwt_authn_|csrf_|fault_filter_|body_size_|denied_by_adm|wasm_fail|path_norm)",
   "(_basic_auth|_api_key|client_not_allowed|_rate_limited|_timeout|_too_large)$",
@@ -57,32 +57,35 @@ const ownDetails = [
 ];
 
 /** A script has responded without a body, as `forwardAuth` does while its server is down. */
-const isEmpty = `response.code_details == 'lua_response' && (!('content-length' in response.headers) || response.headers['content-length'] == '0')`;
+const isEmptyLuaReplyCel = `response.code_details == 'lua_response' && (!('content-length' in response.headers) || response.headers['content-length'] == '0')`;
 
-const isOwn = [...ownDetails.map((pattern) => `response.code_details.matches('${pattern}')`), isEmpty].join(" || ");
+const isEnvoyReplyCel = [
+  ...envoyReplyDetailPatterns.map((pattern) => `response.code_details.matches('${pattern}')`),
+  isEmptyLuaReplyCel,
+].join(" || ");
 
 /**
  * A client that is not a browser although its `Accept` has `text/html`: it refuses HTML, calls gRPC, or sends the
  * default `Accept` of older Java.
  */
-const isProgram = [
+const isNonBrowserCel = [
   "request.headers['accept'].matches('text/html[^,]*; *[qQ]=0[.0]* *(,|;|$)')",
   "request.headers['accept'].contains(', *; q=.2')",
   "'content-type' in request.headers && request.headers['content-type'].startsWith('application/grpc')",
 ].join(" || ");
 
-export const buildErrorPage = (skipsPrograms: boolean): Init<typeof LocalReplyConfigSchema> => ({
+export const buildErrorPage = (skipsNonBrowsers: boolean): Init<typeof LocalReplyConfigSchema> => ({
   mappers: [
     {
       filter: allLogFilters([
         statusAtLeast(400),
-        byHeader("accept", "contains", "text/html"),
-        ...(skipsPrograms ? [byExpression(`!(${isProgram})`)] : []),
+        headerLogFilter("accept", "contains", "text/html"),
+        ...(skipsNonBrowsers ? [celLogFilter(`!(${isNonBrowserCel})`)] : []),
         // A `directResponse` with a body has its content type by now.
-        byExpression(`!('content-type' in response.headers) && (${isOwn})`),
+        celLogFilter(`!('content-type' in response.headers) && (${isEnvoyReplyCel})`),
       ]),
       headersToAdd: [{ header: { key: "cache-control", value: "no-store" }, appendAction: Append.ADD_IF_ABSENT }],
-      bodyFormatOverride: { format: textFormat(page), contentType: "text/html; charset=utf-8" },
+      bodyFormatOverride: { format: textFormat(pageTemplate), contentType: "text/html; charset=utf-8" },
     },
   ],
 });

@@ -8,10 +8,10 @@ import { cidrOf } from "../filters/index.ts";
 import { downstreamQuicSocket, downstreamTlsSocket } from "./downstream-tls.ts";
 import { buildHttpConnectionManager } from "./http-connection-manager.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
-import { type ListenerChain, refusingSuffix, trustedRanges } from "./listener-chains.ts";
+import { type ListenerChain, refusedChainSuffix, trustedRanges } from "./listener-chains.ts";
 import { callerEntry, receiverSocket } from "./mesh/index.ts";
 import { type EncodedResource, encodeResource, type ProblemDetail } from "./resource.ts";
-import { withParts } from "./split/index.ts";
+import { withScopedRoutes } from "./split/index.ts";
 import { buildTcpProxy } from "./tcp-proxy.ts";
 import { buildNetworkEntries, type NetworkUse } from "./traffic-extension/index.ts";
 import { typedFilter } from "./typed-config.ts";
@@ -47,7 +47,7 @@ export function buildFilterChain(withListener: ChainWithListener, context: Chain
   const violations = chainViolations(withListener.chain, context);
   if (violations.length > 0) return { encoded: undefined, violations };
   const build = (keyModuleFolder?: string) =>
-    encodeResource(FilterChainSchema, initOf(withListener, context, keyModuleFolder));
+    encodeResource(FilterChainSchema, filterChainFields(withListener, context, keyModuleFolder));
   const folder = withListener.chain.http && context.keyModuleFolder(withListener.chain.http.routeTable);
   return { encoded: build(), ...(folder !== undefined && { split: build(folder) }), violations };
 }
@@ -75,7 +75,7 @@ const serverNamesOf = ({ serverNames }: FilterChain): readonly string[] => [
  * have the same text.
  */
 export const chainMatchesOf = (chain: ListenerChain): readonly string[] => {
-  const transport = `${isEncrypted(chain) ? "TLS" : "plain text"}${chain.isFromTrusted ? " of trusted proxies" : ""}${chain.refuses ? refusingSuffix : ""}`;
+  const transport = `${isEncrypted(chain) ? "TLS" : "plain text"}${chain.isFromTrusted ? " of trusted proxies" : ""}${chain.refuses ? refusedChainSuffix : ""}`;
   const serverNames = serverNamesOf(chain);
   return serverNames.length === 0 ? [`any ${transport}`] : serverNames.map((name) => `${transport} for ${name}`);
 };
@@ -84,26 +84,26 @@ export const chainMatchesOf = (chain: ListenerChain): readonly string[] => {
  * Splits the range `/0` into two halves. Envoy treats a chain without source ranges like one with the range `/0`, and
  * would select either of the two.
  */
-function halvedIfAll(range: AddressRange): readonly AddressRange[] {
+function splitZeroPrefixRange(range: AddressRange): readonly AddressRange[] {
   if (range.prefixLength > 0) return [range];
   const halves = range.address.includes(":") ? ["::", "8000::"] : ["0.0.0.0", "128.0.0.0"];
   return halves.map((address) => ({ address, prefixLength: 1 }));
 }
 
-function initOf(
+function filterChainFields(
   { chain, listener, networkExtensions }: ChainWithListener,
   context: ChainContext,
   keyModuleFolder: string | undefined,
 ): ChainInit {
   const { hasSecret } = context;
-  const terminating = listener.quic ? downstreamQuicSocket : downstreamTlsSocket;
-  const extended = buildNetworkEntries(networkExtensions);
+  const buildTlsSocket = listener.quic ? downstreamQuicSocket : downstreamTlsSocket;
+  const extensionEntries = buildNetworkEntries(networkExtensions);
   return {
-    ...extended,
+    ...extensionEntries,
     ...(chain.listsVersion && {
       metadata: {
         filterMetadata: {
-          ...extended.metadata?.filterMetadata,
+          ...extensionEntries.metadata?.filterMetadata,
           "gatewright.addresses": { version: chain.listsVersion },
         },
       },
@@ -113,24 +113,26 @@ function initOf(
       serverNames: [...serverNamesOf(chain)],
       transportProtocol: isEncrypted(chain) && !listener.quic ? "tls" : "",
       ...(chain.isFromTrusted && {
-        sourcePrefixRanges: trustedRanges(listener.clients).flatMap(halvedIfAll).map(cidrOf),
+        sourcePrefixRanges: trustedRanges(listener.clients).flatMap(splitZeroPrefixRange).map(cidrOf),
       }),
       ...(chain.sources && { sourcePrefixRanges: chain.sources.map(cidrOf) }),
     },
     filters: [
-      ...connectionLimit(listener),
+      ...connectionLimitFilters(listener),
       ...(chain.identifiesPods ? [callerEntry] : []),
-      ...extended.filters,
+      ...extensionEntries.filters,
       buildNetworkFilter(chain, listener, context, keyModuleFolder),
     ],
     ...(chain.mtls && { transportSocket: receiverSocket(chain.mtls) }),
-    ...(chain.tls === undefined ? {} : { transportSocket: terminating(chain.tls, hasSecret, listener.clients?.tls) }),
+    ...(chain.tls === undefined
+      ? {}
+      : { transportSocket: buildTlsSocket(chain.tls, hasSecret, listener.clients?.tls) }),
     // Disconnects a client that connects and sends nothing.
     transportSocketConnectTimeout: durationFromMs(10_000),
   };
 }
 
-function connectionLimit({ name, clients: { maxConnections } = {} }: ChainWithListener["listener"]) {
+function connectionLimitFilters({ name, clients: { maxConnections } = {} }: ChainWithListener["listener"]) {
   if (maxConnections === undefined) return [];
   const limit = packAny(ConnectionLimitSchema, { statPrefix: name, maxConnections: BigInt(maxConnections) });
   return [typedFilter("envoy.filters.network.connection_limit", limit)];
@@ -152,8 +154,8 @@ function buildNetworkFilter(
       buildTcpProxy(tcp, { statPrefix, accessLog, clients, ...receiverFlag }),
     );
   const routeTable = routeTableName(http.routeTable);
-  const named = { ...http, hasExactName: serverNames.length === 1 && !serverNames[0]?.startsWith("*") };
-  const manager = buildHttpConnectionManager(named, {
+  const chainSettings = { ...http, hasExactName: serverNames.length === 1 && !serverNames[0]?.startsWith("*") };
+  const manager = buildHttpConnectionManager(chainSettings, {
     statPrefix,
     routeTable,
     accessLog,
@@ -164,6 +166,10 @@ function buildNetworkFilter(
     ...(quic && { isHttp3: true }),
     ...receiverFlag,
   });
-  const served = keyModuleFolder === undefined ? manager : withParts(manager, http.routeTable, keyModuleFolder);
-  return typedFilter("envoy.filters.network.http_connection_manager", packAny(HttpConnectionManagerSchema, served));
+  const finalManager =
+    keyModuleFolder === undefined ? manager : withScopedRoutes(manager, http.routeTable, keyModuleFolder);
+  return typedFilter(
+    "envoy.filters.network.http_connection_manager",
+    packAny(HttpConnectionManagerSchema, finalManager),
+  );
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { fromBinary } from "@bufbuild/protobuf";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { createIrSources } from "../../../test/support/ir-fragment.ts";
-import { type FilterChain, type Listener, routeTableName, useKey } from "../core/ir/index.ts";
+import { type FilterChain, type Listener, resourceUseKey, routeTableName } from "../core/ir/index.ts";
 import { createGraph } from "../core/lib/index.ts";
 import { createFilterChains } from "./filter-chains.ts";
 import { createXdsTables } from "./tables.ts";
@@ -49,7 +49,7 @@ function open(filterChains: readonly FilterChain[]) {
   apply({ routeTables: [{ proxy, discovery: "inline", name: routeTableName(table, "inline") }] });
   set(listener(filterChains));
   const served = () => {
-    const resource = tables.listener.get(useKey(proxy, "tls-443"));
+    const resource = tables.listener.get(resourceUseKey(proxy, "tls-443"));
     return resource && fromBinary(ListenerSchema, resource.body).filterChains.map(({ name }) => name);
   };
   return { set, served, problems: () => [...tables.problems.keys()].map((key) => tables.problems.get(key)) };

@@ -1,6 +1,6 @@
 import type { Listener } from "../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../core/lib/index.ts";
-import { chainsOf, type ListenerChain } from "./listener-chains.ts";
+import { expandFilterChains, type ListenerChain } from "./listener-chains.ts";
 import { buildFilterChain, type ChainBuild, type ChainContext, type ChainWithListener } from "./filter-chain.ts";
 import { networkUsesOf } from "./traffic-extension/index.ts";
 
@@ -12,13 +12,13 @@ export function createFilterChains(graph: Graph, listeners: Table<Listener>, con
   const byName = graph.map("xds chains by name", {
     from: listeners,
     compute: (listener): ReadonlyMap<string, ListenerChain> =>
-      new Map(chainsOf(listener).map((chain) => [chain.name, chain])),
+      new Map(expandFilterChains(listener).map((chain) => [chain.name, chain])),
     equal: Object.is,
   });
   const keys = graph.index("xds chain keys", byName, (chains, listener) =>
     [...chains.keys()].map((name) => chainKey(listener, name)),
   );
-  const placed = graph.join<ChainWithListener>("xds chains", {
+  const chainsWithListener = graph.join<ChainWithListener>("xds chains", {
     keysOf: [keys],
     compute: (key) => {
       const { listener, name } = parseChainKey(key);
@@ -40,7 +40,7 @@ export function createFilterChains(graph: Graph, listeners: Table<Listener>, con
     },
   });
   return graph.map("xds chain builds", {
-    from: placed,
+    from: chainsWithListener,
     compute: (chain): ChainBuild => buildFilterChain(chain, context),
     equal: (left, right) =>
       left.encoded?.version === right.encoded?.version &&

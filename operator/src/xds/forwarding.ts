@@ -6,29 +6,29 @@ import { XffConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/ht
 import { type AddressRange, type ClientSettings, withMappedRanges } from "../core/ir/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import {
-  byRegex,
   cidrOf,
   type Mutation,
+  regexStringMatcher,
+  removeHeaderVariants,
+  removeHeaderVariantsExcept,
   removeOnMatch,
-  removeOtherSpellings,
-  removeSpellings,
   writeHeader,
 } from "../filters/index.ts";
-import { bareAddress, copyAddress } from "./client-address.ts";
+import { bareAddressMutation, copyAddressMutation } from "./client-address.ts";
 
 type ManagerInit = Init<typeof HttpConnectionManagerSchema>;
 
 /**
- * Removes a header by a matcher. Envoy's own `remove` first builds an index of all headers, which costs more than one
- * pass over them.
+ * Removes a header by a matcher. Envoy's own `remove` first builds an index of all headers, which costs more
+ * than one pass over them.
  */
-const remove = (value: string) => removeOnMatch({ matchPattern: { case: "exact", value } });
+const removeExactHeader = (value: string) => removeOnMatch({ matchPattern: { case: "exact", value } });
 
 /**
  * Removes the headers that match a pattern. That runs for each header of each request, so the pattern must begin with
  * `^x`: RE2 then rejects most names by their first letter (docs/performance/envoy.md).
  */
-const removeMatching = (regex: `^x${string}`) => removeOnMatch(byRegex(regex));
+const removeMatching = (regex: `^x${string}`) => removeOnMatch(regexStringMatcher(regex));
 
 /**
  * Removes forwarding headers that are spelled with `_`, which many applications read as `-`. No proxy uses these
@@ -39,25 +39,25 @@ const removeUnderscored = removeMatching("^x(?:(?:-forwarded_|_forwarded[-_]).*|
 /**
  * Removes the forwarding headers, in every spelling. Envoy then sets its own `x-forwarded-for` and `x-forwarded-proto`.
  */
-const forwardingHeaders: readonly Mutation[] = [
+const removeForwardingHeaders: readonly Mutation[] = [
   removeMatching("^x[-_](?:forwarded[-_].*|real[-_]ip)"),
-  remove("forwarded"),
+  removeExactHeader("forwarded"),
 ];
 
 /** Matches the first value of a list, as its only group. */
-export const firstOfList = String.raw`^[, \t]*([^, \t]+)`;
+export const firstEntryPattern = String.raw`^[, \t]*([^, \t]+)`;
 
 /**
  * Reduces the scheme and the host to their first values, which are the client's. Some proxies append to these headers,
  * but Envoy, filters and backends expect one value. An empty result leaves a header alone.
  */
-const firstValues = ["x-forwarded-proto", "x-forwarded-host"].map((key): Mutation => {
+const keepFirstValues = ["x-forwarded-proto", "x-forwarded-host"].map((key): Mutation => {
   const list = `request.headers["${key}"]`;
-  const value = String.raw`%CEL("${key}" in request.headers && ${list}.contains(",") ? re.extract(${list}, r"${firstOfList}", r"\1") : "")%`;
+  const value = String.raw`%CEL("${key}" in request.headers && ${list}.contains(",") ? re.extract(${list}, r"${firstEntryPattern}", r"\1") : "")%`;
   return writeHeader(key, value, Append.OVERWRITE_IF_EXISTS);
 });
 
-const mutating = (mutations: readonly Mutation[]): ManagerInit => ({
+const earlyMutationSettings = (mutations: readonly Mutation[]): ManagerInit => ({
   earlyHeaderMutationExtensions: [
     {
       name: "envoy.http.early_header_mutation.header_mutation",
@@ -67,9 +67,12 @@ const mutating = (mutations: readonly Mutation[]): ManagerInit => ({
 });
 
 /** Envoy removes a client's `x-forwarded-client-cert` only in its usual spelling, so we remove this one. */
-const forgedCertificate = remove("x-forwarded-client_cert");
+const removeForgedCertHeader = removeExactHeader("x-forwarded-client_cert");
 
-export const withoutForgedCertificates: ManagerInit = mutating([removeUnderscored, forgedCertificate]);
+export const withoutForgedCertificates: ManagerInit = earlyMutationSettings([
+  removeUnderscored,
+  removeForgedCertHeader,
+]);
 
 /**
  * We set no `internal_address_config`, so that no address counts as internal. Even with an empty one, Envoy 1.40 would
@@ -81,42 +84,57 @@ export function forwardingSettings(
   isFromTrusted: boolean,
   forwardsCertificates = false,
 ): ManagerInit {
-  const forged = forwardsCertificates ? [forgedCertificate] : [];
+  const certMutations = forwardsCertificates ? [removeForgedCertHeader] : [];
   // In the mesh, forwarding headers are kept, but the client is always the calling pod. Trusting only 0.0.0.0, from
   // which no connection comes, has that effect.
-  if (trusted?.kind === "pods") return trustRanges([{ address: "0.0.0.0", prefixLength: 32 }], []);
+  if (trusted?.kind === "pods") return trustedRangeSettings([{ address: "0.0.0.0", prefixLength: 32 }], []);
   if (trusted?.kind === "hops")
     return {
       useRemoteAddress: true,
       xffNumTrustedHops: trusted.count,
-      ...mutating([removeUnderscored, ...forged, ...firstValues, ...bareAddresses(trusted.count)]),
+      ...earlyMutationSettings([
+        removeUnderscored,
+        ...certMutations,
+        ...keepFirstValues,
+        ...bareAddressMutations(trusted.count),
+      ]),
     };
   const header = trusted?.header;
   if (trusted === undefined || !isFromTrusted)
     return {
       useRemoteAddress: true,
-      ...mutating([...forwardingHeaders, ...(header ? [removeSpellings(header.name)] : [])]),
+      ...earlyMutationSettings([...removeForwardingHeaders, ...(header ? [removeHeaderVariants(header.name)] : [])]),
     };
   const ranges = withMappedRanges(trusted.ranges);
-  if (header === undefined) return trustRanges(ranges, [...forged, ...firstValues, ...bareAddresses(maxDecorated)]);
+  if (header === undefined)
+    return trustedRangeSettings(ranges, [
+      ...certMutations,
+      ...keepFirstValues,
+      ...bareAddressMutations(maxCleanedAddresses),
+    ]);
   const { name, isRequired } = header;
-  const copying = [...removeOtherSpellings(name, [name]), remove("x-forwarded-for"), copyAddress(name, isRequired)];
-  return trustRanges(ranges, [...forged, ...firstValues, bareAddress], copying);
+  const copyMutations = [
+    ...removeHeaderVariantsExcept(name, [name]),
+    removeExactHeader("x-forwarded-for"),
+    copyAddressMutation(name, isRequired),
+  ];
+  return trustedRangeSettings(ranges, [...certMutations, ...keepFirstValues, bareAddressMutation], copyMutations);
 }
 
 /**
  * How many addresses with a port or brackets we clean up in `X-Forwarded-For`. Each one adds time to every request. A
  * request with more of them is refused.
  */
-const maxDecorated = 4;
+const maxCleanedAddresses = 4;
 
-const bareAddresses = (count: number): readonly Mutation[] => Array.from({ length: count }, () => bareAddress);
+const bareAddressMutations = (count: number): readonly Mutation[] =>
+  Array.from({ length: count }, () => bareAddressMutation);
 
-/** `first` runs before any header is removed. */
-function trustRanges(
+/** Returns the settings that trust proxies in these ranges. `initialMutations` run before any header is removed. */
+function trustedRangeSettings(
   ranges: readonly AddressRange[],
   mutations: readonly Mutation[],
-  first: readonly Mutation[] = [],
+  initialMutations: readonly Mutation[] = [],
 ): ManagerInit {
   return {
     originalIpDetectionExtensions: [
@@ -129,7 +147,12 @@ function trustRanges(
       },
     ],
     // Envoy overwrites `x-envoy-external-address` only for untrusted peers, so here a client's value must be removed.
-    ...mutating([...first, removeUnderscored, remove("x-envoy-external-address"), ...mutations]),
+    ...earlyMutationSettings([
+      ...initialMutations,
+      removeUnderscored,
+      removeExactHeader("x-envoy-external-address"),
+      ...mutations,
+    ]),
   };
 }
 

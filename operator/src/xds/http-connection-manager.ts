@@ -23,21 +23,21 @@ import {
   type AccessLog,
   type ClientSettings,
   type ClientValidation,
+  defaultHttp2Windows,
   defaultIdleMs,
   type HttpConnectionManager,
-  isFastTable,
+  isFastPathTableName,
   maxHeaders,
-  usualWindows,
 } from "../core/ir/index.ts";
 import { adsConfigSource, type Init } from "../core/proto/index.ts";
 import { buildLogsOfRequests } from "./access-log.ts";
-import { refuseAmbiguous } from "./ambiguous-requests.ts";
-import { refuseUnreadable } from "./client-address.ts";
+import { ambiguousRequestFilters } from "./ambiguous-requests.ts";
+import { unreadableAddressFilters } from "./client-address.ts";
 import { ageJitter } from "./connections.ts";
 import { buildErrorPage } from "./error-page.ts";
 import { buildHttpFilters, upgradeTypes } from "./filters/index.ts";
 import { forwardingSettings, schemeSettings } from "./forwarding.ts";
-import { keepingHeaderCase, statedHttp2 } from "./http-options.ts";
+import { configuredHttp2Options, preserveHeaderCaseOptions } from "./http-options.ts";
 import { callersEntry, receiverSettings } from "./mesh/index.ts";
 import { buildRequestLogs } from "./request-logs.ts";
 import { withTracing } from "./tracing.ts";
@@ -67,7 +67,7 @@ export type ManagerOptions = {
 export function buildHttpConnectionManager(http: HttpConnectionManager, options: ManagerOptions): Message {
   const { statPrefix, routeTable, accessLog, clients = {}, isFromTrusted, isReceiver } = options;
   const maxHeadersKibibytes = clients.maxHeadersKibibytes ?? maxHeaders.kibibytes;
-  const isFast = isFastTable(routeTable);
+  const isFast = isFastPathTableName(routeTable);
   return create(HttpConnectionManagerSchema, {
     statPrefix,
     ...(options.isHttp3 && { codecType: HttpConnectionManager_CodecType.HTTP3 }),
@@ -77,8 +77,8 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
         : { case: "rds", value: { routeConfigName: routeTable, configSource: adsConfigSource() } },
     httpFilters: [
       ...(isReceiver ? [callersEntry] : []),
-      ...refuseUnreadable(clients.trustedProxies, isFromTrusted),
-      ...refuseAmbiguous(http, clients, isFast),
+      ...unreadableAddressFilters(clients.trustedProxies, isFromTrusted),
+      ...ambiguousRequestFilters(http, clients, isFast),
       ...buildHttpFilters({ ...http, accessLog, isFast }, statPrefix),
     ],
     accessLog: [
@@ -135,8 +135,8 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
       acceptHttp10: true,
       defaultHostForHttp10: clients.defaultHost ?? "",
       allowCustomMethods: clients.allowsCustomMethods === true,
-      ignoreHttp11Upgrade: optionalUpgrades,
-      ...(clients.keepsHeaderCase && keepingHeaderCase),
+      ignoreHttp11Upgrade: ignoredUpgrades,
+      ...(clients.keepsHeaderCase && preserveHeaderCaseOptions),
     },
     http2ProtocolOptions: {
       maxConcurrentStreams: 100,
@@ -144,8 +144,8 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
       // HTTP/2.
       ...(isReceiver && { allowConnect: true }),
       // An upload advances by a window in each round trip. The windows also bound what Envoy buffers for a client.
-      ...usualWindows,
-      ...statedHttp2(clients.buffers),
+      ...defaultHttp2Windows,
+      ...configuredHttp2Options(clients.buffers),
       // A larger header closes the connection. Envoy accepts values from 64 KiB, its default, to 256 KiB.
       ...(maxHeadersKibibytes > 64 && { maxHeaderFieldSizeKb: Math.min(maxHeadersKibibytes, 256) }),
     },
@@ -156,7 +156,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
  * Offers of upgrades that Envoy ignores. Clients such as Apache HttpClient send them with ordinary requests, which
  * Envoy would otherwise refuse with 403.
  */
-const optionalUpgrades = ["TLS/", "HTTP/", "h2"].map((value) => ({
+const ignoredUpgrades = ["TLS/", "HTTP/", "h2"].map((value) => ({
   matchPattern: { case: "prefix", value } as const,
   ignoreCase: true,
 }));

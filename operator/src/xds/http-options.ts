@@ -4,7 +4,7 @@ import { type Buffers, maxHeaders } from "../core/ir/index.ts";
 import { packAny } from "../core/proto/index.ts";
 
 /** The options of HTTP/2 that users have set, for clients or for a backend. */
-export const statedHttp2 = ({ http2, pings }: Buffers = {}) => ({
+export const configuredHttp2Options = ({ http2, pings }: Buffers = {}) => ({
   ...http2,
   ...(pings && {
     connectionKeepalive: { interval: durationFromMs(pings.intervalMs), timeout: durationFromMs(pings.timeoutMs) },
@@ -12,30 +12,31 @@ export const statedHttp2 = ({ http2, pings }: Buffers = {}) => ({
 });
 
 /** Envoy's limit of concurrent streams on a connection to a backend. */
-const usualStreams = 1024;
+const defaultMaxStreams = 1024;
 
 /**
  * The options for a backend. Clients share its connection, and each one that stops reading keeps a stream's worth of the
  * connection's window. Envoy renews that window only when half of it is read, so all streams must fit into the other half.
  */
-export function backendHttp2(buffers: Buffers = {}) {
+export function backendHttp2Options(buffers: Buffers = {}) {
   // Envoy's default lets each stream of a slow client buffer megabytes.
-  const { initialStreamWindowSize = 512 * 1024, initialConnectionWindowSize: stated } = buffers.http2 ?? {};
+  const { initialStreamWindowSize = 512 * 1024, initialConnectionWindowSize: configuredWindow } = buffers.http2 ?? {};
   const initialConnectionWindowSize = 2 ** 30;
-  const fitting = Math.max(1, Math.floor(initialConnectionWindowSize / 2 / initialStreamWindowSize));
+  const streamsThatFit = Math.max(1, Math.floor(initialConnectionWindowSize / 2 / initialStreamWindowSize));
   return {
     initialStreamWindowSize,
     initialConnectionWindowSize,
-    ...(stated === undefined && fitting < usualStreams && { maxConcurrentStreams: fitting }),
+    ...(configuredWindow === undefined &&
+      streamsThatFit < defaultMaxStreams && { maxConcurrentStreams: streamsThatFit }),
     // The limit is raised, because a header beyond it closes the connection, which also carries the requests of other
     // clients.
     maxHeaderFieldSizeKb: maxHeaders.kibibytes,
-    ...statedHttp2(buffers),
+    ...configuredHttp2Options(buffers),
   };
 }
 
 /** Options of HTTP/1 with which Envoy remembers the spelling of the headers that it receives. */
-export const keepingHeaderCase = {
+export const preserveHeaderCaseOptions = {
   headerKeyFormat: {
     headerFormat: {
       case: "statefulFormatter",

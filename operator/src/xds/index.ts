@@ -1,17 +1,23 @@
-export { firstOfList } from "./forwarding.ts";
-export { decoratedAddress, lastBeforePort, lastOfList, missingAddress, unreadableAddress } from "./client-address.ts";
-export { escapedDotsFilter, lowerCaseMethodFilter } from "./ambiguous-requests.ts";
+export { firstEntryPattern } from "./forwarding.ts";
+export {
+  decoratedAddressPattern,
+  lastEntryPattern,
+  lastEntryWithPortPattern,
+  missingAddress,
+  unreadableAddressFilterName,
+} from "./client-address.ts";
+export { escapedDotsFilterName, lowerCaseMethodFilterName } from "./ambiguous-requests.ts";
 export { type AdsIdentity, adsIdentityFiles } from "./ads-identity.ts";
 export { type BootstrapOptions, buildBootstrap, type SocketLocation } from "./bootstrap.ts";
 export { buildSecret } from "./secret.ts";
 export {
-  addingPods,
   buildAmendments,
   callersFilter,
-  callerText,
   type CapturePoint,
-  receivedMark,
-  withPods,
+  podCelMapEntry,
+  podMatcherAdaptation,
+  receivedFirewallMark,
+  withPodChainMatcher,
 } from "./mesh/index.ts";
 export { adaptationsForRelease } from "./earlier-envoys.ts";
 export { buildDrainingTable } from "./draining-table.ts";
@@ -31,31 +37,37 @@ export {
 } from "./resource.ts";
 export type { ExtensionProblem, ExtensionSpec, ExtensionResult as ExtensionCheck } from "../core/ir/index.ts";
 export {
-  backstopFilter,
+  authnExceptContainer,
+  backstopFilterName,
   buildRequestFilter,
-  dotSegments,
-  dotSegmentsFilter,
+  dotSegmentMatchers,
+  dotSegmentsFilterName,
   filtersOfRoute,
   filtersOfRule,
-  firstGates,
   matchesExceptions,
-  withFewClients,
+  shrinkClientTable,
 } from "./filters/index.ts";
 export {
-  ambiguousPathRoute,
+  ambiguousPathRouteName,
   buildMatch,
+  buildPlannedRoute,
   buildRouteTable,
-  buildStep,
   buildVirtualHost,
-  isForUploads,
+  isUploadRouteMatch,
 } from "./route/index.ts";
 export { dumpByType, staticConfig } from "./static-config.ts";
 export { createXdsTables, type XdsTables } from "./tables.ts";
-export { parentDecision } from "./sampler.ts";
-export { asInPart, keyModuleFiles, scopeCollections } from "./split/index.ts";
-export { refusingSuffix } from "./listener-chains.ts";
-export { buildDryHost, buildDryStage, buildDryTable, type DryRun } from "./dry-run.ts";
-export { buildDryCluster, buildDryListener, dryRunName, dryRunsOfChains, type SecretMaterial } from "./dry-tls.ts";
+export { traceparentMutationName } from "./sampler.ts";
+export { keyModuleFiles, prepareHostForPart, scopeCollections } from "./split/index.ts";
+export { refusedChainSuffix } from "./listener-chains.ts";
+export { buildDryRunHost, buildDryRunStage, buildDryRunTable, type DryRun } from "./dry-run.ts";
+export {
+  buildDryRunCluster,
+  buildDryRunListener,
+  createChainDryRunBuilder,
+  dryRunName,
+  type SecretMaterial,
+} from "./dry-tls.ts";
 export { credentialsOfCollectors } from "./filter-resources.ts";
 export { trustBundleName } from "./trust-bundle.ts";
-export { echoedMethods, isByPath, skipsCredential } from "./upstream-filters/index.ts";
+export { echoedMethods, isPathException, skipsCredential } from "./upstream-filters/index.ts";

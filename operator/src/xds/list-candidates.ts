@@ -10,13 +10,13 @@ export function createListCandidates(
   graph: Graph,
   hosts: Table<HostBuild & { readonly table: RouteTable }>,
 ): (routeTable: string) => readonly ListCandidate[] {
-  const offering = graph.index("xds hosts by list", hosts, ({ encoded, table }, key) =>
+  const hostsByList = graph.index("xds hosts by list", hosts, ({ encoded, table }, key) =>
     (table.discovery === "vhds" ? (encoded?.offers ?? []) : []).map(
       (offer) => `${keyOfOffer(offer)} ${parseVirtualHostKey(key).routeTable}`,
     ),
   );
   const candidates = graph.map("xds shared lists", {
-    from: offering,
+    from: hostsByList,
     compute: (keys, list) => {
       const [first = ""] = keys;
       const offer = hosts.get(first)?.encoded?.offers?.find((each) => list.startsWith(`${keyOfOffer(each)} `));

@@ -23,7 +23,7 @@ export type ListenerChain = FilterChain & {
 };
 
 /** HTTP chains appear twice if some proxies are trusted by address, and so do chains with address lists. */
-export function chainsOf({ filterChains, clients }: Listener): readonly ListenerChain[] {
+export function expandFilterChains({ filterChains, clients }: Listener): readonly ListenerChain[] {
   const hasTrusted = trustedRanges(clients).length > 0;
   return filterChains.flatMap((chain): readonly ListenerChain[] =>
     chain.http && hasTrusted
@@ -33,7 +33,7 @@ export function chainsOf({ filterChains, clients }: Listener): readonly Listener
 }
 
 /** Ends the name of a chain for refused clients. */
-export const refusingSuffix = " for refused clients";
+export const refusedChainSuffix = " for refused clients";
 
 function splitByAddress(chain: FilterChain): readonly ListenerChain[] {
   const { name, serverNames, tcp, tls, passthrough } = chain;
@@ -41,15 +41,15 @@ function splitByAddress(chain: FilterChain): readonly ListenerChain[] {
   const { admitted, refused, version: listsVersion } = rangeVerdictsOf(tcp.addressLists);
   if (refused.length === 0) return [chain];
   // It closes a TLS connection before the handshake.
-  const refusing = {
-    name: name + refusingSuffix,
+  const refusingChain = {
+    name: name + refusedChainSuffix,
     serverNames,
     ...((tls ?? passthrough) && { passthrough: true as const }),
   };
-  if (admitted.length === 0) return [refusing];
+  if (admitted.length === 0) return [refusingChain];
   return [
     { ...chain, sources: admitted, listsVersion },
-    { ...refusing, sources: refused, refuses: true },
+    { ...refusingChain, sources: refused, refuses: true },
   ];
 }
 

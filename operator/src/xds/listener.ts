@@ -10,20 +10,20 @@ import { type ChainBuild, chainMatchesOf, isEncrypted } from "./filter-chain.ts"
 import { type Init, packAny, typeUrl } from "../core/proto/index.ts";
 import { captureSettings, receiverListenerSettings } from "./mesh/index.ts";
 import { tcpKeepalive } from "./connections.ts";
-import { chainsOf } from "./listener-chains.ts";
+import { expandFilterChains } from "./listener-chains.ts";
 import { proxyProtocol } from "./proxy-protocol.ts";
 import {
-  encodedBody,
   type EncodedResource,
   encodeResource,
   type ProblemDetail,
   type ResourceBuild,
   resourceBuildOf,
+  resourceFromBytes,
   type XdsProblem,
 } from "./resource.ts";
-import { keyModuleError } from "./split/index.ts";
+import { keyModuleErrorPattern } from "./split/index.ts";
 import { typedFilter } from "./typed-config.ts";
-import { buildUdpListener, overQuic } from "./udp-listener.ts";
+import { buildUdpListener, quicListenerSettings } from "./udp-listener.ts";
 
 /**
  * Assembles a listener from its encoded filter chains. Nothing outside a chain depends on its content, so Envoy
@@ -31,10 +31,10 @@ import { buildUdpListener, overQuic } from "./udp-listener.ts";
  */
 export function buildListener(listener: Listener, chainOf: (name: string) => ChainBuild | undefined): ResourceBuild {
   if (listener.udp !== undefined) return resourceBuildOf(ListenerSchema, buildUdpListener(listener, listener.udp));
-  const { chains, problems } = fittingChains(listener, chainOf);
+  const { chains, problems } = selectValidChains(listener, chainOf);
   if (chains.length === 0) return { encoded: undefined, problems };
   const hasTls = listener.receives !== undefined || listener.filterChains.some(isEncrypted);
-  const head = encodeResource(ListenerSchema, {
+  const baseListener = encodeResource(ListenerSchema, {
     name: listener.name,
     statPrefix: listener.name,
     address: boundAddress(listener.bind),
@@ -45,13 +45,13 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
     ...(!isHandedOver(listener) && !listener.quic && tcpOptions(listener)),
     ...captureSettings(listener),
     ...receiverListenerSettings(listener),
-    ...(listener.quic && overQuic(listener)),
+    ...(listener.quic && quicListenerSettings(listener)),
   });
-  return { encoded: inBothForms(head, chains), problems };
+  return { encoded: encodeListenerVariants(baseListener, chains), problems };
 }
 
 /** Accepted connections inherit this option from the listener's socket. */
-const unsentLimit = {
+const notSentLowatOption = {
   description: "TCP_NOTSENT_LOWAT",
   level: 6n,
   name: 25n,
@@ -61,26 +61,30 @@ const unsentLimit = {
 const tcpOptions = ({ clients = {} }: Listener): Init<typeof ListenerSchema> => ({
   tcpKeepalive: tcpKeepalive(clients.keepaliveMs),
   // The numbers are those of Linux, and in standalone mode Envoy runs on the same system as we do.
-  socketOptions: clients.limitsUnsentData && process.platform === "linux" ? [unsentLimit] : [],
+  socketOptions: clients.limitsUnsentData && process.platform === "linux" ? [notSentLowatOption] : [],
 });
 
 type Chain = { readonly encoded: EncodedResource; readonly split: EncodedResource | undefined };
 
 /**
- * The listener with whole route tables. If some are split, there is a second, preferred form for Envoys that can load
- * the module which computes the key of a part.
+ * The listener with whole route tables. If some are split, there is a second, preferred variant for Envoys that can
+ * load the module which computes the key of a part.
  */
-function inBothForms(head: EncodedResource, chains: readonly Chain[]): EncodedResource {
-  const whole = withChains(
-    head,
+function encodeListenerVariants(baseListener: EncodedResource, chains: readonly Chain[]): EncodedResource {
+  const unsplitVariant = withChains(
+    baseListener,
     chains.map(({ encoded }) => encoded),
   );
-  if (!chains.some(({ split }) => split)) return whole;
+  if (!chains.some(({ split }) => split)) return unsplitVariant;
   const { version, body } = withChains(
-    head,
+    baseListener,
     chains.map(({ encoded, split }) => split ?? encoded),
   );
-  return { ...whole, version: `${whole.version}-${version}`, preferred: { version, body, cannotLoad: keyModuleError } };
+  return {
+    ...unsplitVariant,
+    version: `${unsplitVariant.version}-${version}`,
+    preferred: { version, body, cannotLoad: keyModuleErrorPattern },
+  };
 }
 
 const isHandedOver = ({ captures, receives }: Listener): boolean => (captures ?? receives) !== undefined;
@@ -92,16 +96,16 @@ const filterChainsField = ListenerSchema.field.filterChains.number;
  * Appends the encoded chains to the encoded listener, copying each once. A single `BinaryWriter` for all would copy
  * megabytes again each time it grows.
  */
-function withChains(head: EncodedResource, chains: readonly EncodedResource[]): EncodedResource {
+function withChains(baseListener: EncodedResource, chains: readonly EncodedResource[]): EncodedResource {
   const writer = new BinaryWriter();
   const fields = chains.flatMap(({ body }) => [
     writer.tag(filterChainsField, WireType.LengthDelimited).uint32(body.length).finish(),
     body,
   ]);
-  return encodedBody(typeUrl(ListenerSchema), Buffer.concat([head.body, ...fields]));
+  return resourceFromBytes(typeUrl(ListenerSchema), Buffer.concat([baseListener.body, ...fields]));
 }
 
-function aboutListener({ proxy, name }: Listener) {
+function listenerProblemFields({ proxy, name }: Listener) {
   return { type: "listener", resource: name, proxy, origin: parseConfigurationKey(proxy) } as const;
 }
 
@@ -115,39 +119,39 @@ const tlsInspector = (listener: Listener): Init<typeof ListenerFilterSchema> =>
   );
 
 /** Omits invalid chains: a single one would make Envoy reject the whole listener. */
-function fittingChains(
+function selectValidChains(
   listener: Listener,
   chainOf: (name: string) => ChainBuild | undefined,
 ): { readonly chains: readonly Chain[]; readonly problems: readonly XdsProblem[] } {
   const chains: Chain[] = [];
   const problems: XdsProblem[] = [];
-  const taken = new Set<string>();
-  for (const chain of chainsOf(listener)) {
+  const usedMatches = new Set<string>();
+  for (const chain of expandFilterChains(listener)) {
     const { encoded, split, violations = [] } = chainOf(chain.name) ?? {};
     // The mesh's listeners select a chain by its name, with a matcher, so only the names must differ.
     const matches = isHandedOver(listener) ? [chain.name] : chainMatchesOf(chain);
-    const twice = matches.filter((match) => taken.has(match)).slice(0, 1);
-    const wrong = [...twice.map(takenAlready), ...violations];
-    if (encoded === undefined || wrong.length > 0) {
+    const duplicates = matches.filter((match) => usedMatches.has(match)).slice(0, 1);
+    const chainProblems = [...duplicates.map(duplicateMatchDetail), ...violations];
+    if (encoded === undefined || chainProblems.length > 0) {
       // The copy for trusted proxies has the same problems, so report them once.
-      if (chain.isFromTrusted !== true) problems.push(leftOut(listener, chain, wrong));
+      if (chain.isFromTrusted !== true) problems.push(omittedChainProblem(listener, chain, chainProblems));
       continue;
     }
-    for (const match of matches) taken.add(match);
+    for (const match of matches) usedMatches.add(match);
     chains.push({ encoded, split });
   }
   return { chains, problems };
 }
 
-const takenAlready = (match: string): ProblemDetail => ({
+const duplicateMatchDetail = (match: string): ProblemDetail => ({
   path: "filter_chain_match",
   message: `another filter chain takes ${match} already`,
 });
 
-function leftOut(listener: Listener, { name }: FilterChain, details: readonly ProblemDetail[]): XdsProblem {
-  const within = ({ path, message }: ProblemDetail) => ({
+function omittedChainProblem(listener: Listener, { name }: FilterChain, details: readonly ProblemDetail[]): XdsProblem {
+  const prefixFieldPath = ({ path, message }: ProblemDetail) => ({
     path: `filter_chains[${JSON.stringify(name)}]${path === "" ? "" : `.${path}`}`,
     message,
   });
-  return { ...aboutListener(listener), effect: "left-out", violations: details.map(within) };
+  return { ...listenerProblemFields(listener), effect: "left-out", violations: details.map(prefixFieldPath) };
 }

@@ -7,7 +7,7 @@ import {
 import { ExpressionFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/access_loggers/filters/cel/v3/cel_pb";
 import type { AccessLog } from "../core/ir/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
-import { cookiesAsideHeader } from "../filters/index.ts";
+import { savedCookiesHeader } from "../filters/index.ts";
 import { typedFilter } from "./typed-config.ts";
 
 type LogFilter = Init<typeof AccessLogFilterSchema>;
@@ -18,7 +18,7 @@ export const statusAtLeast = (status: number): LogFilter => ({
   filterSpecifier: { case: "statusCodeFilter", value: atLeast(status) },
 });
 
-export const byHeader = (name: string, how: "prefix" | "contains", value: string): LogFilter => ({
+export const headerLogFilter = (name: string, how: "prefix" | "contains", value: string): LogFilter => ({
   filterSpecifier: {
     case: "headerFilter",
     value: {
@@ -28,7 +28,7 @@ export const byHeader = (name: string, how: "prefix" | "contains", value: string
 });
 
 /** Matches if an expression in CEL is true. One that fails does not match. */
-export const byExpression = (expression: string): LogFilter => ({
+export const celLogFilter = (expression: string): LogFilter => ({
   filterSpecifier: {
     case: "extensionFilter",
     value: typedFilter("envoy.access_loggers.extension_filters.cel", packAny(ExpressionFilterSchema, { expression })),
@@ -36,16 +36,16 @@ export const byExpression = (expression: string): LogFilter => ({
 });
 
 /** Envoy's combinations need two filters or more. */
-const combining =
+const combineFilters =
   (how: "andFilter" | "orFilter") =>
   (filters: LogFilter[]): LogFilter =>
     (filters.length === 1 ? filters[0] : undefined) ?? { filterSpecifier: { case: how, value: { filters } } };
 
-export const allLogFilters: (filters: LogFilter[]) => LogFilter = combining("andFilter");
-const anyOf = combining("orFilter");
+export const allLogFilters: (filters: LogFilter[]) => LogFilter = combineFilters("andFilter");
+const anyOf = combineFilters("orFilter");
 
 /** Without `flags`, any flag matches. */
-const byFlags = (...flags: string[]): LogFilter => ({
+const responseFlagFilter = (...flags: string[]): LogFilter => ({
   filterSpecifier: { case: "responseFlagFilter", value: { flags } },
 });
 
@@ -54,7 +54,7 @@ const byFlags = (...flags: string[]): LogFilter => ({
  * as UNKNOWN for 200.
  */
 const failedCall = allLogFilters([
-  byHeader("content-type", "prefix", "application/grpc"),
+  headerLogFilter("content-type", "prefix", "application/grpc"),
   { filterSpecifier: { case: "grpcStatusFilter", value: { statuses: [GrpcStatusFilter_Status.OK], exclude: true } } },
 ]);
 
@@ -62,26 +62,26 @@ const failedCall = allLogFilters([
  * Matches the responses that began with a good status, and that a timeout or the backend then cut off. The cheap test
  * comes first.
  */
-export const cutResponse: LogFilter = allLogFilters([
-  byFlags("UT", "UMSDR", "SI", "UC", "UR", "LR", "UPE", "OM"),
-  byExpression("response.code >= 200 && response.code < 400 && !('grpc-status' in response.headers)"),
+export const truncatedResponseFilter: LogFilter = allLogFilters([
+  responseFlagFilter("UT", "UMSDR", "SI", "UC", "UR", "LR", "UPE", "OM"),
+  celLogFilter("response.code >= 200 && response.code < 400 && !('grpc-status' in response.headers)"),
 ]);
 
 /**
  * Matches the connections whose TLS handshake failed, or that no filter chain took. Envoy reports the socket's errors,
  * such as a reset, in the same way as those of TLS, and also long after the handshake.
  */
-export const failedHandshake: LogFilter = anyOf([
-  byFlags("NR"),
-  byExpression(
+export const failedHandshakeFilter: LogFilter = anyOf([
+  responseFlagFilter("NR"),
+  celLogFilter(
     "connection.transport_failure_reason != '' && !connection.transport_failure_reason.contains('system library')",
   ),
 ]);
 
-const byCookiesAside = (isPresent: boolean): LogFilter => ({
+const cookiesAsideHeaderFilter = (isPresent: boolean): LogFilter => ({
   filterSpecifier: {
     case: "headerFilter",
-    value: { header: { name: cookiesAsideHeader, headerMatchSpecifier: { case: "presentMatch", value: isPresent } } },
+    value: { header: { name: savedCookiesHeader, headerMatchSpecifier: { case: "presentMatch", value: isPresent } } },
   },
 });
 
@@ -96,10 +96,10 @@ const below400: LogFilter = {
  * Matches all requests that `oauth2` has refused. The status alone would not tell, since gRPC gets 200 and filters can
  * change it. But such a request still has the header that is set before `oauth2` and removed after it.
  */
-export const maybeAtLogin: LogFilter = anyOf([statusAtLeast(400), byCookiesAside(true)]);
+export const maybeOauthRefusalFilter: LogFilter = anyOf([statusAtLeast(400), cookiesAsideHeaderFilter(true)]);
 
 /** Matches all other requests. */
-export const pastLogins: LogFilter = allLogFilters([below400, byCookiesAside(false)]);
+export const notOauthRefusalFilter: LogFilter = allLogFilters([below400, cookiesAsideHeaderFilter(false)]);
 
 /** The threshold is capped, because Envoy's field has 32 bits. */
 const slowerThan = (ms: number): LogFilter => ({
@@ -107,28 +107,28 @@ const slowerThan = (ms: number): LogFilter => ({
 });
 
 /** By default Envoy would sample by the request's ID, with which a client could stay out of the log. */
-const sample = (numerator: number): LogFilter => ({
+const samplingFilter = (numerator: number): LogFilter => ({
   filterSpecifier: {
     case: "runtimeFilter",
     value: { runtimeKey: "gatewright.log_sample", percentSampled: { numerator }, useIndependentRandomness: true },
   },
 });
 
-const isOfRoutes = (prefixes: readonly string[]): string =>
+const routeNamePrefixCel = (prefixes: readonly string[]): string =>
   prefixes.map((prefix) => `xds.route_name.startsWith(${JSON.stringify(prefix)})`).join(" || ");
 
 /** Undefined if the log has all requests. */
 export function buildLogFilter({ only = {}, exceptRoutes }: AccessLog): LogFilter | undefined {
   const { errors, slowerThanMs, percent, routes } = only;
-  const selecting = [
-    ...(errors ? [statusAtLeast(400), byFlags(), failedCall] : []),
+  const selectors = [
+    ...(errors ? [statusAtLeast(400), responseFlagFilter(), failedCall] : []),
     ...(slowerThanMs === undefined ? [] : [slowerThan(slowerThanMs)]),
-    ...(percent === undefined ? [] : [sample(percent)]),
-    ...(routes ? [byExpression(isOfRoutes(routes))] : []),
+    ...(percent === undefined ? [] : [samplingFilter(percent)]),
+    ...(routes ? [celLogFilter(routeNamePrefixCel(routes))] : []),
   ];
   const conditions = [
-    ...(selecting.length > 0 ? [anyOf(selecting)] : []),
-    ...(exceptRoutes ? [byExpression(`!has(xds.route_name) || !(${isOfRoutes(exceptRoutes)})`)] : []),
+    ...(selectors.length > 0 ? [anyOf(selectors)] : []),
+    ...(exceptRoutes ? [celLogFilter(`!has(xds.route_name) || !(${routeNamePrefixCel(exceptRoutes)})`)] : []),
   ];
   return conditions.length === 0 ? undefined : allLogFilters(conditions);
 }

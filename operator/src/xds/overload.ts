@@ -33,14 +33,14 @@ export type OverloadOptions = {
 const connectionMonitor = "envoy.resource_monitors.global_downstream_max_connections";
 const cgroupMonitor = "envoy.resource_monitors.cgroup_memory";
 
-const above = (name: string, value: number) =>
+const thresholdTrigger = (name: string, value: number) =>
   ({ name, triggerOneof: { case: "threshold", value: { value } } }) as const;
 
-const between = (name: string, scalingThreshold: number, saturationThreshold: number) =>
+const scaledTrigger = (name: string, scalingThreshold: number, saturationThreshold: number) =>
   ({ name, triggerOneof: { case: "scaled", value: { scalingThreshold, saturationThreshold } } }) as const;
 
 /** Shortens the timeouts as the pressure grows, down to `ms`. So those who have been silent longest go first. */
-const shortening = (ms: number, ...timers: readonly Timer[]) =>
+const scaleTimersConfig = (ms: number, ...timers: readonly Timer[]) =>
   packAny(ScaleTimersOverloadActionConfigSchema, {
     timerScaleFactors: timers.map(
       (timer) => ({ timer, overloadAdjust: { case: "minTimeout", value: durationFromMs(ms) } }) as const,
@@ -62,7 +62,7 @@ export function buildOverloadManager({
     config: { maxHeapSizeBytes: BigInt(maxHeapBytes) },
   };
   // A trigger ends at 100 % of its monitor. With this one, a step can go beyond the heap's limit.
-  const withReserve = {
+  const heapWithReserve = {
     name: "heap_and_reserve",
     share: heapShare,
     config: { maxHeapSizeBytes: BigInt(Math.floor(maxHeapBytes / heapShare)) },
@@ -75,24 +75,26 @@ export function buildOverloadManager({
       maxHeapSizeBytesRuntime: { runtimeKey: limit.runtimeKey, defaultValue: BigInt(Number.MAX_SAFE_INTEGER) },
     },
   }));
-  const [heaps, reserves] = [
+  const [heapMonitors, reserveMonitors] = [
     [heap, ...container],
-    [withReserve, ...container],
+    [heapWithReserve, ...container],
   ];
-  const heapAbove = (level: number) => heaps.map(({ name, share }) => above(name, level * share));
+  const heapAbove = (level: number) => heapMonitors.map(({ name, share }) => thresholdTrigger(name, level * share));
   const heapBetween = (from: number, to: number) =>
-    heaps.map(({ name, share }) => between(name, from * share, to * share));
+    heapMonitors.map(({ name, share }) => scaledTrigger(name, from * share, to * share));
   // Returning 503 frees no socket, and a closed socket keeps its unsent data for a while. So the cgroup triggers no 503.
   const cgroups = watchesCgroup ? [cgroupMonitor] : [];
-  const cgroupAbove = (level: number) => cgroups.map((name) => above(name, level));
-  const cgroupBetween = (from: number, to: number) => cgroups.map((name) => between(name, from, to));
+  const cgroupAbove = (level: number) => cgroups.map((name) => thresholdTrigger(name, level));
+  const cgroupBetween = (from: number, to: number) => cgroups.map((name) => scaledTrigger(name, from, to));
   return {
     // A worker resets at most 50 streams in each interval, and that must keep up with the streams that it starts.
     refreshInterval: durationFromMs(20),
     resourceMonitors: [
       typedFilter(connectionMonitor, connections),
       ...cgroups.map((name) => typedFilter(name, packAny(CgroupMemoryConfigSchema, {}))),
-      ...[withReserve, ...heaps].map(({ name, config }) => typedFilter(name, packAny(FixedHeapConfigSchema, config))),
+      ...[heapWithReserve, ...heapMonitors].map(({ name, config }) =>
+        typedFilter(name, packAny(FixedHeapConfigSchema, config)),
+      ),
     ],
     actions: [
       // The cgroup counts free heap until Envoy returns it.
@@ -102,19 +104,22 @@ export function buildOverloadManager({
       // Envoy resets streams only when the level of this action changes, so its scale ends with the container's memory.
       {
         name: "envoy.overload_actions.reset_high_memory_stream",
-        triggers: [...reserves.map(({ name, share }) => between(name, 0.7 * share, 1)), ...cgroupBetween(0.7, 1)],
+        triggers: [
+          ...reserveMonitors.map(({ name, share }) => scaledTrigger(name, 0.7 * share, 1)),
+          ...cgroupBetween(0.7, 1),
+        ],
       },
       // An HTTP/2 connection needs some seconds to close, and more arrive meanwhile. So this scale is short.
       {
         name: "gatewright.close_idle_connections",
-        triggers: [...heapBetween(0.7, 0.71), ...cgroupBetween(0.8, 0.81), between(connectionMonitor, 0.8, 0.9)],
-        typedConfig: shortening(2_000, Timer.HTTP_DOWNSTREAM_CONNECTION_IDLE),
+        triggers: [...heapBetween(0.7, 0.71), ...cgroupBetween(0.8, 0.81), scaledTrigger(connectionMonitor, 0.8, 0.9)],
+        typedConfig: scaleTimersConfig(2_000, Timer.HTTP_DOWNSTREAM_CONNECTION_IDLE),
       },
       // Envoy cannot tell what a stream of HTTP/1.1 or HTTP/3 holds, only that it makes no progress.
       {
         name: "gatewright.end_idle_streams",
         triggers: [...heapBetween(0.8, 0.85), ...cgroupBetween(0.8, 0.85)],
-        typedConfig: shortening(5_000, Timer.HTTP_DOWNSTREAM_STREAM_IDLE, Timer.HTTP_DOWNSTREAM_STREAM_FLUSH),
+        typedConfig: scaleTimersConfig(5_000, Timer.HTTP_DOWNSTREAM_STREAM_IDLE, Timer.HTTP_DOWNSTREAM_STREAM_FLUSH),
       },
       // The timeouts above need seconds to free memory, in which a crowd could take the heap to the 503. So new
       // connections wait in the kernel's backlog meanwhile. Nothing else bounds those of TCPRoutes and TLSRoutes.

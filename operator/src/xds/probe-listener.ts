@@ -19,10 +19,10 @@ import { proxyProtocol } from "./proxy-protocol.ts";
 import { typedFilter } from "./typed-config.ts";
 
 const adminCluster = "gatewright-admin";
-const name = "gatewright-probes";
+const probeListenerName = "gatewright-probes";
 
 /** The only paths of the admin interface that are public. */
-const openPaths = ["/ready", "/stats/prometheus"];
+const publicAdminPaths = ["/ready", "/stats/prometheus"];
 
 /**
  * The admin path that starts draining. From then on, each response asks its client to reconnect, and `health_check`
@@ -38,7 +38,7 @@ const drainPath = ({ path }: DrainHook): string => `/healthcheck/fail?${encodeUR
  * has a cluster for that interface.
  */
 export const adminPaths = (drain: DrainHook | undefined): Init<typeof StringMatcherSchema>[] => [
-  ...openPaths.map((path) => ({ matchPattern: { case: "prefix", value: path } }) as const),
+  ...publicAdminPaths.map((path) => ({ matchPattern: { case: "prefix", value: path } }) as const),
   ...(drain === undefined ? [] : [{ matchPattern: { case: "exact", value: drainPath(drain) } } as const]),
 ];
 
@@ -53,7 +53,7 @@ export type DrainHook = {
 const luaFilter = "envoy.filters.http.lua";
 const faultFilter = "envoy.filters.http.fault";
 
-const beginToDrain = (hook: DrainHook): string => `
+const startDrainScript = (hook: DrainHook): string => `
 function envoy_on_request(handle)
   local headers = {[":method"] = "POST", [":path"] = "${drainPath(hook)}", [":authority"] = "admin"}
   handle:httpCall("${adminCluster}", headers, "", 1000)
@@ -64,7 +64,7 @@ end
  * A script that keeps a draining Envoy ready, because kube-proxy falls back to terminating pods only while they are
  * ready.
  */
-const stayReady = `
+const stayReadyScript = `
 function envoy_on_response(handle)
   local body = handle:body(true)
   if body:getBytes(0, body:length()) == "DRAINING\\n" then
@@ -73,7 +73,7 @@ function envoy_on_response(handle)
 end
 `;
 
-const script = (source: string) => ({
+const luaRouteConfig = (source: string) => ({
   [luaFilter]: packAny(LuaPerRouteSchema, { override: { case: "sourceCode", value: inlineSource(source) } }),
 });
 
@@ -83,7 +83,7 @@ function drainRoute(hook: DrainHook): Init<typeof RouteSchema> {
     match: { pathSpecifier: { case: "path", value: path } },
     action: { case: "directResponse", value: { status: 200 } },
     typedPerFilterConfig: {
-      ...script(beginToDrain(hook)),
+      ...luaRouteConfig(startDrainScript(hook)),
       [faultFilter]: packAny(HTTPFaultSchema, {
         delay: {
           faultDelaySecifier: { case: "fixedDelay", value: durationFromMs(seconds * 1_000) },
@@ -115,21 +115,21 @@ export function probeListener(
   const route = (path: string): Init<typeof RouteSchema> => ({
     match: { pathSpecifier: { case: "path", value: path } },
     action: { case: "route", value: { clusterSpecifier: { case: "cluster", value: adminCluster } } },
-    ...(drain !== undefined && path === "/ready" && { typedPerFilterConfig: script(stayReady) }),
+    ...(drain !== undefined && path === "/ready" && { typedPerFilterConfig: luaRouteConfig(stayReadyScript) }),
   });
   const manager = packAny(HttpConnectionManagerSchema, {
-    statPrefix: name,
+    statPrefix: probeListenerName,
     // The admin interface does not use request IDs.
     generateRequestId: false,
     routeSpecifier: {
       case: "routeConfig",
       value: {
-        name,
+        name: probeListenerName,
         virtualHosts: [
           {
-            name,
+            name: probeListenerName,
             domains: ["*"],
-            routes: [...openPaths.map(route), ...(drain === undefined ? [] : [drainRoute(drain)])],
+            routes: [...publicAdminPaths.map(route), ...(drain === undefined ? [] : [drainRoute(drain)])],
           },
         ],
       },
@@ -142,7 +142,7 @@ export function probeListener(
     ],
   });
   return {
-    name,
+    name: probeListenerName,
     // Binds "::" only in a pod with IPv6, because that address cannot be bound if IPv6 is disabled.
     address: boundAddress(
       isIPv6 && address === undefined

@@ -16,23 +16,23 @@ import { fromJson, type JsonObject } from "@bufbuild/protobuf";
 import { type Bootstrap, BootstrapSchema } from "@gatewright/crd-types/proto/envoy/config/bootstrap/v3/bootstrap_pb";
 import { Cluster_LbPolicy, ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { protoRegistry } from "../core/proto/index.ts";
-import { luaFiles, type NamedFilter, providerCalls, type TokenCluster } from "../filters/index.ts";
-import { aggregate } from "./cluster.ts";
+import { luaFiles, type NamedFilter, providerCallsListenerName, type TokenCluster } from "../filters/index.ts";
+import { aggregateClusterType } from "./cluster.ts";
 import { type EncodedResource, encodeResource } from "./resource.ts";
-import { speakingHttp } from "./typed-config.ts";
-import { chainOf } from "./upstream-filters/index.ts";
+import { packHttpProtocolOptions } from "./typed-config.ts";
+import { withUpstreamCodec } from "./upstream-filters/index.ts";
 
-const typed = (type: string, fields: JsonObject = {}): JsonObject => ({
+const typedConfigJson = (type: string, fields: JsonObject = {}): JsonObject => ({
   "@type": `type.googleapis.com/envoy.${type}`,
   ...fields,
 });
 
-const filter = (name: string, type: string, fields?: JsonObject): JsonObject => ({
+const httpFilterJson = (name: string, type: string, fields?: JsonObject): JsonObject => ({
   name,
-  typed_config: typed(`extensions.filters.http.${type}`, fields),
+  typed_config: typedConfigJson(`extensions.filters.http.${type}`, fields),
 });
 
-const isStep = (exact: string) => ({ name: "x-step", string_match: { exact } });
+const stepHeaderMatcher = (exact: string) => ({ name: "x-step", string_match: { exact } });
 
 /**
  * A route of the listener. The script handles each call, so the route's own action applies only if the script fails. It
@@ -44,26 +44,26 @@ const route = (headers: JsonObject[], configs: JsonObject = {}) => ({
   typed_per_filter_config: configs,
 });
 
-const always = { default_value: { numerator: 100 } };
+const allRequests = { default_value: { numerator: 100 } };
 
 const routes = [
   route([{ name: "x-missed", present_match: true }], {
-    cache: typed("config.route.v3.FilterConfig", { disabled: true }),
+    cache: typedConfigJson("config.route.v3.FilterConfig", { disabled: true }),
   }),
   // A client can cause a token refresh with any made-up cookie, and each holds a slot of the cache and a timer. This
   // limit bounds both. Calls over the limit still go to the provider, but their responses are not shared.
-  route([isStep("redeem")], {
-    limit: typed("extensions.filters.http.local_ratelimit.v3.LocalRateLimit", {
-      stat_prefix: providerCalls,
+  route([stepHeaderMatcher("redeem")], {
+    limit: typedConfigJson("extensions.filters.http.local_ratelimit.v3.LocalRateLimit", {
+      stat_prefix: providerCallsListenerName,
       token_bucket: { max_tokens: 1_000, tokens_per_fill: 50, fill_interval: "1s" },
-      filter_enabled: always,
-      filter_enforced: always,
+      filter_enabled: allRequests,
+      filter_enforced: allRequests,
     }),
   }),
   route([]),
 ];
 
-const files = luaFiles(
+const scriptFiles = luaFiles(
   "lua/json.lua",
   "kit/sha256.lua",
   "oidc/report.lua",
@@ -72,32 +72,32 @@ const files = luaFiles(
 );
 
 /** The listener's script. Its first file is a library, which adds itself to `modules`. */
-const script = () => `local modules = {}\n${files()}`;
+const script = () => `local modules = {}\n${scriptFiles()}`;
 
-const slots = luaFiles("oidc/refresh-slots.lua");
+const refreshSlotsScript = luaFiles("oidc/refresh-slots.lua");
 
 const filters = () => [
-  filter("limit", "local_ratelimit.v3.LocalRateLimit", { stat_prefix: providerCalls }),
+  httpFilterJson("limit", "local_ratelimit.v3.LocalRateLimit", { stat_prefix: providerCallsListenerName }),
   // Lua cannot sleep, so the script waits by sending a request that this filter delays. Requests that wait for a
   // backend's token use it too, and give up earlier.
-  filter("timer", "fault.v3.HTTPFault", {
-    headers: [isStep("forget")],
+  httpFilterJson("timer", "fault.v3.HTTPFault", {
+    headers: [stepHeaderMatcher("forget")],
     delay: { fixed_delay: "30s", percentage: { numerator: 100 } },
   }),
-  filter("slots", "lua.v3.Lua", { default_source_code: { inline_string: slots() } }),
-  filter("script", "lua.v3.Lua", { default_source_code: { inline_string: script() } }),
+  httpFilterJson("slots", "lua.v3.Lua", { default_source_code: { inline_string: refreshSlotsScript() } }),
+  httpFilterJson("script", "lua.v3.Lua", { default_source_code: { inline_string: script() } }),
   // The cache merges equal calls, even from different workers: one goes out, and the others wait for its response.
-  filter("cache", "cache_v2.v3.CacheV2Config", {
-    typed_config: typed("extensions.http.cache_v2.simple_http_cache.v3.SimpleHttpCacheV2Config"),
-    override_upstream_cluster: providerCalls,
+  httpFilterJson("cache", "cache_v2.v3.CacheV2Config", {
+    typed_config: typedConfigJson("extensions.http.cache_v2.simple_http_cache.v3.SimpleHttpCacheV2Config"),
+    override_upstream_cluster: providerCallsListenerName,
   }),
-  filter("router", "router.v3.Router"),
+  httpFilterJson("router", "router.v3.Router"),
 ];
 
 const failureCounter = {
   name: "envoy.access_loggers.stats",
-  filter: { header_filter: { header: isStep("count") } },
-  typed_config: typed("extensions.access_loggers.stats.v3.Config", {
+  filter: { header_filter: { header: stepHeaderMatcher("count") } },
+  typed_config: typedConfigJson("extensions.access_loggers.stats.v3.Config", {
     stats_scope: { prefix: "gatewright", max_counters: 10_000 },
     counters: [
       {
@@ -112,16 +112,16 @@ const failureCounter = {
 };
 
 const listener = () => ({
-  name: providerCalls,
-  stat_prefix: providerCalls,
+  name: providerCallsListenerName,
+  stat_prefix: providerCallsListenerName,
   internal_listener: {},
   filter_chains: [
     {
       filters: [
         {
           name: "http",
-          typed_config: typed("extensions.filters.network.http_connection_manager.v3.HttpConnectionManager", {
-            stat_prefix: providerCalls,
+          typed_config: typedConfigJson("extensions.filters.network.http_connection_manager.v3.HttpConnectionManager", {
+            stat_prefix: providerCallsListenerName,
             route_config: { virtual_hosts: [{ name: "all", domains: ["*"], routes }] },
             http_filters: filters(),
             access_log: [failureCounter],
@@ -132,14 +132,14 @@ const listener = () => ({
   ],
 });
 
-const address = { envoy_internal_address: { server_listener_name: providerCalls } };
+const address = { envoy_internal_address: { server_listener_name: providerCallsListenerName } };
 
 const cluster = {
-  name: providerCalls,
+  name: providerCallsListenerName,
   // The limits are high because each refresh of the last 30 s has one request waiting at the timer.
   circuit_breakers: { thresholds: [{ max_connections: 10_000, max_requests: 10_000, max_pending_requests: 10_000 }] },
   typed_extension_protocol_options: {
-    "envoy.extensions.upstreams.http.v3.HttpProtocolOptions": typed(
+    "envoy.extensions.upstreams.http.v3.HttpProtocolOptions": typedConfigJson(
       "extensions.upstreams.http.v3.HttpProtocolOptions",
       // A connection for each call. Envoy closes a shared one for a huge header, or for many cancelled calls, which any client can cause.
       {
@@ -148,39 +148,42 @@ const cluster = {
       },
     ),
   },
-  load_assignment: { cluster_name: providerCalls, endpoints: [{ lb_endpoints: [{ endpoint: { address } }] }] },
+  load_assignment: {
+    cluster_name: providerCallsListenerName,
+    endpoints: [{ lb_endpoints: [{ endpoint: { address } }] }],
+  },
 };
 
-let parts: Bootstrap | undefined;
+let bootstrapAdditions: Bootstrap | undefined;
 
 /** Adds the listener and its cluster. */
 export function addProviderCalls(bootstrap: Bootstrap): Bootstrap {
-  parts ??= fromJson(
+  bootstrapAdditions ??= fromJson(
     BootstrapSchema,
     {
       bootstrap_extensions: [
         {
           name: "envoy.bootstrap.internal_listener",
-          typed_config: typed("extensions.bootstrap.internal_listener.v3.InternalListener"),
+          typed_config: typedConfigJson("extensions.bootstrap.internal_listener.v3.InternalListener"),
         },
       ],
       static_resources: { listeners: [listener()], clusters: [cluster] },
     },
     { registry: protoRegistry() },
   );
-  bootstrap.bootstrapExtensions.push(...parts.bootstrapExtensions);
-  bootstrap.staticResources?.listeners.push(...(parts.staticResources?.listeners ?? []));
-  bootstrap.staticResources?.clusters.push(...(parts.staticResources?.clusters ?? []));
+  bootstrap.bootstrapExtensions.push(...bootstrapAdditions.bootstrapExtensions);
+  bootstrap.staticResources?.listeners.push(...(bootstrapAdditions.staticResources?.listeners ?? []));
+  bootstrap.staticResources?.clusters.push(...(bootstrapAdditions.staticResources?.clusters ?? []));
   return bootstrap;
 }
 
-const optionsWith = (own: readonly NamedFilter[]) =>
-  speakingHttp({
+const upstreamOptionsWith = (upstreamHttpFilters: readonly NamedFilter[]) =>
+  packHttpProtocolOptions({
     upstreamProtocolOptions: {
       case: "explicitHttpConfig",
       value: { protocolConfig: { case: "httpProtocolOptions", value: {} } },
     },
-    httpFilters: chainOf(own),
+    httpFilters: withUpstreamCodec(upstreamHttpFilters),
   });
 
 /**
@@ -188,12 +191,12 @@ const optionsWith = (own: readonly NamedFilter[]) =>
  * provider's. Envoy uses the first of the two that it has. The bootstrap of an earlier release lacks the internal
  * listener, so those Envoys call the provider directly.
  */
-export function buildTokenCluster({ name, provider, filters: own }: TokenCluster): EncodedResource {
+export function buildTokenCluster({ name, provider, filters: upstreamHttpFilters }: TokenCluster): EncodedResource {
   return encodeResource(ClusterSchema, {
     name,
     lbPolicy: Cluster_LbPolicy.CLUSTER_PROVIDED,
-    ...aggregate([providerCalls, provider]),
-    ...(own && { typedExtensionProtocolOptions: optionsWith(own()) }),
+    ...aggregateClusterType([providerCallsListenerName, provider]),
+    ...(upstreamHttpFilters && { typedExtensionProtocolOptions: upstreamOptionsWith(upstreamHttpFilters()) }),
   });
 }
 
@@ -201,4 +204,6 @@ export function buildTokenCluster({ name, provider, filters: own }: TokenCluster
  * The prefixes of the statistics of these calls. The bootstrap excludes them, or the calls would count as requests of
  * clients, and delay a drain.
  */
-export const providerCallStatistics = ["http", "listener", "cluster"].map((kind) => `${kind}.${providerCalls}`);
+export const providerCallStatistics = ["http", "listener", "cluster"].map(
+  (kind) => `${kind}.${providerCallsListenerName}`,
+);

@@ -10,22 +10,22 @@ import {
   parseRouteTableKey,
   type RouteObservation,
 } from "../core/ir/index.ts";
-import { buildAccessLog, safeDetails } from "./access-log.ts";
+import { buildAccessLog, redactedCodeDetails } from "./access-log.ts";
 import { adsCluster } from "./bootstrap.ts";
-import { cutResponse, statusAtLeast } from "./log-filter.ts";
+import { statusAtLeast, truncatedResponseFilter } from "./log-filter.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { typedFilter } from "./typed-config.ts";
 
 /**
  * Unless it drops idle ones, Envoy keeps the series of deleted routes until it exits. One histogram has 22 series.
  */
-const limits = { maxCounters: 100_000, maxHistograms: 10_000 };
+const statsLimits = { maxCounters: 100_000, maxHistograms: 10_000 };
 
 type LoggerInit = Init<typeof AccessLogSchema>;
 
 export const buildRequestLogs = (http: HttpConnectionManager): LoggerInit[] => [
   ...loggersByRoute(http),
-  ...(http.countsOnlyErrors ? [backendErrors(http.observation)] : []),
+  ...(http.countsOnlyErrors ? [backendErrorLogger(http.observation)] : []),
 ];
 
 function loggersByRoute({ observation, routeTable }: HttpConnectionManager): LoggerInit[] {
@@ -33,13 +33,13 @@ function loggersByRoute({ observation, routeTable }: HttpConnectionManager): Log
   const { logPath: path, logsToOperator, hasDetails } = observation;
   // Adding fields would drain the connections of Envoys that an earlier release has configured. In standalone mode,
   // connections end with the process anyway.
-  const json = { ...fields, ...((hasDetails ?? path) && failureFields), table: routeTable };
-  const isSent = logsToOperator && configurationTraits(parseRouteTableKey(routeTable).proxy).isInDashboard;
+  const json = { ...requestLogFields, ...((hasDetails ?? path) && failureFields), table: routeTable };
+  const isSentToOperator = logsToOperator && configurationTraits(parseRouteTableKey(routeTable).proxy).isInDashboard;
   return [
-    counters(observation),
-    ...(hasDetails ? [cutResponses(observation)] : []),
+    routeMetricsLogger(observation),
+    ...(hasDetails ? [truncatedResponseLogger(observation)] : []),
     ...(path === undefined ? [] : [buildAccessLog({ path, json })]),
-    ...(isSent ? [buildAccessLog({ ...toOperator, json })] : []),
+    ...(isSentToOperator ? [buildAccessLog({ ...operatorLogSettings, json })] : []),
   ];
 }
 
@@ -47,14 +47,14 @@ function loggersByRoute({ observation, routeTable }: HttpConnectionManager): Log
  * The log that Envoys send to the operator. It has only failed and slow requests, in large batches. So healthy traffic
  * costs the operator nothing, and a flood of failures only a few calls.
  */
-const toOperator = {
+const operatorLogSettings = {
   path: "",
   collector: { cluster: adsCluster, authority: adsCluster, headers: [] },
   only: { errors: true, slowerThanMs: 1_000 },
   batchBytes: 256 * 1024,
 } as const;
 
-const fields = {
+const requestLogFields = {
   time: "%START_TIME%",
   method: "%REQ(:METHOD)%",
   host: "%REQ(X-ENVOY-ORIGINAL-HOST?:AUTHORITY):260%",
@@ -64,7 +64,7 @@ const fields = {
   route: "%ROUTE_NAME%",
   durationMs: "%DURATION%",
   grpcStatus: "%GRPC_STATUS(SNAKE_STRING)%",
-  details: safeDetails,
+  details: redactedCodeDetails,
   client: "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%",
   cluster: "%UPSTREAM_CLUSTER_RAW%",
   endpoint: "%UPSTREAM_HOST%",
@@ -76,16 +76,16 @@ const failureFields = {
   requestId: "%REQ(X-REQUEST-ID):128%",
 };
 
-const route = { name: "route", valueFormat: "%ROUTE_NAME%" };
+const routeTag = { name: "route", valueFormat: "%ROUTE_NAME%" };
 
 /**
  * The access logger that counts requests by route. Unlike a route's `stat_prefix`, this also counts Envoy's local
  * replies, and only routes in use take memory.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-v3/extensions/access_loggers/stats/v3/stats.proto
  */
-function counters(observation: RouteObservation): LoggerInit {
+function routeMetricsLogger(observation: RouteObservation): LoggerInit {
   const tags = [
-    route,
+    routeTag,
     { name: "code", valueFormat: "%RESPONSE_CODE%" },
     { name: "grpc_status", valueFormat: "%GRPC_STATUS(SNAKE_STRING)%" },
   ];
@@ -93,7 +93,7 @@ function counters(observation: RouteObservation): LoggerInit {
     counters: [{ stat: { name: "requests", tags }, valueFixed: 1n }],
     histograms: [
       {
-        stat: { name: "request_duration_milliseconds", tags: [route] },
+        stat: { name: "request_duration_milliseconds", tags: [routeTag] },
         unit: Config_Histogram_Unit.Milliseconds,
         valueFormat: "%DURATION%",
       },
@@ -101,16 +101,16 @@ function counters(observation: RouteObservation): LoggerInit {
   });
 }
 
-const cutResponses = (observation: RouteObservation): LoggerInit => ({
-  ...statsLogger(observation, { counters: [{ stat: { name: "cut_responses", tags: [route] }, valueFixed: 1n }] }),
-  filter: cutResponse,
+const truncatedResponseLogger = (observation: RouteObservation): LoggerInit => ({
+  ...statsLogger(observation, { counters: [{ stat: { name: "cut_responses", tags: [routeTag] }, valueFixed: 1n }] }),
+  filter: truncatedResponseFilter,
 });
 
 /**
  * Replaces the router's own counters by status code, which take 5 % of each request's instructions. Only a failed
  * request pays for this counter.
  */
-function backendErrors(observation: RouteObservation | undefined): LoggerInit {
+function backendErrorLogger(observation: RouteObservation | undefined): LoggerInit {
   const tags = [
     { name: "backend", valueFormat: "%UPSTREAM_CLUSTER%" },
     { name: "code", valueFormat: "%RESPONSE_CODE%" },
@@ -124,7 +124,7 @@ function statsLogger(observation: RouteObservation | undefined, statistics: Init
   const statsScope = {
     prefix: "gatewright",
     sharingName: "gatewright",
-    ...limits,
+    ...statsLimits,
     enableEviction: observation?.dropsIdleMetrics === true,
   };
   const value = packAny(ConfigSchema, { statsScope, ...statistics });

@@ -76,18 +76,18 @@ export function encodeResource<Desc extends DescMessage>(
   schema: Desc,
   message: MessageInitShape<Desc>,
 ): EncodedResource {
-  return encodedBody(typeUrl(schema), encode(schema, create(schema, message)));
+  return resourceFromBytes(typeUrl(schema), encode(schema, create(schema, message)));
 }
 
 /** A copy of a resource with more fields. Protobuf merges concatenated messages, so the resource need not be decoded. */
-export const withFields = <Desc extends DescMessage>(
+export const appendFields = <Desc extends DescMessage>(
   resource: EncodedResource,
   schema: Desc,
   fields: MessageInitShape<Desc>,
 ): EncodedResource =>
-  encodedBody(resource.typeUrl, Buffer.concat([resource.body, encode(schema, create(schema, fields))]));
+  resourceFromBytes(resource.typeUrl, Buffer.concat([resource.body, encode(schema, create(schema, fields))]));
 
-export const encodedBody = (url: string, body: Uint8Array): EncodedResource => ({
+export const resourceFromBytes = (url: string, body: Uint8Array): EncodedResource => ({
   version: contentVersion(body),
   typeUrl: url,
   body,

@@ -2,7 +2,7 @@
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import type { RetryPolicySchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { PreviousHostsPredicateSchema } from "@gatewright/crd-types/proto/envoy/extensions/retry/host/previous_hosts/v3/previous_hosts_pb";
-import { type RetryPolicy, unreachedHeader } from "../core/ir/index.ts";
+import { podUnreachedHeader, type RetryPolicy } from "../core/ir/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { typedFilter } from "./typed-config.ts";
 
@@ -21,7 +21,7 @@ const ruleFailures = [...safeFailures, "retriable-status-codes", "unavailable"];
  * Retries on an endpoint that has not failed, if there is one. Envoy picks the less busy of two random endpoints, which
  * favors one that refuses connections. So Envoy may need many picks to find another endpoint, and gets up to 1,000.
  */
-const otherEndpoint: RetryPolicyInit = {
+const avoidPreviousHosts: RetryPolicyInit = {
   retryHostPredicate: [
     typedFilter("envoy.retry_host_predicates.previous_hosts", packAny(PreviousHostsPredicateSchema, {})),
   ],
@@ -32,7 +32,7 @@ const otherEndpoint: RetryPolicyInit = {
  * No pause between attempts: Envoy waits a random number of whole milliseconds below the interval. During a pause it
  * would go on reading the body, and answer 507 once that exceeds the route's buffer.
  */
-export const atOnce: RetryPolicyInit = {
+export const noBackoffPolicy: RetryPolicyInit = {
   retryBackOff: { baseInterval: durationFromMs(1), maxInterval: durationFromMs(1) },
 };
 
@@ -41,14 +41,14 @@ export const atOnce: RetryPolicyInit = {
  * More would keep a client waiting too long if a Service's only endpoint is on a dead node.
  */
 export const defaultRetryPolicy: RetryPolicyInit = {
-  ...otherEndpoint,
+  ...avoidPreviousHosts,
   retryOn: safeFailures.join(","),
   numRetries: 5,
-  ...atOnce,
+  ...noBackoffPolicy,
 };
 
-export const statedRetryPolicy = ({ attempts, statusCodes, backoffMs }: RetryPolicy): RetryPolicyInit => ({
-  ...otherEndpoint,
+export const ruleRetryPolicy = ({ attempts, statusCodes, backoffMs }: RetryPolicy): RetryPolicyInit => ({
+  ...avoidPreviousHosts,
   retryOn: ruleFailures.join(","),
   retriableStatusCodes: [...statusCodes],
   numRetries: attempts,
@@ -72,10 +72,10 @@ export const upgradeRetryPolicy = (attempts: number): RetryPolicyInit => ({
  * Makes a caller with mTLS also retry when the receiver reports that it could not reach its pod. The caller's own
  * connection has succeeded in that case.
  */
-export const alsoIfUnreached = (policy: RetryPolicyInit): RetryPolicyInit => ({
+export const withRetryOnUnreachedPod = (policy: RetryPolicyInit): RetryPolicyInit => ({
   ...policy,
   retryOn: `${policy.retryOn},retriable-headers`,
-  retriableHeaders: [{ name: unreachedHeader, headerMatchSpecifier: { case: "presentMatch", value: true } }],
+  retriableHeaders: [{ name: podUnreachedHeader, headerMatchSpecifier: { case: "presentMatch", value: true } }],
 });
 
 /**

@@ -21,22 +21,22 @@ import { removeHeader, writeHeader } from "../filters/index.ts";
 import { celAttribute, celCall, celExpression, celHas, celMethod, celOr, celString } from "./cel-tree.ts";
 
 /**
- * Builds Envoy's sampler. A request with a parent span follows the parent's flag, which `decideForParents` has set. Any
- * other request is sampled by its trace ID, which Envoy has drawn at random.
+ * Builds Envoy's sampler. A request with a parent span follows the parent's flag, which `buildTraceparentMutation` has
+ * set. Any other request is sampled by its trace ID, which Envoy has drawn at random.
  */
 export function buildSampler({ rate, exceptRoutes }: Tracing) {
   const numerator = rate > 0 ? Math.max(Math.round(Math.min(rate, 1) * 1_000_000), 1) : 0;
   const wrappedSampler = exceptRoutes
-    ? samplerExcept(exceptRoutes)
-    : sampler("trace_id_ratio_based", "TraceIdRatioBased", {
+    ? samplerExceptRoutes(exceptRoutes)
+    : samplerConfig("trace_id_ratio_based", "TraceIdRatioBased", {
         samplingPercentage: { numerator, denominator: "MILLION" },
       });
-  return fromJson(TypedExtensionConfigSchema, sampler("parent_based", "ParentBased", { wrappedSampler }), {
+  return fromJson(TypedExtensionConfigSchema, samplerConfig("parent_based", "ParentBased", { wrappedSampler }), {
     registry: protoRegistry(),
   });
 }
 
-const sampler = (name: string, type: string, config: JsonObject): JsonObject => ({
+const samplerConfig = (name: string, type: string, config: JsonObject): JsonObject => ({
   name: `envoy.tracers.opentelemetry.samplers.${name}`,
   typedConfig: {
     "@type": `type.googleapis.com/envoy.extensions.tracers.opentelemetry.samplers.v3.${type}SamplerConfig`,
@@ -45,40 +45,43 @@ const sampler = (name: string, type: string, config: JsonObject): JsonObject => 
 });
 
 /**
- * CEL can neither draw a random number nor read the trace ID. So `decideForParents` puts its decision for a request
- * without a parent into `tracestate`, which the tracer ignores for such a request, and replaces for the backend.
+ * CEL can neither draw a random number nor read the trace ID. So `buildTraceparentMutation` puts its decision for a
+ * request without a parent into `tracestate`, which the tracer ignores for such a request, and replaces for the
+ * backend.
  */
-const drawn = { yes: "gatewright=1", no: "gatewright=0" };
+const tracestateDecision = { yes: "gatewright=1", no: "gatewright=0" };
 
-function samplerExcept(prefixes: readonly string[]): JsonObject {
+function samplerExceptRoutes(prefixes: readonly string[]): JsonObject {
   const isDrawn = celCall(
     "_==_",
     celCall("_[_]", celAttribute("request", "headers"), celString("tracestate")),
-    celString(drawn.yes),
+    celString(tracestateDecision.yes),
   );
   const isListed = celOr(
     prefixes.map((prefix) => celMethod(celAttribute("xds", "route_name"), "startsWith", celString(prefix))),
   );
   const isExcepted = celCall("_&&_", celHas("xds", "route_name"), isListed);
-  return sampler("cel", "CEL", { expression: celExpression(celCall("_&&_", isDrawn, celCall("!_", isExcepted))) });
+  return samplerConfig("cel", "CEL", {
+    expression: celExpression(celCall("_&&_", isDrawn, celCall("!_", isExcepted))),
+  });
 }
 
 /** The name of the early header mutation. */
-export const parentDecision = "gatewright.traceparent";
+export const traceparentMutationName = "gatewright.traceparent";
 
 /** A temporary header that holds a random UUID. */
-const chance = "x-gatewright-chance";
+const randomUuidHeader = "x-gatewright-chance";
 
 /**
  * A temporary header that exists only if `traceparent` is valid. It first holds the new flags, and then the new
  * `traceparent`.
  */
-const spare = "x-gatewright-trace";
+const scratchHeader = "x-gatewright-trace";
 
-const parent = 'request.headers["traceparent"]';
+const traceparentCel = 'request.headers["traceparent"]';
 
 const notZero = "0*[1-9a-f][0-9a-f]*";
-const fields = `-${notZero}-${notZero}-[0-9a-f]{2}`;
+const traceparentFields = `-${notZero}-${notZero}-[0-9a-f]{2}`;
 const laterVersion = "(?:0[1-9a-f]|[1-9a-e][0-9a-f]|f[0-9a-e])";
 
 /**
@@ -86,45 +89,48 @@ const laterVersion = "(?:0[1-9a-f]|[1-9a-e][0-9a-f]|f[0-9a-e])";
  * for both digits and lengths would be cheaper, but would exceed Envoy's limit of size.
  * https://www.w3.org/TR/trace-context/#versioning-of-traceparent
  */
-const isValid = [
+const isValidTraceparentCel = [
   '"traceparent" in request.headers',
-  `${parent}.matches("^(?:00${fields}|${laterVersion}${fields}(?:-[^,]*)?)$")`,
-  `${parent}.matches("^[0-f]{2}-[0-f]{32}-[0-f]{16}-")`,
+  `${traceparentCel}.matches("^(?:00${traceparentFields}|${laterVersion}${traceparentFields}(?:-[^,]*)?)$")`,
+  `${traceparentCel}.matches("^[0-f]{2}-[0-f]{32}-[0-f]{16}-")`,
 ].join(" && ");
 
-const isSampled = String.raw`${parent}.matches(r"^\C{54}[13579bdf]")`;
+const isParentSampledCel = String.raw`${traceparentCel}.matches(r"^\C{54}[13579bdf]")`;
 
 /** A CEL expression that is true with the probability `rate`: it compares a random UUID with a bound. */
-function forShare(rate: number): string {
+function probabilityCel(rate: number): string {
   if (rate <= 0 || rate >= 1) return String(rate >= 1);
   const bound = Math.floor(rate * 16 ** 8).toString(16);
-  return `request.headers["${chance}"] < "${bound.padStart(8, "0")}"`;
+  return `request.headers["${randomUuidHeader}"] < "${bound.padStart(8, "0")}"`;
 }
 
 /** Sets a header, unless the value turns out empty. */
-const set = (key: string, value: string, how: Append = Append.OVERWRITE_IF_EXISTS_OR_ADD) =>
+const setHeader = (key: string, value: string, how: Append = Append.OVERWRITE_IF_EXISTS_OR_ADD) =>
   writeHeader(key, value, how);
 
 /**
  * Builds the header mutation that samples requests with a parent, before the tracer runs. It writes the decision into a
  * valid `traceparent`. It removes an invalid one, for which Envoy would start no trace.
  */
-export function decideForParents({ rate, parentRate, exceptRoutes }: Tracing) {
-  const share = parentRate ?? rate;
-  const isTraced = parentRate === undefined ? forShare(share) : `${isSampled} && ${forShare(share)}`;
-  const needsChance = [share, ...(exceptRoutes ? [rate] : [])].some((each) => each > 0 && each < 1);
-  const forNewTrace = `"traceparent" in request.headers ? "" : (${forShare(rate)} ? "${drawn.yes}" : "${drawn.no}")`;
+export function buildTraceparentMutation({ rate, parentRate, exceptRoutes }: Tracing) {
+  const effectiveRate = parentRate ?? rate;
+  const isTraced =
+    parentRate === undefined
+      ? probabilityCel(effectiveRate)
+      : `${isParentSampledCel} && ${probabilityCel(effectiveRate)}`;
+  const needsChance = [effectiveRate, ...(exceptRoutes ? [rate] : [])].some((each) => each > 0 && each < 1);
+  const forNewTrace = `"traceparent" in request.headers ? "" : (${probabilityCel(rate)} ? "${tracestateDecision.yes}" : "${tracestateDecision.no}")`;
   // Even the shortest CEL expression adds 4 % to the cost of a request, so these mutations use only one, unless routes are excepted.
   const mutations = [
-    ...(needsChance ? [set(chance, "%UNIQUE_ID%")] : []),
-    removeHeader(spare),
-    set(spare, `%CEL(${isValid} ? (${isTraced} ? "01" : "00") : "")%`),
-    set(spare, `%REQ(traceparent):53%%REQ(${spare})%`, Append.OVERWRITE_IF_EXISTS),
+    ...(needsChance ? [setHeader(randomUuidHeader, "%UNIQUE_ID%")] : []),
+    removeHeader(scratchHeader),
+    setHeader(scratchHeader, `%CEL(${isValidTraceparentCel} ? (${isTraced} ? "01" : "00") : "")%`),
+    setHeader(scratchHeader, `%REQ(traceparent):53%%REQ(${scratchHeader})%`, Append.OVERWRITE_IF_EXISTS),
     removeHeader("traceparent"),
-    set("traceparent", `%REQ(${spare})%`),
-    removeHeader(spare),
-    ...(exceptRoutes ? [set("tracestate", `%CEL(${forNewTrace})%`)] : []),
-    ...(needsChance ? [removeHeader(chance)] : []),
+    setHeader("traceparent", `%REQ(${scratchHeader})%`),
+    removeHeader(scratchHeader),
+    ...(exceptRoutes ? [setHeader("tracestate", `%CEL(${forNewTrace})%`)] : []),
+    ...(needsChance ? [removeHeader(randomUuidHeader)] : []),
   ];
-  return { name: parentDecision, typedConfig: packAny(HeaderMutationSchema, { mutations }) };
+  return { name: traceparentMutationName, typedConfig: packAny(HeaderMutationSchema, { mutations }) };
 }

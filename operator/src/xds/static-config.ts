@@ -30,14 +30,14 @@ import {
   HttpConnectionManagerSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/secret_pb";
-import { parseUseKey, type ConfigurationKey } from "../core/ir/index.ts";
+import { type ConfigurationKey, parseResourceUseKey } from "../core/ir/index.ts";
 import { processSettings } from "./bootstrap.ts";
 import { withoutCredentials } from "./extension/index.ts";
 import { encode, messageToJson, packAny } from "../core/proto/index.ts";
-import { viaProviderCalls } from "../filters/index.ts";
-import { closeMtls } from "./mesh/index.ts";
+import { providerCallClusterName } from "../filters/index.ts";
+import { removeMeshMtls } from "./mesh/index.ts";
 import { addProviderCalls } from "./provider-calls.ts";
-import { noToken, withoutTokens } from "./static-tokens.ts";
+import { buildEmptyTokenSecret, removeTokenSources } from "./static-tokens.ts";
 import { readableMessage } from "./readable.ts";
 import type { ProxyResource, ResourceType } from "./resource.ts";
 import type { XdsTables } from "./tables.ts";
@@ -61,27 +61,27 @@ export function staticConfig(tables: XdsTables, proxy: ConfigurationKey): JsonOb
   for (const listener of listeners) inlineListener(listener, routeTables, extensions);
   const clusters = decode("cluster", ClusterSchema);
   for (const cluster of clusters) inlineCluster(cluster, endpoints);
-  closeMtls(listeners, clusters);
+  removeMeshMtls(listeners, clusters);
   const secrets = decode("secret", SecretSchema);
-  if (clusters.filter(withoutTokens).length > 0) secrets.push(noToken());
+  if (clusters.filter(removeTokenSources).length > 0) secrets.push(buildEmptyTokenSecret());
   const staticResources = { listeners, clusters, secrets };
   const bootstrap = create(BootstrapSchema, { staticResources, ...processSettings });
-  if (clusters.some(({ name }) => name.startsWith(viaProviderCalls("")))) addProviderCalls(bootstrap);
-  return withoutUpdates(readableMessage(messageToJson(BootstrapSchema, bootstrap)));
+  if (clusters.some(({ name }) => name.startsWith(providerCallClusterName("")))) addProviderCalls(bootstrap);
+  return withoutDynamicFields(readableMessage(messageToJson(BootstrapSchema, bootstrap)));
 }
 
 /** The resources of one type as a proxy gets them, each under its `@type`, without private keys, passwords and API keys. JSON. */
 export function dumpByType(tables: XdsTables, proxy: ConfigurationKey, type: ResourceType): readonly JsonObject[] {
   return resourcesOf(tables, proxy, type).map(({ body, typeUrl }) =>
     readableMessage(
-      withoutCredentials(messageToJson(AnySchema, create(AnySchema, { typeUrl, value: withoutKey(type, body) }))),
+      withoutCredentials(messageToJson(AnySchema, create(AnySchema, { typeUrl, value: redactSecret(type, body) }))),
     ),
   );
 }
 
 const resourcesOf = (tables: XdsTables, proxy: ConfigurationKey, type: ResourceType): readonly ProxyResource[] =>
   [...tables[type].keys()]
-    .filter((key) => parseUseKey(key).proxy === proxy)
+    .filter((key) => parseResourceUseKey(key).proxy === proxy)
     .sort()
     .flatMap((key) => tables[type].get(key) ?? []);
 
@@ -125,17 +125,17 @@ function inlineRoutes(manager: HttpConnectionManager, routeTables: RouteConfigur
  * Without `sds_config`, Envoy looks for each named secret among the bootstrap's static ones. `sharing_name` keeps
  * statistics through an update of a listener, and makes `envoy --mode validate` 1.40 crash as it exits.
  */
-const fieldsForUpdates = new Set(["sds_config", "sharing_name"]);
+const dynamicOnlyFields = new Set(["sds_config", "sharing_name"]);
 
-function withoutUpdates(json: JsonObject): JsonObject {
+function withoutDynamicFields(json: JsonObject): JsonObject {
   const inline = (value: JsonValue): JsonValue =>
-    Array.isArray(value) ? value.map(inline) : typeof value === "object" && value ? withoutUpdates(value) : value;
-  const fields = Object.entries(json).filter(([name]) => !fieldsForUpdates.has(name));
+    Array.isArray(value) ? value.map(inline) : typeof value === "object" && value ? withoutDynamicFields(value) : value;
+  const fields = Object.entries(json).filter(([name]) => !dynamicOnlyFields.has(name));
   return Object.fromEntries(fields.map(([name, value]) => [name, inline(value)]));
 }
 
 /** Redacts the key as Envoy's config dump does. */
-function withoutKey(type: ResourceType, body: Uint8Array): Uint8Array {
+function redactSecret(type: ResourceType, body: Uint8Array): Uint8Array {
   if (type !== "secret") return body;
   const secret = fromBinary(SecretSchema, body);
   const { type: content } = secret;

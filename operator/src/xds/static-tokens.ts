@@ -13,31 +13,37 @@ import {
 import { HttpProtocolOptionsSchema } from "@gatewright/crd-types/proto/envoy/extensions/upstreams/http/v3/http_protocol_options_pb";
 import { packAny } from "../core/proto/index.ts";
 
-const name = "no-token";
+const emptySecretName = "no-token";
 
-export const noToken = (): Secret => create(SecretSchema, { name, type: { case: "genericSecret", value: {} } });
+export const buildEmptyTokenSecret = (): Secret =>
+  create(SecretSchema, { name: emptySecretName, type: { case: "genericSecret", value: {} } });
 
 /** A credential filter without its source of tokens. Undefined if the filter fetches no tokens. */
-function emptied(filter: Any): Any | undefined {
+function withEmptyCredential(filter: Any): Any | undefined {
   const source = anyUnpack(filter, CredentialInjectorSchema)?.credential?.typedConfig;
   if (source === undefined || !anyIs(source, OAuth2Schema)) return undefined;
-  const credential = { name, typedConfig: packAny(GenericSchema, { credential: { name } }) };
+  const credential = {
+    name: emptySecretName,
+    typedConfig: packAny(GenericSchema, { credential: { name: emptySecretName } }),
+  };
   return packAny(CredentialInjectorSchema, { overwrite: true, credential, allowRequestWithoutCredential: true });
 }
 
 /**
- * Removes the sources of tokens from a cluster, in place. Returns whether the cluster then needs the secret `noToken`.
+ * Removes the sources of tokens from a cluster, in place. Returns whether the cluster then needs the secret
+ * `buildEmptyTokenSecret`.
  */
-export function withoutTokens({ typedExtensionProtocolOptions: all }: Cluster): boolean {
-  const packed = all[HttpProtocolOptionsSchema.typeName];
+export function removeTokenSources({ typedExtensionProtocolOptions: optionsByType }: Cluster): boolean {
+  const packed = optionsByType[HttpProtocolOptionsSchema.typeName];
   const options = packed && anyUnpack(packed, HttpProtocolOptionsSchema);
   let isEdited = false;
   for (const filter of options?.httpFilters ?? []) {
-    const value = filter.configType.case === "typedConfig" ? emptied(filter.configType.value) : undefined;
+    const value = filter.configType.case === "typedConfig" ? withEmptyCredential(filter.configType.value) : undefined;
     if (value === undefined) continue;
     filter.configType = { case: "typedConfig", value };
     isEdited = true;
   }
-  if (options && isEdited) all[HttpProtocolOptionsSchema.typeName] = packAny(HttpProtocolOptionsSchema, options);
+  if (options && isEdited)
+    optionsByType[HttpProtocolOptionsSchema.typeName] = packAny(HttpProtocolOptionsSchema, options);
   return isEdited;
 }

@@ -1,7 +1,7 @@
 // Collects the local rate limits of each route table, which has one instance of each for all its routes.
 import { type Ir, parseVirtualHostKey } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
-import { currentLayout, type LimitInstance, limitsOf, withSmallTable } from "./filters/index.ts";
+import { createFilterLayout, type LimitInstance, limitInstancesOfHost, withSmallClientTable } from "./filters/index.ts";
 
 /** The limits of a route table, by its key. Only released programs pass `isEarlier`: see `compat/xds.ts`. */
 export type TableLimits = (routeTable: string, isEarlier?: boolean) => readonly LimitInstance[];
@@ -18,12 +18,12 @@ export function createTableLimits(
     keysOf: [limitedHosts],
     compute: (key) => {
       const host = ir.virtualHosts.get(key);
-      return host && limitsOf(host, currentLayout(host));
+      return host && limitInstancesOfHost(host, createFilterLayout(host));
     },
   });
-  const sized = (host: string, limit: LimitInstance): LimitInstance =>
+  const withClientTableSize = (host: string, limit: LimitInstance): LimitInstance =>
     ir.smallLimitTables?.get(`${parseVirtualHostKey(host).routeTable} ${limit.counter}`)
-      ? withSmallTable(limit)
+      ? withSmallClientTable(limit)
       : limit;
   // A listener's limit is in each of its hosts. The table reads it once, so that a new host does not rebuild the table.
   const hostsOfLimits = graph.index("xds hosts of limits", limits, (all, host) =>
@@ -33,11 +33,11 @@ export function createTableLimits(
     from: hostsOfLimits,
     compute: ([host = ""], key) => {
       const limit = limits.get(host)?.find((each) => limitKey(host, each) === key);
-      return limit && sized(host, limit);
+      return limit && withClientTableSize(host, limit);
     },
   });
-  const ofTables = graph.index("xds limits of tables", distinct, (_, key) => [key.slice(0, key.indexOf(" "))]);
+  const limitsByTable = graph.index("xds limits of tables", distinct, (_, key) => [key.slice(0, key.indexOf(" "))]);
   const limitsIn: TableLimits = (routeTable) =>
-    [...(ofTables.get(routeTable) ?? [])].flatMap((key) => distinct.get(key) ?? []);
-  return { limitsIn, limitsOfHost: (key) => (limits.get(key) ?? []).map((limit) => sized(key, limit)) };
+    [...(limitsByTable.get(routeTable) ?? [])].flatMap((key) => distinct.get(key) ?? []);
+  return { limitsIn, limitsOfHost: (key) => (limits.get(key) ?? []).map((limit) => withClientTableSize(key, limit)) };
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { arbitraryIr } from "../../../test/support/arbitrary-ir.ts";
 import { createIrSources, type IrFragment } from "../../../test/support/ir-fragment.ts";
-import { type Cluster, type Route, routeTableName, useKey, type VirtualHost } from "../core/ir/index.ts";
+import { type Cluster, resourceUseKey, type Route, routeTableName, type VirtualHost } from "../core/ir/index.ts";
 import { createGraph, Sensitive } from "../core/lib/index.ts";
 import { xdsResourceTypes } from "./resource.ts";
 import { createXdsTables, type XdsTables } from "./tables.ts";
@@ -75,7 +75,7 @@ describe("createXdsTables()", () => {
   it("encodes what proxies share once", () => {
     const { tables } = open(twoProxies("inline", hosts));
     for (const type of ["cluster", "endpoint"] as const) {
-      const [one, two] = proxies.map((proxy) => tables[type].get(useKey(proxy, "team-a/app|80")));
+      const [one, two] = proxies.map((proxy) => tables[type].get(resourceUseKey(proxy, "team-a/app|80")));
       assert.ok(one !== undefined && two !== undefined);
       assert.equal(one.body, two.body);
       assert.deepEqual([one.proxy, two.proxy], proxies);
@@ -135,7 +135,7 @@ describe("createXdsTables()", () => {
 
   it("sends empty endpoints for a cluster without addresses", () => {
     const { tables } = open({ ...twoProxies("inline", hosts), endpoints: [] });
-    assert.ok(tables.endpoint.get(useKey("infra/one", "team-a/app|80")) !== undefined);
+    assert.ok(tables.endpoint.get(resourceUseKey("infra/one", "team-a/app|80")) !== undefined);
   });
 
   it("does not change a listener when a certificate is rotated", () => {
@@ -152,7 +152,7 @@ describe("createXdsTables()", () => {
       secrets: [secret("a")],
     };
     const { graph, tables, set } = open(fragment);
-    const version = tables.listener.get(useKey("infra/one", "http-80"))?.version;
+    const version = tables.listener.get(resourceUseKey("infra/one", "http-80"))?.version;
     assert.ok(version !== undefined);
     const watch = tables.listener.watch();
     const computations = graph.computations();
@@ -161,7 +161,7 @@ describe("createXdsTables()", () => {
     assert.equal(graph.computations() - computations, 3);
     assert.equal(watch.take().size, 0);
     set({ ...fragment, secrets: [] });
-    assert.equal(tables.listener.get(useKey("infra/one", "http-80")), undefined);
+    assert.equal(tables.listener.get(resourceUseKey("infra/one", "http-80")), undefined);
   });
 
   it("gives the same result after edits in any order as a fresh build", () => {

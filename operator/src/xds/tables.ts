@@ -1,20 +1,20 @@
 // Builds all xDS resources from the IR, incrementally. A `Table` is a cache of one step's results, by key.
 import {
+  applyClusterBounds,
   configurationTraits,
   type GatewayKey,
   gatewayOf,
   type Ir,
-  isFastTable,
+  isFastPathTableName,
   parsePartName,
-  parseUseKey,
+  parseResourceUseKey,
   parseVirtualHostKey,
   type Proxy,
+  resourceUseKey,
   type RouteTable,
   routeTableKeyOf,
-  useKey,
   virtualHostKeyOf,
   virtualHostName,
-  withBounds,
 } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import { type BackendSettings, buildCluster, withBackendSettings, withWriteTimeout } from "./cluster.ts";
@@ -22,10 +22,10 @@ import { buildEndpoints } from "./endpoints.ts";
 import { createFastPaths } from "./fast-paths.ts";
 import { chainKey, createFilterChains } from "./filter-chains.ts";
 import { createFilterSecrets, createTokenClusters } from "./filter-resources.ts";
-import { hasLimits, type LimitInstance } from "./filters/index.ts";
+import { hasLocalLimits, type LimitInstance } from "./filters/index.ts";
 import { createListCandidates } from "./list-candidates.ts";
 import { buildListener } from "./listener.ts";
-import { createBlankResources } from "./mesh/index.ts";
+import { createMeshBaseResources } from "./mesh/index.ts";
 import { createProblems } from "./problems.ts";
 import {
   type EncodedResource,
@@ -41,8 +41,8 @@ import {
   buildRouteTable,
   buildVirtualHost,
   tableNeedsOf,
-  withListsOfHosts,
   withModuleFacts,
+  withSharedListVariant,
 } from "./route/index.ts";
 import { buildGenericSecret, buildSecret } from "./secret.ts";
 import { createSharedEntries } from "./shared-entries.ts";
@@ -58,7 +58,7 @@ import {
 import { buildTrustBundle, createTrustBundles } from "./trust-bundle.ts";
 import { createTunnels } from "./tunnels.ts";
 
-/** All that proxies need, by type; keys are `useKey(proxy, resource name)`. */
+/** All that proxies need, by type; keys are `resourceUseKey(proxy, resource name)`. */
 export type XdsTables = { readonly [type in ResourceType]: Table<ProxyResource> } & {
   /** What was left out, or returns 500 instead, because Envoy would reject it. */
   readonly problems: Table<XdsProblem>;
@@ -78,14 +78,14 @@ export function createXdsTables(
   needsHost: (host: string) => boolean = () => true,
   { caFile, socketFolder }: { readonly caFile?: string; readonly socketFolder?: string } = {},
 ): XdsTables {
-  const builds = <B extends ResourceBuild>(
+  const createBuildTable = <B extends ResourceBuild>(
     type: ResourceType,
     keysOf: readonly Table<unknown>[],
     compute: (key: string) => B | undefined,
     equal: (left: B, right: B) => boolean = equalBuilds,
   ): Table<B> => graph.join(`xds ${type} builds`, { keysOf, compute, equal });
 
-  const resources = (
+  const createResourceTable = (
     type: ResourceType,
     uses: readonly Table<unknown>[],
     encodedOf: (name: string, key: string) => EncodedResource | undefined,
@@ -93,7 +93,7 @@ export function createXdsTables(
     graph.join<ProxyResource>(`xds ${type}`, {
       keysOf: uses,
       compute: (key) => {
-        const { proxy, name } = parseUseKey(key);
+        const { proxy, name } = parseResourceUseKey(key);
         const encoded = encodedOf(name, key);
         return encoded && resourceOf(encoded, { proxy, type, name });
       },
@@ -102,13 +102,15 @@ export function createXdsTables(
 
   const { bundles, uses: bundleUses } = createTrustBundles(graph, ir);
   const { ofFilters, ofCollectors } = createFilterSecrets(graph, ir);
-  const secrets = builds(
+  const secrets = createBuildTable(
     "secret",
     [ir.secrets, bundles, ofFilters.values, ofCollectors.values],
     (name) =>
-      map(ir.secrets.get(name), buildSecret) ??
-      map(bundles.get(name), (pem) => buildTrustBundle(name, pem)) ??
-      map(ofFilters.values.get(name) ?? ofCollectors.values.get(name), (value) => buildGenericSecret(name, value)),
+      mapDefined(ir.secrets.get(name), buildSecret) ??
+      mapDefined(bundles.get(name), (pem) => buildTrustBundle(name, pem)) ??
+      mapDefined(ofFilters.values.get(name) ?? ofCollectors.values.get(name), (value) =>
+        buildGenericSecret(name, value),
+      ),
   );
   // Dependents read only whether a secret is usable, so a new certificate does not rebuild them.
   const usableSecrets = graph.map("xds usable secrets", {
@@ -116,8 +118,8 @@ export function createXdsTables(
     compute: (build) => (build.encoded === undefined ? undefined : true),
   });
   const hasSecret = (name: string) => usableSecrets.get(name) ?? false;
-  const clusters = builds("cluster", [ir.clusters], (name) =>
-    map(ir.clusters.get(name), (cluster) => buildCluster(cluster, { hasSecret, caFile })),
+  const clusters = createBuildTable("cluster", [ir.clusters], (name) =>
+    mapDefined(ir.clusters.get(name), (cluster) => buildCluster(cluster, { hasSecret, caFile })),
   );
   const backendSettings: Table<BackendSettings, GatewayKey> = graph.map("xds backend settings", {
     from: ir.proxies,
@@ -125,20 +127,20 @@ export function createXdsTables(
   });
   const tunnels = createTunnels(graph, ir, socketFolder);
   function clusterFor(name: string, use: string): EncodedResource | undefined {
-    const { proxy } = parseUseKey(use);
+    const { proxy } = parseResourceUseKey(use);
     const settings = backendSettings.get(gatewayOf(proxy));
     const [shared, bounds] = [ir.clusters.get(name), ir.clusterBounds?.get(use)];
-    const cluster = shared && bounds ? withBounds(shared, bounds) : shared;
+    const cluster = shared && bounds ? applyClusterBounds(shared, bounds) : shared;
     const encoded = (cluster && bounds ? buildCluster(cluster, { hasSecret, caFile }) : clusters.get(name))?.encoded;
     if (encoded === undefined || cluster === undefined) return encoded;
-    const own = tunnels.withTunnel(
+    const proxyCluster = tunnels.withTunnel(
       settings === undefined ? encoded : withBackendSettings(encoded, cluster, settings),
       use,
     );
-    return configurationTraits(proxy).parentKind === "Service" ? own : withWriteTimeout(own, cluster);
+    return configurationTraits(proxy).parentKind === "Service" ? proxyCluster : withWriteTimeout(proxyCluster, cluster);
   }
   const tokenClusters = createTokenClusters(graph, ir);
-  const endpoints = builds("endpoint", [ir.clusters], (name) =>
+  const endpoints = createBuildTable("endpoint", [ir.clusters], (name) =>
     ir.clusters.get(name)?.endpoints.kind === "eds" && clusters.get(name)?.encoded !== undefined
       ? // A cluster without addresses must be told so, or it waits for them for ever.
         buildEndpoints(ir.endpoints.get(name) ?? { cluster: name, addresses: [] }, ir.clusters.get(name))
@@ -149,7 +151,7 @@ export function createXdsTables(
     keyModuleFolder: (table) => ir.routeTables.get(table)?.keyModuleFolder,
     hasSecret,
   });
-  const listeners = builds(
+  const listeners = createBuildTable(
     "listener",
     [ir.listeners],
     (key) => {
@@ -158,16 +160,18 @@ export function createXdsTables(
       const build = buildListener(listener, (name) => chains.get(chainKey(key, name)));
       const guards = networkUsesOf(listener).flatMap(({ name, guardVersion }) => (guardVersion ? [name] : []));
       const encoded = build.encoded && guards.length > 0 ? { ...build.encoded, facts: { guards } } : build.encoded;
-      return { ...build, encoded, use: useKey(listener.proxy, listener.name) };
+      return { ...build, encoded, use: resourceUseKey(listener.proxy, listener.name) };
     },
     (left, right) => left.use === right.use && equalBuilds(left, right),
   );
   // Lists the hosts that have limits, so that the tables below need no entry for the other hosts.
-  const limitedHosts = graph.index("xds limited hosts", ir.virtualHosts, (host, key) => (hasLimits(host) ? [key] : []));
+  const limitedHosts = graph.index("xds limited hosts", ir.virtualHosts, (host, key) =>
+    hasLocalLimits(host) ? [key] : [],
+  );
   const { limitsIn, limitsOfHost } = createTableLimits(graph, ir, limitedHosts);
   const { fastPaths, chainLimits } = createFastPaths(graph, ir);
   const { entries, hasListenerBackstops } = createSharedEntries(graph, ir, limitedHosts, fastPaths);
-  const virtualHosts = builds(
+  const virtualHosts = createBuildTable(
     "virtualHost",
     [ir.virtualHosts],
     (key) => {
@@ -175,9 +179,12 @@ export function createXdsTables(
       const table = host && ir.routeTables.get(host.routeTable);
       if (host === undefined || table === undefined || !needsHost(host.host)) return undefined;
       const hasBackstops = host.filters !== undefined && hasListenerBackstops(host.proxy);
-      const marked = withSharedLimits(host, table);
+      const hostWithSharedLimits = withSharedLimits(host, table);
       const fast = fastPaths.get(host.routeTable);
-      return { ...buildVirtualHost(marked, table.name, table.routeAttributes, hasBackstops, fast), table };
+      return {
+        ...buildVirtualHost(hostWithSharedLimits, table.name, table.routeAttributes, hasBackstops, fast),
+        table,
+      };
     },
     (left, right) =>
       left.table.name === right.table.name &&
@@ -186,24 +193,24 @@ export function createXdsTables(
   );
   const extensionGroups = createExtensionGroups(graph, ir.listeners);
   const candidatesIn = createListCandidates(graph, virtualHosts);
-  const blank = createBlankResources(graph, ir.listeners);
+  const meshBase = createMeshBaseResources(graph, ir.listeners);
   const modulesIn = createTableModules(graph, ir);
   const parts = createTableParts(graph, ir, virtualHosts, limitsOfHost, modulesIn);
-  const needingHosts = graph.index("xds hosts by need", ir.virtualHosts, (host) =>
+  const hostsByNeed = graph.index("xds hosts by need", ir.virtualHosts, (host) =>
     [false, true].flatMap((isFast) => tableNeedsOf(host, isFast).map((need) => `${host.routeTable} ${isFast} ${need}`)),
   );
   // It changes only with the first host that has a need, and with the last.
-  const tableNeeds = graph.join("xds needs of tables", { keysOf: [needingHosts], compute: () => true });
-  const routeTables = builds("route", [ir.routeTables], (key) =>
-    map(ir.routeTables.get(key), (table) => routeBuild(key, table)),
+  const tableNeeds = graph.join("xds needs of tables", { keysOf: [hostsByNeed], compute: () => true });
+  const routeTables = createBuildTable("route", [ir.routeTables], (key) =>
+    mapDefined(ir.routeTables.get(key), (table) => routeBuild(key, table)),
   );
 
   function routeBuild(key: string, table: RouteTable): ResourceBuild {
     const keys = table.discovery === "vhds" ? [] : [...(ir.virtualHostsOf.get(key) ?? [])].sort();
     const hosts = keys.flatMap((host) => virtualHosts.get(host)?.encoded ?? []);
     const modules = modulesIn(key);
-    const needs = allTableNeeds.filter((need) => tableNeeds.get(`${key} ${isFastTable(table.name)} ${need}`));
-    const encoded = withListsOfHosts(
+    const needs = allTableNeeds.filter((need) => tableNeeds.get(`${key} ${isFastPathTableName(table.name)} ${need}`));
+    const encoded = withSharedListVariant(
       buildRouteTable({ ...table, needs }, hosts, limitsIn(key), modules),
       candidatesIn(key),
     );
@@ -212,41 +219,47 @@ export function createXdsTables(
 
   // Indexes for tables whose keys differ from the resource names.
   const listenerUses = graph.index("xds listener uses", listeners, ({ use }) => [use]);
-  const routeUses = graph.index("xds route uses", ir.routeTables, ({ proxy, name }) => [useKey(proxy, name)]);
+  const routeUses = graph.index("xds route uses", ir.routeTables, ({ proxy, name }) => [resourceUseKey(proxy, name)]);
   const hostUses = graph.index("xds virtualHost uses", virtualHosts, ({ table }, key) =>
-    table.discovery === "vhds" ? [useKey(table.proxy, virtualHostName(table.name, parseVirtualHostKey(key).host))] : [],
+    table.discovery === "vhds"
+      ? [resourceUseKey(table.proxy, virtualHostName(table.name, parseVirtualHostKey(key).host))]
+      : [],
   );
 
   return {
-    cluster: resources(
+    cluster: createResourceTable(
       "cluster",
-      [ir.clusterUses, tokenClusters, tunnels.cluster, blank.cluster],
+      [ir.clusterUses, tokenClusters, tunnels.cluster, meshBase.cluster],
       (name, use) =>
-        clusterFor(name, use) ?? tokenClusters.get(use) ?? tunnels.cluster.get(use) ?? blank.cluster.get(use),
+        clusterFor(name, use) ?? tokenClusters.get(use) ?? tunnels.cluster.get(use) ?? meshBase.cluster.get(use),
     ),
-    endpoint: resources("endpoint", [ir.clusterUses], (name) => endpoints.get(name)?.encoded),
-    secret: resources(
+    endpoint: createResourceTable("endpoint", [ir.clusterUses], (name) => endpoints.get(name)?.encoded),
+    secret: createResourceTable(
       "secret",
       [ir.secretUses, ofFilters.uses, ofCollectors.uses, ...bundleUses],
       (name) => secrets.get(name)?.encoded,
     ),
-    extension: resources(
+    extension: createResourceTable(
       "extension",
-      [extensionGroups, entries, chainLimits, blank.extension],
+      [extensionGroups, entries, chainLimits, meshBase.extension],
       (name, key) =>
-        map(extensionGroups.get(key), (group) => buildExtensionGroup(name, group)) ??
+        mapDefined(extensionGroups.get(key), (group) => buildExtensionGroup(name, group)) ??
         entries.get(key) ??
         chainLimits.get(key) ??
-        blank.extension.get(key),
+        meshBase.extension.get(key),
     ),
-    listener: resources("listener", [listenerUses, tunnels.listener], (_, key) => {
+    listener: createResourceTable("listener", [listenerUses, tunnels.listener], (_, key) => {
       const [first] = [...(listenerUses.get(key) ?? [])].sort();
       return first === undefined ? tunnels.listener.get(key) : listeners.get(first)?.encoded;
     }),
-    route: resources("route", [routeUses, parts.encoded], (name, use) =>
+    route: createResourceTable("route", [routeUses, parts.encoded], (name, use) =>
       parsePartName(name) ? parts.encoded.get(use) : routeTables.get(routeTableKeyOf(name))?.encoded,
     ),
-    virtualHost: resources("virtualHost", [hostUses], (name) => virtualHosts.get(virtualHostKeyOf(name))?.encoded),
+    virtualHost: createResourceTable(
+      "virtualHost",
+      [hostUses],
+      (name) => virtualHosts.get(virtualHostKeyOf(name))?.encoded,
+    ),
     limitsIn,
     limitsOfHost,
     hostsOfPart: parts.hostsOf,
@@ -271,5 +284,5 @@ function backendSettingsOf({ backendIdleTimeoutMs: idleTimeoutMs, clients }: Pro
   return clients?.keepsHeaderCase ? { ...timeout, keepsHeaderCase: true } : timeout;
 }
 
-const map = <T, R>(value: T | undefined, change: (value: T) => R): R | undefined =>
+const mapDefined = <T, R>(value: T | undefined, change: (value: T) => R): R | undefined =>
   value === undefined ? undefined : change(value);

@@ -8,7 +8,7 @@ import {
   bypassTimeouts,
   type ClientSettings,
   defaultIdleMs,
-  originalDestination,
+  originalDstClusterName,
   type TcpProxy,
 } from "../core/ir/index.ts";
 import { buildAccessLog } from "./access-log.ts";
@@ -20,13 +20,13 @@ type ProxyInit = Init<typeof TcpProxySchema>;
 
 const backoffOptions = { baseInterval: durationFromMs(5), maxInterval: durationFromMs(200) };
 
-const closesAll: TcpProxy = { backends: [], failingWeight: 0 };
+const noBackendsProxy: TcpProxy = { backends: [], failingWeight: 0 };
 
 /**
  * A receiver of mTLS connects to its pod only after the handshake, or the pod would get a connection from a caller that
  * is then refused. There is only one pod to try.
  */
-const afterHandshake = {
+const connectAfterHandshake = {
   upstreamConnectMode: UpstreamConnectMode.ON_DOWNSTREAM_TLS_HANDSHAKE,
   maxEarlyDataBytes: 16_384,
   maxConnectAttempts: 1,
@@ -41,20 +41,20 @@ export type TcpOptions = {
 };
 
 export function buildTcpProxy(
-  tcp: TcpProxy = closesAll,
+  tcp: TcpProxy = noBackendsProxy,
   { statPrefix, accessLog, clients, isReceiver }: TcpOptions,
 ): Any {
   // A connection that is passed on to its original destination bypasses all routes, even those created later. So its
   // idle time and its duration are limited below.
-  const bypassesRoutes = tcp.backends.some(({ cluster }) => cluster === originalDestination);
+  const bypassesRoutes = tcp.backends.some(({ cluster }) => cluster === originalDstClusterName);
   return packAny(TcpProxySchema, {
     statPrefix,
-    clusterSpecifier: destination(tcp),
+    clusterSpecifier: clusterSpecifierOf(tcp),
     // If an endpoint refuses, Envoy tries another. It gets many attempts, because concurrent clients share the round
     // robin, so a client may get the same endpoint again.
     maxConnectAttempts: 20,
-    // With standbys, attempts are spaced out, because Envoy's main thread must eject the failed endpoint before one can
-    // go to a standby.
+    // With failover backends, attempts are spaced out, because Envoy's main thread must eject the failed endpoint
+    // before one can go to one of them.
     ...(tcp.backends.some(({ members }) => members) && { backoffOptions }),
     idleTimeout: durationFromMs(bypassesRoutes ? bypassTimeouts.idleMs : (clients?.tcpIdleTimeoutMs ?? defaultIdleMs)),
     ...(clients?.tcpMaxAgeMs !== undefined && {
@@ -62,12 +62,12 @@ export function buildTcpProxy(
       maxDownstreamConnectionDurationJitterPercentage: ageJitter,
     }),
     ...(bypassesRoutes && { maxDownstreamConnectionDuration: durationFromMs(bypassTimeouts.patienceMs) }),
-    ...(isReceiver && afterHandshake),
+    ...(isReceiver && connectAfterHandshake),
     accessLog: accessLog === undefined ? [] : [buildAccessLog(accessLog)],
   });
 }
 
-function destination({ backends, failingWeight }: TcpProxy): NonNullable<ProxyInit["clusterSpecifier"]> {
+function clusterSpecifierOf({ backends, failingWeight }: TcpProxy): NonNullable<ProxyInit["clusterSpecifier"]> {
   const clusters = backends.map(({ cluster, weight }) => ({ name: cluster, weight }));
   if (failingWeight > 0) clusters.push({ name: unresolvedCluster, weight: failingWeight });
   const [first, ...others] = clusters;

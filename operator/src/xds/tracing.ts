@@ -6,7 +6,7 @@ import type { Tracing } from "../core/ir/index.ts";
 import { compareText } from "../core/lib/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { collectorService } from "./access-log.ts";
-import { buildSampler, decideForParents } from "./sampler.ts";
+import { buildSampler, buildTraceparentMutation } from "./sampler.ts";
 import { typedFilter } from "./typed-config.ts";
 
 type ManagerInit = Init<typeof HttpConnectionManagerSchema>;
@@ -22,7 +22,10 @@ export function withTracing(settings: ManagerInit, tracing: Tracing | undefined)
   });
   return {
     ...settings,
-    earlyHeaderMutationExtensions: [...(settings.earlyHeaderMutationExtensions ?? []), decideForParents(tracing)],
+    earlyHeaderMutationExtensions: [
+      ...(settings.earlyHeaderMutationExtensions ?? []),
+      buildTraceparentMutation(tracing),
+    ],
     // By default Envoy does not trace a request whose ID is not a UUID, and writes its decision into the IDs that are.
     requestIdExtension: {
       typedConfig: packAny(UuidRequestIdConfigSchema, { packTraceReason: false, useRequestIdForTraceSampling: false }),

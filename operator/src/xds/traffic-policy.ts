@@ -17,8 +17,8 @@ import {
   type TrafficPolicy,
 } from "../core/ir/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
-import { pickedEndpoint, sessionEndpoint } from "../filters/index.ts";
-import { plainCheck, plainCheckSockets } from "./mesh/index.ts";
+import { pickedEndpointMetadata, sessionEndpointMetadata } from "../filters/index.ts";
+import { plaintextCheckCriteria, plaintextCheckSockets } from "./mesh/index.ts";
 
 type ClusterInit = Init<typeof ClusterSchema>;
 type CheckInit = Init<typeof HealthCheckSchema>;
@@ -26,10 +26,10 @@ type CheckInit = Init<typeof HealthCheckSchema>;
 export function trafficSettings(cluster: Cluster): ClusterInit {
   const { limits, healthCheck, outliers, retryBudget } = cluster.traffic ?? {};
   return {
-    ...balancing(cluster),
+    ...loadBalancingSettings(cluster),
     circuitBreakers: { thresholds: [{ ...noLimits, ...limits, ...(retryBudget && buildBudget(retryBudget)) }] },
     ...(healthCheck && { healthChecks: [buildHealthCheck(healthCheck, cluster)] }),
-    ...(checksWithoutMtls(cluster) && { transportSocketMatches: plainCheckSockets }),
+    ...(checksWithoutMtls(cluster) && { transportSocketMatches: plaintextCheckSockets }),
     ...(outliers && outlierDetection(outliers)),
   };
 }
@@ -55,7 +55,7 @@ const buildBudget = ({ percent, minRetries }: RetryBudget) => ({
   retryBudget: { budgetPercent: { value: percent }, minRetryConcurrency: minRetries },
 });
 
-const policies = {
+const lbPolicies = {
   "least-request": Cluster_LbPolicy.LEAST_REQUEST,
   "round-robin": Cluster_LbPolicy.ROUND_ROBIN,
   random: Cluster_LbPolicy.RANDOM,
@@ -63,7 +63,7 @@ const policies = {
   maglev: Cluster_LbPolicy.MAGLEV,
 } as const;
 
-const onlyPolicy = (name: string, typedConfig: Any) => ({
+const singleLbPolicy = (name: string, typedConfig: Any) => ({
   policies: [{ typedExtensionConfig: { name: `envoy.load_balancing_policies.${name}`, typedConfig } }],
 });
 
@@ -76,7 +76,7 @@ const metadataAt = (namespace: string, key: string) => ({
  * Load balancing that takes the endpoint from a request's metadata, if the cluster has that endpoint. Other requests
  * are balanced in turn. Envoy notes the endpoint that it used at `servedKey`.
  */
-function byMetadata({
+function metadataLoadBalancing({
   namespace,
   key,
   servedKey,
@@ -88,18 +88,18 @@ function byMetadata({
   const config = packAny(OverrideHostSchema, {
     overrideHostSources: [{ metadata: metadataAt(namespace, key) }],
     ...(servedKey !== undefined && { selectedHostKey: metadataAt(namespace, servedKey) }),
-    fallbackPolicy: onlyPolicy("round_robin", packAny(RoundRobinSchema, {})),
+    fallbackPolicy: singleLbPolicy("round_robin", packAny(RoundRobinSchema, {})),
   });
-  return { loadBalancingPolicy: onlyPolicy("override_host", config) };
+  return { loadBalancingPolicy: singleLbPolicy("override_host", config) };
 }
 
 /** Envoy trusts an endpoint's reports once they have come for a second. By default it would wait for ten. */
-function byUtilization(): ClusterInit {
+function utilizationLoadBalancing(): ClusterInit {
   const config = packAny(ClientSideWeightedRoundRobinSchema, { blackoutPeriod: durationFromMs(1_000) });
-  return { loadBalancingPolicy: onlyPolicy("client_side_weighted_round_robin", config) };
+  return { loadBalancingPolicy: singleLbPolicy("client_side_weighted_round_robin", config) };
 }
 
-function balancing({
+function loadBalancingSettings({
   protocol,
   keepsSessions,
   followsSession,
@@ -109,14 +109,14 @@ function balancing({
 }: Cluster): ClusterInit {
   if (endpoints.kind === "attempts" || endpoints.kind === "failover" || endpoints.kind === "pod")
     return { lbPolicy: Cluster_LbPolicy.CLUSTER_PROVIDED };
-  if (followsSession) return byMetadata(sessionEndpoint);
-  if (followsPicker) return byMetadata(pickedEndpoint);
+  if (followsSession) return metadataLoadBalancing(sessionEndpointMetadata);
+  if (followsPicker) return metadataLoadBalancing(pickedEndpointMetadata);
   // These clusters always use round robin. With sessions, the weights of endpoints stand for those of backends, and
   // `least-request` would distort them. For connections, it would prefer an endpoint that refuses them.
   const isRoundRobin = protocol === "tcp" || protocol === "udp" || keepsSessions;
   const algorithm = isRoundRobin ? "round-robin" : (traffic.algorithm ?? "least-request");
-  if (algorithm === "utilization") return byUtilization();
-  const lbPolicy = policies[algorithm];
+  if (algorithm === "utilization") return utilizationLoadBalancing();
+  const lbPolicy = lbPolicies[algorithm];
   if (traffic.slowStart === undefined) return { lbPolicy };
   const { windowMs, minPercent } = traffic.slowStart;
   const value = {
@@ -155,34 +155,37 @@ const buildHealthCheck = (check: HealthCheck, cluster: Cluster): CheckInit => ({
   healthyThreshold: check.healthyThreshold,
   // Each check opens a new connection, because a kept one would hide that the endpoint accepts no new ones.
   reuseConnection: false,
-  healthChecker: checker(check, cluster),
-  ...(checksWithoutMtls(cluster) && { transportSocketMatchCriteria: plainCheck }),
+  healthChecker: healthCheckerOf(check, cluster),
+  ...(checksWithoutMtls(cluster) && { transportSocketMatchCriteria: plaintextCheckCriteria }),
 });
 
 const checksWithoutMtls = ({ mtls, traffic }: Cluster): boolean =>
   mtls !== undefined && traffic?.healthCheck?.port !== undefined;
 
-const range = (first: number, last: number) => ({ start: BigInt(first), end: BigInt(last + 1) });
+const statusRange = (first: number, last: number) => ({ start: BigInt(first), end: BigInt(last + 1) });
 
-function checker({ http, grpc }: HealthCheck, cluster: Cluster): NonNullable<CheckInit["healthChecker"]> {
+function healthCheckerOf({ http, grpc }: HealthCheck, cluster: Cluster): NonNullable<CheckInit["healthChecker"]> {
   const { protocol } = cluster;
   if (grpc !== undefined && protocol === "http2")
-    return { case: "grpcHealthCheck", value: { serviceName: grpc.service ?? "", authority: checkedHost(cluster) } };
+    return {
+      case: "grpcHealthCheck",
+      value: { serviceName: grpc.service ?? "", authority: healthCheckHostOf(cluster) },
+    };
   if (http === undefined || protocol === "tcp") return { case: "tcpHealthCheck", value: {} };
   return {
     case: "httpHealthCheck",
     value: {
       path: http.path,
-      host: http.host ?? checkedHost(cluster),
+      host: http.host ?? healthCheckHostOf(cluster),
       codecClientType: protocol === "http2" ? CodecClientType.HTTP2 : CodecClientType.HTTP1,
-      expectedStatuses: http.statuses?.map((status) => range(status, status)) ?? [range(200, 399)],
+      expectedStatuses: http.statuses?.map((status) => statusRange(status, status)) ?? [statusRange(200, 399)],
       // Without this, one unexpected status would mark the endpoint unhealthy, whatever `unhealthyThreshold` says.
-      retriableStatuses: [range(100, 599)],
+      retriableStatuses: [statusRange(100, 599)],
     },
   };
 }
 
-function checkedHost(cluster: Cluster): string {
+function healthCheckHostOf(cluster: Cluster): string {
   const { tls, endpoints } = cluster;
   if (tls !== undefined && tls.serverName !== "") return tls.serverName;
   return endpoints.kind === "dns" ? endpoints.hostname : hostOf(cluster);

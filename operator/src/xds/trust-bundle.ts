@@ -5,27 +5,27 @@
 import { hash } from "node:crypto";
 import type { CertificateValidationContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import type { CommonTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
-import { type Cluster, type Ir, type Listener, parseUseKey, useKey } from "../core/ir/index.ts";
+import { type Cluster, type Ir, type Listener, parseResourceUseKey, resourceUseKey } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import { adsConfigSource, type Init } from "../core/proto/index.ts";
 import { inlineSource } from "../filters/index.ts";
 import type { ResourceBuild } from "./resource.ts";
 import { secretOf } from "./secret.ts";
 
-const mark = "trust|";
-const names = new Map<string, string>();
-const maxNames = 256;
+const bundleNamePrefix = "trust|";
+const bundleNameCache = new Map<string, string>();
+const maxCachedNames = 256;
 
 /**
  * The resource name of a CA bundle, shared by all its users. It depends on the content, so new CAs change the filter
  * chain or cluster, and Envoy drains the connections that the old CAs admitted. No Secret's name contains `|`.
  */
 export function trustBundleName(pem: string): string {
-  let name = names.get(pem);
+  let name = bundleNameCache.get(pem);
   if (name === undefined) {
-    if (names.size >= maxNames) names.clear();
-    name = mark + hash("sha256", pem, "base64url");
-    names.set(pem, name);
+    if (bundleNameCache.size >= maxCachedNames) bundleNameCache.clear();
+    name = bundleNamePrefix + hash("sha256", pem, "base64url");
+    bundleNameCache.set(pem, name);
   }
   return name;
 }
@@ -34,7 +34,7 @@ export const buildTrustBundle = (name: string, pem: string): ResourceBuild =>
   secretOf(name, { case: "validationContext", value: { trustedCa: inlineSource(pem) } });
 
 /** The peer's certificate must be issued by these CAs and satisfy `rules`. */
-export const validatedBy = (
+export const validationContextFor = (
   pem: string,
   rules: Init<typeof CertificateValidationContextSchema>,
 ): NonNullable<Init<typeof CommonTlsContextSchema>["validationContextType"]> => ({
@@ -48,51 +48,53 @@ export const validatedBy = (
 type TrustBundles = {
   /** CA certificates in PEM, by `trustBundleName`. */
   readonly bundles: Table<string>;
-  /** Keyed by `useKey(proxy, name)`. */
+  /** Keyed by `resourceUseKey(proxy, name)`. */
   readonly uses: readonly Table<unknown>[];
 };
 
 /** What listeners and clusters trust, each bundle once. */
 export function createTrustBundles(graph: Graph, { listeners, clusters, clusterUses }: Ir): TrustBundles {
   const namesOf = (bundles: readonly string[]) => bundles.map(trustBundleName);
-  const ofListeners = graph.index("xds listener trust", listeners, (listener) => namesOf(trustOfListener(listener)));
-  const ofClusters = graph.index("xds cluster trust", clusters, (cluster) => namesOf(trustOfCluster(cluster)));
+  const ofListeners = graph.index("xds listener trust", listeners, (listener) =>
+    namesOf(caBundlesOfListener(listener)),
+  );
+  const ofClusters = graph.index("xds cluster trust", clusters, (cluster) => namesOf(caBundlesOfCluster(cluster)));
 
   const bundles = graph.join<string>("xds trust bundles", {
     keysOf: [ofListeners, ofClusters],
     compute: (name) => {
-      const trusting = [
-        ...valuesOfKeys(ofListeners.get(name), listeners).flatMap(trustOfListener),
-        ...valuesOfKeys(ofClusters.get(name), clusters).flatMap(trustOfCluster),
+      const candidateBundles = [
+        ...valuesOfKeys(ofListeners.get(name), listeners).flatMap(caBundlesOfListener),
+        ...valuesOfKeys(ofClusters.get(name), clusters).flatMap(caBundlesOfCluster),
       ];
-      return trusting.find((pem) => trustBundleName(pem) === name);
+      return candidateBundles.find((pem) => trustBundleName(pem) === name);
     },
   });
 
   const clusterTrust = graph.join<string>("xds cluster trust of proxies", {
     keysOf: [clusterUses],
     compute: (key) => {
-      const { proxy, name } = parseUseKey(key);
+      const { proxy, name } = parseResourceUseKey(key);
       const cluster = clusters.get(name);
-      const [pem] = cluster === undefined ? [] : trustOfCluster(cluster);
-      return pem === undefined ? undefined : useKey(proxy, trustBundleName(pem));
+      const [pem] = cluster === undefined ? [] : caBundlesOfCluster(cluster);
+      return pem === undefined ? undefined : resourceUseKey(proxy, trustBundleName(pem));
     },
   });
   return {
     bundles,
     uses: [
       graph.index("xds listener trust uses", listeners, (listener) =>
-        namesOf(trustOfListener(listener)).map((name) => useKey(listener.proxy, name)),
+        namesOf(caBundlesOfListener(listener)).map((name) => resourceUseKey(listener.proxy, name)),
       ),
       graph.index("xds cluster trust uses", clusterTrust, (use) => [use]),
     ],
   };
 }
 
-const trustOfListener = ({ filterChains }: Listener): readonly string[] =>
+const caBundlesOfListener = ({ filterChains }: Listener): readonly string[] =>
   filterChains.flatMap(({ tls, mtls }) => tls?.clients?.authorities ?? mtls?.roots ?? []);
 
-const trustOfCluster = ({ tls, mtls }: Cluster): readonly string[] =>
+const caBundlesOfCluster = ({ tls, mtls }: Cluster): readonly string[] =>
   tls?.authorities.kind === "bundle" ? [tls.authorities.pem] : [mtls?.roots ?? []].flat();
 
 const valuesOfKeys = <V>(keys: ReadonlySet<string> | undefined, table: Table<V>): readonly V[] =>

@@ -9,14 +9,21 @@ import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listene
 import { TcpProxySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/tcp_proxy/v3/tcp_proxy_pb";
 import { SubjectAltNameMatcher_SanType } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import { UpstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
-import { type Cluster, type Ir, ownFolders, parseUseKey, urlMark, useKey } from "../core/ir/index.ts";
+import {
+  type Cluster,
+  type Ir,
+  parseResourceUseKey,
+  reservedProxyFolders,
+  resourceUseKey,
+  urlClusterMarker,
+} from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import { packAny } from "../core/proto/index.ts";
-import { inlineSource, providerCalls } from "../filters/index.ts";
+import { inlineSource, providerCallsListenerName } from "../filters/index.ts";
 import { dnsDiscovery, systemResolver } from "./dns-discovery.ts";
 import { tlsParams } from "./downstream-tls.ts";
 import { loadAssignment } from "./endpoints.ts";
-import { type EncodedResource, encodeResource, withFields } from "./resource.ts";
+import { appendFields, type EncodedResource, encodeResource } from "./resource.ts";
 import { typedFilter } from "./typed-config.ts";
 
 type TunnelledServer = Required<Extract<Cluster["endpoints"], { kind: "dns" }>> & {
@@ -25,7 +32,7 @@ type TunnelledServer = Required<Extract<Cluster["endpoints"], { kind: "dns" }>> 
   readonly path: string;
 };
 
-/** The keys are `useKey(proxy, name)`. */
+/** The keys are `resourceUseKey(proxy, name)`. */
 export type Tunnels = {
   /** One for each server behind the forward proxy. */
   readonly listener: Table<EncodedResource>;
@@ -35,20 +42,26 @@ export type Tunnels = {
   readonly withTunnel: (cluster: EncodedResource, use: string) => EncodedResource;
 };
 
-const proxyCluster = "gatewright-forward-proxy";
+const forwardProxyClusterName = "gatewright-forward-proxy";
 
-const socketOf = ({ path }: TunnelledServer) => ({ address: { case: "pipe", value: { path } } }) as const;
+const unixAddressOf = ({ path }: TunnelledServer) => ({ address: { case: "pipe", value: { path } } }) as const;
 
-export function createTunnels(graph: Graph, { clusters, clusterUses }: Ir, folder: string = ownFolders.work): Tunnels {
+export function createTunnels(
+  graph: Graph,
+  { clusters, clusterUses }: Ir,
+  folder: string = reservedProxyFolders.work,
+): Tunnels {
   const servers = graph.join<TunnelledServer>("xds tunnelled servers", {
-    keysOf: [graph.index("xds uses of URL servers", clusterUses, (_, use) => (use.includes(urlMark) ? [use] : []))],
+    keysOf: [
+      graph.index("xds uses of URL servers", clusterUses, (_, use) => (use.includes(urlClusterMarker) ? [use] : [])),
+    ],
     compute: (use) => {
-      const { proxy, name } = parseUseKey(use);
+      const { proxy, name } = parseResourceUseKey(use);
       const endpoints = clusters.get(name)?.endpoints;
       if (endpoints?.kind !== "dns" || endpoints.tunnel === undefined) return undefined;
-      const listener = `${proxyCluster}|${endpoints.hostname}|${endpoints.port}`;
+      const listener = `${forwardProxyClusterName}|${endpoints.hostname}|${endpoints.port}`;
       // In standalone mode, the Envoys of all Gateways share the folder. A socket's path must be short.
-      const path = `${folder}/${hash("sha256", useKey(proxy, listener), "base64url").slice(0, 17)}.sock`;
+      const path = `${folder}/${hash("sha256", resourceUseKey(proxy, listener), "base64url").slice(0, 17)}.sock`;
       return { ...endpoints, tunnel: endpoints.tunnel, listener, path };
     },
   });
@@ -59,7 +72,7 @@ export function createTunnels(graph: Graph, { clusters, clusterUses }: Ir, folde
   ) =>
     graph.map(`xds tunnel ${type}`, {
       from: graph.index(`xds tunnel ${type} uses`, servers, (server, use) => [
-        useKey(parseUseKey(use).proxy, nameOf(server)),
+        resourceUseKey(parseResourceUseKey(use).proxy, nameOf(server)),
       ]),
       compute: ([first = ""]): EncodedResource | undefined => {
         const server = servers.get(first);
@@ -69,12 +82,14 @@ export function createTunnels(graph: Graph, { clusters, clusterUses }: Ir, folde
     });
   return {
     listener: resources("listener", ({ listener }) => listener, buildTunnelListener),
-    cluster: resources("cluster", () => proxyCluster, buildProxyCluster),
+    cluster: resources("cluster", () => forwardProxyClusterName, buildProxyCluster),
     withTunnel: (cluster, use) => {
-      const server = use.includes(urlMark) ? servers.get(use) : undefined;
+      const server = use.includes(urlClusterMarker) ? servers.get(use) : undefined;
       if (server === undefined) return cluster;
-      const lbEndpoints = [{ hostIdentifier: { case: "endpoint", value: { address: socketOf(server) } } } as const];
-      return withFields(cluster, ClusterSchema, { loadAssignment: { endpoints: [{ lbEndpoints }] } });
+      const lbEndpoints = [
+        { hostIdentifier: { case: "endpoint", value: { address: unixAddressOf(server) } } } as const,
+      ];
+      return appendFields(cluster, ClusterSchema, { loadAssignment: { endpoints: [{ lbEndpoints }] } });
     },
   };
 }
@@ -82,8 +97,8 @@ export function createTunnels(graph: Graph, { clusters, clusterUses }: Ir, folde
 function buildTunnelListener(server: TunnelledServer): EncodedResource {
   const value = server.tunnel.authorization?.reveal();
   const tcpProxy = packAny(TcpProxySchema, {
-    statPrefix: proxyCluster,
-    clusterSpecifier: { case: "cluster", value: proxyCluster },
+    statPrefix: forwardProxyClusterName,
+    clusterSpecifier: { case: "cluster", value: forwardProxyClusterName },
     tunnelingConfig: {
       hostname: `${server.hostname}:${server.port}`,
       headersToAdd: value === undefined ? [] : [{ header: { key: "proxy-authorization", value } }],
@@ -92,28 +107,28 @@ function buildTunnelListener(server: TunnelledServer): EncodedResource {
   return encodeResource(ListenerSchema, {
     name: server.listener,
     // The bootstrap excludes these statistics, so tunnels do not count as connections of clients.
-    statPrefix: `${providerCalls}-tunnel`,
-    address: socketOf(server),
+    statPrefix: `${providerCallsListenerName}-tunnel`,
+    address: unixAddressOf(server),
     filterChains: [{ filters: [typedFilter("envoy.filters.network.tcp_proxy", tcpProxy)] }],
   });
 }
 
 const buildProxyCluster = ({ tunnel: { hostname, port, authorities } }: TunnelledServer): EncodedResource =>
   encodeResource(ClusterSchema, {
-    name: proxyCluster,
+    name: forwardProxyClusterName,
     connectTimeout: durationFromMs(5_000),
     // The administrator may name the proxy by a short name.
-    ...dnsDiscovery(loadAssignment(proxyCluster, [{ address: hostname, port }]), systemResolver),
-    ...(authorities !== undefined && { transportSocket: socketTo(hostname, authorities) }),
+    ...dnsDiscovery(loadAssignment(forwardProxyClusterName, [{ address: hostname, port }]), systemResolver),
+    ...(authorities !== undefined && { transportSocket: proxyTlsSocket(hostname, authorities) }),
   });
 
-function socketTo(host: string, authorities: string) {
-  const isName = isIP(host) === 0;
-  const sanType = isName ? SubjectAltNameMatcher_SanType.DNS : SubjectAltNameMatcher_SanType.IP_ADDRESS;
+function proxyTlsSocket(host: string, authorities: string) {
+  const isHostname = isIP(host) === 0;
+  const sanType = isHostname ? SubjectAltNameMatcher_SanType.DNS : SubjectAltNameMatcher_SanType.IP_ADDRESS;
   const matchTypedSubjectAltNames = [{ sanType, matcher: { matchPattern: { case: "exact", value: host } } } as const];
   const value = { trustedCa: inlineSource(authorities), matchTypedSubjectAltNames };
   const context = packAny(UpstreamTlsContextSchema, {
-    sni: isName ? host : "",
+    sni: isHostname ? host : "",
     commonTlsContext: { tlsParams: tlsParams(), validationContextType: { case: "validationContext", value } },
   });
   return typedFilter("envoy.transport_sockets.tls", context);

@@ -7,7 +7,7 @@ export const typedFilter = (name: string, value: Any) =>
   ({ name, configType: { case: "typedConfig", value } }) as const;
 
 /** The `typedExtensionProtocolOptions` of a cluster that speaks HTTP. */
-export const speakingHttp = (options: Init<typeof HttpProtocolOptionsSchema>): Record<string, Any> => ({
+export const packHttpProtocolOptions = (options: Init<typeof HttpProtocolOptionsSchema>): Record<string, Any> => ({
   [HttpProtocolOptionsSchema.typeName]: packAny(HttpProtocolOptionsSchema, options),
 });
 

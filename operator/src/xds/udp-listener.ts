@@ -6,7 +6,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { RouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/udp/udp_proxy/v3/route_pb";
 import { UdpProxyConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/udp/udp_proxy/v3/udp_proxy_pb";
-import { admitsNobody, type Listener, type UdpProxy, usualWindows } from "../core/ir/index.ts";
+import { admitsNobody, defaultHttp2Windows, type Listener, type UdpProxy } from "../core/ir/index.ts";
 import { admitsSender } from "./address-lists.ts";
 import { matcherAction, type MatcherInit, matcherWhen } from "./filters/index.ts";
 import { boundAddress } from "./bound-address.ts";
@@ -15,10 +15,10 @@ import { type Init, packAny } from "../core/proto/index.ts";
 import { typedFilter, unresolvedCluster } from "./typed-config.ts";
 
 /** The largest possible datagram. By default Envoy drops those above 1,500 bytes. */
-const anySize = { maxRxDatagramSize: 65_535n };
+const maxDatagramConfig = { maxRxDatagramSize: 65_535n };
 
 /** How a listener for HTTP/3 differs from the one for TCP. QUIC reads the server name itself, and has no PROXY header. */
-export const overQuic = ({ bind }: Listener): Init<typeof ListenerSchema> => ({
+export const quicListenerSettings = ({ bind }: Listener): Init<typeof ListenerSchema> => ({
   address: boundAddress(bind, SocketAddress_Protocol.UDP),
   listenerFilters: [],
   udpListenerConfig: {
@@ -26,7 +26,7 @@ export const overQuic = ({ bind }: Listener): Init<typeof ListenerSchema> => ({
       // The larger windows of the named defaults are not for HTTP/3, whose streams Envoy cannot reset by their size.
       quicProtocolOptions: {
         maxConcurrentStreams: 100,
-        ...usualWindows,
+        ...defaultHttp2Windows,
       },
     },
   },
@@ -38,22 +38,22 @@ export function buildUdpListener({ name, bind, accessLog }: Listener, udp: UdpPr
     statPrefix: name,
     routeSpecifier: {
       case: "matcher",
-      value: routeOf(udp),
+      value: udpRouteMatcher(udp),
     },
-    upstreamSocketConfig: anySize,
+    upstreamSocketConfig: maxDatagramConfig,
     accessLog: accessLog === undefined ? [] : [buildAccessLog(accessLog)],
   });
   return create(ListenerSchema, {
     name,
     statPrefix: name,
     address: boundAddress(bind, SocketAddress_Protocol.UDP),
-    udpListenerConfig: { downstreamSocketConfig: anySize },
+    udpListenerConfig: { downstreamSocketConfig: maxDatagramConfig },
     listenerFilters: [typedFilter("envoy.filters.udp_listener.udp_proxy", proxy)],
   });
 }
 
 /** Envoy drops a datagram for which the matcher has no route. */
-function routeOf({ cluster = unresolvedCluster, addressLists = [] }: UdpProxy): MatcherInit {
+function udpRouteMatcher({ cluster = unresolvedCluster, addressLists = [] }: UdpProxy): MatcherInit {
   const route = matcherAction("route", packAny(RouteSchema, { cluster }));
   if (addressLists.length === 0) return { onNoMatch: route };
   return addressLists.some(admitsNobody) ? {} : matcherWhen(admitsSender(addressLists), route);

@@ -12,7 +12,7 @@ import { defaultCaFile, escapeRegex } from "../core/lib/index.ts";
 import { adsConfigSource, type Init, packAny } from "../core/proto/index.ts";
 import { tlsParams } from "./downstream-tls.ts";
 import { callerSocket } from "./mesh/index.ts";
-import { validatedBy } from "./trust-bundle.ts";
+import { validationContextFor } from "./trust-bundle.ts";
 import { typedFilter } from "./typed-config.ts";
 
 const suitesOf = (ciphers: string) =>
@@ -22,7 +22,7 @@ const suitesOf = (ciphers: string) =>
  * We offer what Go's client offers, because the owners of backends test with such clients. Envoy's own defaults lack
  * TLS 1.3, CBC, the curves P-384 and P-521, and signatures with P-521 and Ed25519.
  */
-const defaults = {
+const defaultTlsParameters = {
   ciphers: suitesOf("AES128-GCM-SHA256 CHACHA20-POLY1305 AES256-GCM-SHA384 AES128-SHA AES256-SHA"),
 };
 const algorithms = {
@@ -39,11 +39,11 @@ export function upstreamTlsSocket(
   caFile = defaultCaFile,
 ) {
   const systemTrust = { specifier: { case: "filename", value: caFile } } as const;
-  const rules = { matchTypedSubjectAltNames: subjectAltNames.map(nameMatcher) };
+  const rules = { matchTypedSubjectAltNames: subjectAltNames.map(sanMatcher) };
   const context = packAny(UpstreamTlsContextSchema, {
     sni: serverName,
     commonTlsContext: {
-      tlsParams: { ...tlsParams(parameters, defaults), ...algorithms },
+      tlsParams: { ...tlsParams(parameters, defaultTlsParameters), ...algorithms },
       alpnProtocols: protocol === "http2" ? ["h2"] : [],
       ...(clientCertificate !== undefined && {
         tlsCertificateSdsSecretConfigs: [{ name: clientCertificate, sdsConfig: adsConfigSource() }],
@@ -52,26 +52,28 @@ export function upstreamTlsSocket(
         validationContextType:
           authorities.kind === "system"
             ? { case: "validationContext", value: { trustedCa: systemTrust, ...rules } }
-            : validatedBy(authorities.pem, rules),
+            : validationContextFor(authorities.pem, rules),
       }),
     },
   });
   return typedFilter("envoy.transport_sockets.tls", context);
 }
 
-const nameMatcher = ({
+const sanMatcher = ({
   kind,
   value,
 }: UpstreamTls["subjectAltNames"][number]): Init<typeof SubjectAltNameMatcherSchema> => ({
   sanType: kind === "dns" ? SubjectAltNameMatcher_SanType.DNS : SubjectAltNameMatcher_SanType.URI,
-  matcher: { matchPattern: kind === "dns" && value.startsWith("*.") ? anyLabel(value) : { case: "exact", value } },
+  matcher: {
+    matchPattern: kind === "dns" && value.startsWith("*.") ? wildcardNamePattern(value) : { case: "exact", value },
+  },
 });
 
 /**
  * Turns a wildcard name into a pattern in which `*` matches one label, as in a certificate. Envoy would take it
  * literally.
  */
-const anyLabel = (wildcard: string) =>
+const wildcardNamePattern = (wildcard: string) =>
   ({
     case: "safeRegex",
     value: { regex: `(?i)[^.]+${escapeRegex(wildcard.slice(1))}` },

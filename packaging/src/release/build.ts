@@ -2,13 +2,13 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import {
-  blobIn,
   checksumsFile,
   checksumsOf,
-  fileIn,
   imageRepository,
-  layoutIn,
+  ociLayoutPath,
+  readImageBlob,
   type Release,
+  releaseAssetPath,
   releaseFile,
 } from "./release-folder.ts";
 import { ReleaseError, report, run } from "./run.ts";
@@ -19,7 +19,7 @@ const npmRun = (...args: readonly string[]) => run(["npm", "run", "--silent", ..
 export type BuildOptions = { readonly folder: string; readonly version: string; readonly registry: string };
 
 /** Returns the version, if the tag is that of the packages. */
-export function versionOf(tag: string): string {
+export function versionOfTag(tag: string): string {
   const { version } = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8"));
   if (tag !== `v${version}`)
     throw new ReleaseError(`the tag is ${tag}, but the packages have the version ${version}; set it in .projenrc.ts`);
@@ -28,35 +28,40 @@ export function versionOf(tag: string): string {
 
 export async function buildRelease(options: BuildOptions): Promise<void> {
   const { folder, version } = options;
-  notesOf(version);
-  if (existsSync(folder) && readdirSync(folder).length > 0 && !existsSync(fileIn(folder)))
+  releaseNotesOf(version);
+  if (existsSync(folder) && readdirSync(folder).length > 0 && !existsSync(releaseAssetPath(folder)))
     throw new ReleaseError(`${folder} is neither empty nor an earlier release; choose another folder`);
-  for (const part of [fileIn(folder), layoutIn(folder)]) rmSync(part, { recursive: true, force: true });
-  mkdirSync(fileIn(folder), { recursive: true });
+  for (const part of [releaseAssetPath(folder), ociLayoutPath(folder)]) rmSync(part, { recursive: true, force: true });
+  mkdirSync(releaseAssetPath(folder), { recursive: true });
   report("building the image");
-  await npmRun("image", "--", "--mesh", `--output=${layoutIn(folder)}`);
+  await npmRun("image", "--", "--mesh", `--output=${ociLayoutPath(folder)}`);
   report("packing the npm packages");
-  await npmRun("pack", "--", fileIn(folder));
+  await npmRun("pack", "--", releaseAssetPath(folder));
   await completeRelease(options);
 }
 
 /** Adds the chart, the manifests, the SBOMs and the checksums to a folder that has the image and the npm packages. */
 export async function completeRelease({ folder, version, registry }: BuildOptions): Promise<void> {
-  const write = (name: string, content: string | Buffer) => writeFileSync(fileIn(folder, name), content);
+  const write = (name: string, content: string | Buffer) => writeFileSync(releaseAssetPath(folder, name), content);
   const { digest, sboms } = readLayout(folder);
   for (const { sbom, content } of sboms) write(sbom, content);
 
   report("writing the chart and the manifests");
-  const written = path.join(folder, "charts");
+  const chartsFolder = path.join(folder, "charts");
   const image = `${imageRepository(registry)}:${version}@${digest}`;
-  await npmRun("charts", "--", "release", `--image=${image}`, `--version=${version}`, `--output=${written}`);
-  await run(["helm", "package", path.join(written, "gatewright-chart"), `--destination=${fileIn(folder)}`]);
-  for (const name of readdirSync(written))
-    if (name.endsWith(".yaml")) renameSync(path.join(written, name), fileIn(folder, name));
-  rmSync(written, { recursive: true });
+  await npmRun("charts", "--", "release", `--image=${image}`, `--version=${version}`, `--output=${chartsFolder}`);
+  await run([
+    "helm",
+    "package",
+    path.join(chartsFolder, "gatewright-chart"),
+    `--destination=${releaseAssetPath(folder)}`,
+  ]);
+  for (const name of readdirSync(chartsFolder))
+    if (name.endsWith(".yaml")) renameSync(path.join(chartsFolder, name), releaseAssetPath(folder, name));
+  rmSync(chartsFolder, { recursive: true });
 
   write("npm.spdx.json", await run(["npm", "sbom", "--sbom-format=spdx", "--omit=dev", "--package-lock-only"], root));
-  write("notes.md", notesOf(version));
+  write("notes.md", releaseNotesOf(version));
   const { workspaces }: { workspaces: string[] } = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8"));
   const release: Release = {
     version,
@@ -66,7 +71,7 @@ export async function completeRelease({ folder, version, registry }: BuildOption
     chart: `gatewright-${version}.tgz`,
     packages: workspaces
       .map((name) => ({ name: `@gatewright/${name}`, file: `gatewright-${name}-${version}.tgz` }))
-      .filter(({ file }) => existsSync(fileIn(folder, file))),
+      .filter(({ file }) => existsSync(releaseAssetPath(folder, file))),
   };
   write(releaseFile, `${JSON.stringify(release, undefined, 2)}\n`);
   write(checksumsFile, checksumsOf(folder));
@@ -81,25 +86,25 @@ type Manifest = {
 
 /** Reads the image's OCI layout, which lists the image's index, and then an SBOM for each platform. */
 function readLayout(folder: string) {
-  const manifestOf = ({ digest }: Descriptor): Manifest => JSON.parse(blobIn(folder, digest).toString());
-  const layout: Manifest = JSON.parse(readFileSync(path.join(layoutIn(folder), "index.json"), "utf8"));
+  const manifestOf = ({ digest }: Descriptor): Manifest => JSON.parse(readImageBlob(folder, digest).toString());
+  const layout: Manifest = JSON.parse(readFileSync(path.join(ociLayoutPath(folder), "index.json"), "utf8"));
   const [index, ...referrers] = layout.manifests ?? [];
-  if (index === undefined) throw new ReleaseError(`${layoutIn(folder)} has no image`);
+  if (index === undefined) throw new ReleaseError(`${ociLayoutPath(folder)} has no image`);
   const sboms = (manifestOf(index).manifests ?? []).map(({ digest, platform }) => {
     const layer = referrers.map(manifestOf).find(({ subject }) => subject?.digest === digest)?.layers?.[0];
     if (layer === undefined) throw new ReleaseError(`the image for ${platform?.architecture} has no SBOM`);
     return {
       subject: digest,
       sbom: `image-${platform?.architecture}.spdx.json`,
-      content: blobIn(folder, layer.digest),
+      content: readImageBlob(folder, layer.digest),
     };
   });
   return { digest: index.digest, sboms };
 }
 
-function notesOf(version: string): string {
+function releaseNotesOf(version: string): string {
   const sections = readFileSync(path.join(root, "CHANGELOG.md"), "utf8").split(/^## /m);
-  const own = sections.find((section) => section.startsWith(`${version}\n`));
-  if (own === undefined) throw new ReleaseError(`CHANGELOG.md has no section "## ${version}"`);
-  return `${own.slice(version.length).trim()}\n`;
+  const versionSection = sections.find((section) => section.startsWith(`${version}\n`));
+  if (versionSection === undefined) throw new ReleaseError(`CHANGELOG.md has no section "## ${version}"`);
+  return `${versionSection.slice(version.length).trim()}\n`;
 }

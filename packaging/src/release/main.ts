@@ -1,7 +1,7 @@
 // The command line of `npm run release:build`, `release:try`, `release:publish` and `release:verify`.
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { buildRelease, versionOf } from "./build.ts";
+import { buildRelease, versionOfTag } from "./build.ts";
 import { publishRelease } from "./publish.ts";
 import { ReleaseError, report } from "./run.ts";
 import { tryRelease } from "./try.ts";
@@ -53,7 +53,7 @@ async function main(): Promise<unknown> {
   const waitMs = Number(values.wait) * 60_000;
   const folder = path.resolve(values.folder);
   // Returns a required option. Registries and clusters have no default, so that nothing is published by accident.
-  function needed(name: "tag" | "registry" | "context" | "npm-registry"): string {
+  function requiredOption(name: "tag" | "registry" | "context" | "npm-registry"): string {
     const value = values[name];
     if (!value) throw new ReleaseError(`--${name} is required\n\n${usage}`);
     if (name === "registry" && !/^[a-z0-9.-]+(:\d+)?(\/[a-z0-9._-]+)+$/.test(value))
@@ -62,13 +62,17 @@ async function main(): Promise<unknown> {
   }
   switch (positionals.join(" ")) {
     case "build":
-      return buildRelease({ folder, version: versionOf(needed("tag")), registry: needed("registry") });
+      return buildRelease({
+        folder,
+        version: versionOfTag(requiredOption("tag")),
+        registry: requiredOption("registry"),
+      });
     case "try":
-      return tryRelease({ folder, context: needed("context"), registry: needed("registry") });
+      return tryRelease({ folder, context: requiredOption("context"), registry: requiredOption("registry") });
     case "publish":
-      return publishRelease({ folder, npmRegistry: needed("npm-registry"), key });
+      return publishRelease({ folder, npmRegistry: requiredOption("npm-registry"), key });
     case "verify":
-      return verifyRelease({ folder, npmRegistry: needed("npm-registry"), key, identity, waitMs });
+      return verifyRelease({ folder, npmRegistry: requiredOption("npm-registry"), key, identity, waitMs });
     default:
       throw new ReleaseError(usage);
   }

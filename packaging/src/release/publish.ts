@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { provenanceOf } from "./provenance.ts";
 import { isPublished, npmOptions, publishPackage, pushReleasedImage, transferChart } from "./registries.ts";
-import { chartsRepository, checksumsFile, fileIn, imageRepository, readRelease } from "./release-folder.ts";
+import { chartsRepository, checksumsFile, imageRepository, readRelease, releaseAssetPath } from "./release-folder.ts";
 import { report, run } from "./run.ts";
 import { signingOptions } from "./signing.ts";
 
@@ -26,7 +26,7 @@ export async function publishRelease({ folder, npmRegistry, key }: PublishOption
   const predicate = path.join(folder, "provenance.json");
   writeFileSync(predicate, JSON.stringify(await provenanceOf(version, process.env)));
   const provenance = ["--type=slsaprovenance1", `--predicate=${predicate}`];
-  const checksums = fileIn(folder, checksumsFile);
+  const checksums = releaseAssetPath(folder, checksumsFile);
   await cosign("sign-blob", `--bundle=${checksums}.sigstore.json`, checksums);
   await cosign("attest-blob", ...provenance, `--bundle=${checksums}.provenance.sigstore.json`, checksums);
 
@@ -38,13 +38,13 @@ export async function publishRelease({ folder, npmRegistry, key }: PublishOption
     await cosign(
       "attest",
       "--type=spdxjson",
-      `--predicate=${fileIn(folder, sbom)}`,
+      `--predicate=${releaseAssetPath(folder, sbom)}`,
       `${imageRepository(registry)}@${digest}`,
     );
 
   const chart = await transferChart(release, [
     "push",
-    fileIn(folder, release.chart),
+    releaseAssetPath(folder, release.chart),
     `oci://${chartsRepository(registry)}`,
   ]);
   await cosign("sign", chart);

@@ -6,7 +6,7 @@ import path from "node:path";
 import { startHttpServer } from "../../../test/support/http-server.ts";
 import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
 import { npmOptions, publishPackage, untilPublished } from "./registries.ts";
-import { fileIn } from "./release-folder.ts";
+import { releaseAssetPath } from "./release-folder.ts";
 
 describe("a package that npm hides while it scans it", function () {
   this.timeout(60_000);
@@ -19,10 +19,10 @@ describe("a package that npm hides while it scans it", function () {
   const url = () => `http://127.0.0.1:${server.port}/`;
 
   before(async () => {
-    for (const each of [fileIn(folder), path.join(folder, "package")]) mkdirSync(each);
+    for (const each of [releaseAssetPath(folder), path.join(folder, "package")]) mkdirSync(each);
     writeFileSync(path.join(folder, "package/package.json"), JSON.stringify({ name, version }));
-    execFileSync("tar", ["czf", fileIn(folder, file), "-C", folder, "package"]);
-    const dist = { integrity: `sha512-${hash("sha512", readFileSync(fileIn(folder, file)), "base64")}` };
+    execFileSync("tar", ["czf", releaseAssetPath(folder, file), "-C", folder, "package"]);
+    const dist = { integrity: `sha512-${hash("sha512", readFileSync(releaseAssetPath(folder, file)), "base64")}` };
     const shown = { name, "dist-tags": { latest: version }, versions: { [version]: { name, version, dist } } };
     server = await startHttpServer((request, response) => {
       request.resume().on("end", () => {

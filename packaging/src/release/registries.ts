@@ -3,7 +3,14 @@ import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { pushImage } from "../../../operator/src/modules/oci/index.ts";
-import { blobIn, chartsRepository, fileIn, imageRepository, isLoopback, type Release } from "./release-folder.ts";
+import {
+  chartsRepository,
+  imageRepository,
+  isLoopback,
+  readImageBlob,
+  type Release,
+  releaseAssetPath,
+} from "./release-folder.ts";
 import { ReleaseError, report, run } from "./run.ts";
 
 /** Pushes the image, and returns its reference with tag and digest. */
@@ -14,7 +21,7 @@ export async function pushReleasedImage(
 ): Promise<string> {
   const target = `${imageRepository(registry)}:${version}`;
   const root = { mediaType: "application/vnd.oci.image.index.v1+json", digest };
-  await pushImage(target, { root, read: (part) => blobIn(folder, part) }, { env: process.env }).catch(
+  await pushImage(target, { root, read: (part) => readImageBlob(folder, part) }, { env: process.env }).catch(
     (cause: Error) => {
       throw new ReleaseError(`cannot push the image: ${cause.message}`, { cause });
     },
@@ -57,7 +64,8 @@ export async function isPublished(
     throw error;
   });
   if (published.trim() === "") return false;
-  if (published.trim() === `sha512-${hash("sha512", readFileSync(fileIn(folder, file)), "base64")}`) return true;
+  if (published.trim() === `sha512-${hash("sha512", readFileSync(releaseAssetPath(folder, file)), "base64")}`)
+    return true;
   throw new ReleaseError(`${name}@${version} is published with other content; release a new version`);
 }
 
@@ -67,7 +75,7 @@ export async function isPublished(
  */
 export async function publishPackage(folder: string, file: string, options: readonly string[]): Promise<boolean> {
   try {
-    await run(["npm", "publish", fileIn(folder, file), ...options], folder);
+    await run(["npm", "publish", releaseAssetPath(folder, file), ...options], folder);
     return true;
   } catch (error) {
     if (error instanceof ReleaseError && /cannot publish over (the )?previously/i.test(error.message)) return false;

@@ -20,11 +20,11 @@ export type Release = {
 export const checksumsFile = "SHA256SUMS";
 export const releaseFile = "release.json";
 
-export const layoutIn = (folder: string): string => path.join(folder, "image");
-/** The files that are attached to the release on GitHub. */
-export const fileIn = (folder: string, name = ""): string => path.join(folder, "files", name);
-export const blobIn = (folder: string, digest: string): Buffer =>
-  readFileSync(path.join(layoutIn(folder), "blobs", ...digest.split(":")));
+export const ociLayoutPath = (folder: string): string => path.join(folder, "image");
+/** The path of a file that is attached to the release on GitHub, or without a name, of their folder. */
+export const releaseAssetPath = (folder: string, name = ""): string => path.join(folder, "files", name);
+export const readImageBlob = (folder: string, digest: string): Buffer =>
+  readFileSync(path.join(ociLayoutPath(folder), "blobs", ...digest.split(":")));
 
 export const imageRepository = (registry: string): string => `${registry}/operator`;
 export const chartsRepository = (registry: string): string => `${registry}/charts`;
@@ -32,22 +32,22 @@ export const isLoopback = (registry: string): boolean => /^(localhost|127\.0\.0\
 
 /** The checksums of the folder's files, as `sha256sum` prints them. The files that sign the list are not in it. */
 export const checksumsOf = (folder: string): string =>
-  readdirSync(fileIn(folder))
+  readdirSync(releaseAssetPath(folder))
     .filter((name) => !name.startsWith(checksumsFile))
     .toSorted()
-    .map((name) => `${hash("sha256", readFileSync(fileIn(folder, name)))}  ${name}\n`)
+    .map((name) => `${hash("sha256", readFileSync(releaseAssetPath(folder, name)))}  ${name}\n`)
     .join("");
 
 /** Reads a built release. Throws if a file has changed since the build. */
 export function readRelease(folder: string): Release {
   let listed: string;
   try {
-    listed = readFileSync(fileIn(folder, checksumsFile), "utf8");
+    listed = readFileSync(releaseAssetPath(folder, checksumsFile), "utf8");
   } catch (cause) {
     throw new ReleaseError(`${folder} has no release; run npm run release:build first`, { cause });
   }
   const changed = new Set(listed.split("\n")).symmetricDifference(new Set(checksumsOf(folder).split("\n")));
   const names = new Set([...changed].map((line) => line.replace(/^\w+ +/, "")));
   if (names.size > 0) throw new ReleaseError(`these files have changed since the build: ${[...names].join(", ")}`);
-  return JSON.parse(readFileSync(fileIn(folder, releaseFile), "utf8"));
+  return JSON.parse(readFileSync(releaseAssetPath(folder, releaseFile), "utf8"));
 }

@@ -2,7 +2,7 @@
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { pushReleasedImage } from "./registries.ts";
-import { fileIn, isLoopback, readRelease } from "./release-folder.ts";
+import { isLoopback, readRelease, releaseAssetPath } from "./release-folder.ts";
 import { ReleaseError, report, run } from "./run.ts";
 
 export type TryOptions = { readonly folder: string; readonly context: string; readonly registry: string };
@@ -20,8 +20,8 @@ export async function tryRelease({ folder, context, registry }: TryOptions): Pro
   await kubectl("create", "namespace", "gatewright-system");
   await kubectl("label", "namespace", "gatewright-system", "pod-security.kubernetes.io/enforce=restricted");
   const values = [`--set=image=${image}`, "--set=networkPolicy=true"];
-  const place = [`--kube-context=${context}`, "--namespace=gatewright-system"];
-  await run(["helm", "install", "gatewright", fileIn(folder, release.chart), ...place, ...values]);
+  const helmTarget = [`--kube-context=${context}`, "--namespace=gatewright-system"];
+  await run(["helm", "install", "gatewright", releaseAssetPath(folder, release.chart), ...helmTarget, ...values]);
   await kubectl("rollout", "status", "deployment/gatewright", "--namespace=gatewright-system", "--timeout=5m");
 
   report("sending a request");
@@ -29,11 +29,11 @@ export async function tryRelease({ folder, context, registry }: TryOptions): Pro
   await kubectl("wait", "gateway/web", "--namespace=try", "--for=condition=Programmed", "--timeout=5m");
   // The API server forwards the request to the Gateway's Service, so the cluster needs no load balancer.
   const request = () => kubectl("get", "--raw=/api/v1/namespaces/try/services/web-gatewright:80/proxy/hello");
-  let answer = "";
+  let response = "";
   for (let attempt = 0; attempt < attempts; attempt++) {
-    answer = await request().catch((error: Error) => error.message);
-    if (answer.includes("through-gatewright")) return report("the request has passed the Gateway");
+    response = await request().catch((error: Error) => error.message);
+    if (response.includes("through-gatewright")) return report("the request has passed the Gateway");
     await setTimeout(2_000);
   }
-  throw new ReleaseError(`no request has passed the Gateway. The last answer was:\n${answer}`);
+  throw new ReleaseError(`no request has passed the Gateway. The last answer was:\n${response}`);
 }

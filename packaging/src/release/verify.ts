@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { transferChart, untilPublished } from "./registries.ts";
-import { chartsRepository, checksumsFile, fileIn, imageRepository, readRelease } from "./release-folder.ts";
+import { chartsRepository, checksumsFile, imageRepository, readRelease, releaseAssetPath } from "./release-folder.ts";
 import { ReleaseError, report, run } from "./run.ts";
 import { verifyingOptions } from "./signing.ts";
 
@@ -23,7 +23,7 @@ export async function verifyRelease({ folder, npmRegistry, key, identity, waitMs
   const release = readRelease(folder);
   const { version, registry } = release;
 
-  const checksums = fileIn(folder, checksumsFile);
+  const checksums = releaseAssetPath(folder, checksumsFile);
   await cosign("verify-blob", `--bundle=${checksums}.sigstore.json`, checksums);
   await cosign("verify-blob-attestation", provenance, `--bundle=${checksums}.provenance.sigstore.json`, checksums);
   report("the files have their signature and provenance");
@@ -40,7 +40,7 @@ export async function verifyRelease({ folder, npmRegistry, key, identity, waitMs
   try {
     const source = `oci://${chartsRepository(registry)}/gatewright`;
     const chart = await transferChart(release, ["pull", source, `--version=${version}`, `--destination=${pulled}`]);
-    if (!readFileSync(path.join(pulled, release.chart)).equals(readFileSync(fileIn(folder, release.chart))))
+    if (!readFileSync(path.join(pulled, release.chart)).equals(readFileSync(releaseAssetPath(folder, release.chart))))
       throw new ReleaseError(`${source} ${version} is not the chart that was built`);
     await cosign("verify", chart);
     await cosign("verify-attestation", provenance, chart);

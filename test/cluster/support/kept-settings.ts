@@ -1,7 +1,7 @@
 // A class that enables the mesh keeps its settings: docs/adr/0116-a-class-keeps-its-settings.md
 import assert from "node:assert/strict";
 import path from "node:path";
-import { release } from "../../../charts/src/release.ts";
+import { buildReleaseFiles } from "../../../charts/src/release.ts";
 import { charts } from "../../conformance/charts-command.ts";
 import { httpFilter, stamp } from "../../e2e/support/filters.ts";
 import type { Lab } from "../../lab/index.ts";
@@ -43,7 +43,7 @@ export function describeKeptSettings(lab: Lab, folder: string, enrol: () => Prom
     const image = await system("get", operatorPods.name, "--output=jsonpath={..image}");
     const values = `--values=${path.join(folder, "values.yaml")}`;
     const printed = await charts("install", "--no-crds", "--mesh", `--image=${image}`, values);
-    const base = release({ version: "0.8.0", image }).get("base.yaml") ?? assert.fail();
+    const base = buildReleaseFiles({ version: "0.8.0", image }).get("base.yaml") ?? assert.fail();
     const generation = () => lab.kubectl(["get", "gatewayclass/gatewright", "-o=jsonpath={.metadata.generation}"]);
     const before = await generation();
     await probeDuring(lab, probes, async () => {

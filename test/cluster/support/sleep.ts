@@ -1,5 +1,5 @@
 // An operator whose machine sleeps: its timers stand still, and its certificates expire meanwhile.
-import { createTrust, formatTrust } from "../../../operator/src/cluster/identity/trust.ts";
+import { createTrust, trustToSecretData } from "../../../operator/src/cluster/identity/trust.ts";
 import { installGatewright } from "../../conformance/installation.ts";
 import { ownLab } from "../../lab/testing/own-lab.ts";
 import { shellImage } from "../../lab/testing/pod.ts";
@@ -30,7 +30,7 @@ export function describeSleep(shop: string): void {
     for (const namespace of [systemNamespace, "shop"]) await lab.kubectl(["create", "namespace", namespace]);
     // The CAs must be valid by both clocks.
     for (const name of ["gatewright-ca", "gatewright-mesh-ca"]) {
-      const data = formatTrust(await createTrust(Date.now() - 30 * dayMs));
+      const data = trustToSecretData(await createTrust(Date.now() - 30 * dayMs));
       const metadata = { name, labels: { "app.kubernetes.io/managed-by": "gatewright" } };
       const secret = { apiVersion: "v1", kind: "Secret", type: "kubernetes.io/tls", metadata, data };
       await lab.kubectl([inSystem, "create", "--filename=-"], JSON.stringify(secret));

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { createHmac, generateKeyPairSync, randomUUID, sign } from "node:crypto";
 import { rm } from "node:fs/promises";
-import { parseUseKey } from "../../../operator/src/core/ir/index.ts";
+import { parseResourceUseKey } from "../../../operator/src/core/ir/index.ts";
 import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 import { createProviderStore } from "../../../operator/src/providers/index.ts";
-import { keyMethods } from "../../../operator/src/serve/ads/index.ts";
+import { createJwksMethods } from "../../../operator/src/serve/ads/index.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { poll } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
@@ -80,7 +80,7 @@ describe("a new key of a provider, without an operator", function () {
   }
 
   const keyClusters = () =>
-    [...plane.reconciler.ir.clusterUses.keys()].filter((use) => parseUseKey(use).name.includes("|url|"));
+    [...plane.reconciler.ir.clusterUses.keys()].filter((use) => parseResourceUseKey(use).name.includes("|url|"));
   const keysMessageOf = (name: string) => JSON.stringify(plane.reconciler.statuses.get(`HTTPFilter team-a/${name}`));
 
   before(async () => {
@@ -100,7 +100,7 @@ describe("a new key of a provider, without an operator", function () {
     plane = await startControlPlane(
       folder,
       { providers, settings: { controllerName, rootNamespace: "gatewright-system", isOnlyController: true } },
-      { methods: keyMethods(() => answerOfOperator()) },
+      { methods: createJwksMethods(() => answerOfOperator()) },
     );
     let ending: Promise<void> | undefined;
     endOperator = () => (ending ??= plane.close().then(providers.close));

@@ -9,7 +9,6 @@ import { freePort } from "../../support/free-port.ts";
 import type { Answer } from "../../support/http-client.ts";
 import { type Http3Client, type SecureRequest, sendHttp2, startHttp3Client } from "../../support/http3-client.ts";
 import { filterRef, manifestText } from "../../support/manifest.ts";
-import { until } from "../../support/wait.ts";
 import { allowingClass, atPath, guard, httpFilter, rules } from "../support/filters.ts";
 import { httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";
@@ -111,7 +110,7 @@ describe("HTTP/3", function () {
   }
   const announced = async (host = "a.test", at = port) => (await sendHttp2({ port: at, host })).headers["alt-svc"];
   const serves = (at = port) =>
-    until(async () => (await client.send({ port: at, host: "a.test", timeoutMs: 1_000 })).status === 200);
+    untilAfterErrors(async () => (await client.send({ port: at, host: "a.test", timeoutMs: 1_000 })).status === 200);
   const reports = (name: string, status: string, reason: string) =>
     gateway.statusWhen("Gateway", "team-a", "gw", (file) =>
       hasCondition(file.status.listeners?.find((each) => each.name === name)?.conditions, "HTTP3", status, reason),

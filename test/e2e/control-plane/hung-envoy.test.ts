@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { crashOf, exitCodeOf } from "../../../operator/src/serve/envoy/crash.ts";
+import { describeCrash, exitCodeOf } from "../../../operator/src/serve/envoy/crash.ts";
 import { directResponseBootstrap } from "../../../operator/src/serve/envoy/testing/direct-response.ts";
 import { buildBootstrap } from "../../../operator/src/xds/index.ts";
 import { poll } from "../../support/wait.ts";
@@ -43,7 +43,7 @@ describe("an Envoy that hangs", function () {
       });
       await closed;
       assert.equal(envoy.signalCode, "SIGABRT", log);
-      assert.equal(crashOf(exitCodeOf(envoy.exitCode, envoy.signalCode), log), "a thread hung");
+      assert.equal(describeCrash(exitCodeOf(envoy.exitCode, envoy.signalCode), log), "a thread hung");
     } finally {
       envoy.kill("SIGKILL");
     }

@@ -6,7 +6,7 @@ import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
 import { GrpcServiceSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/grpc_service_pb";
 import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { frameMessage, methodPaths } from "../../../operator/src/serve/ads/index.ts";
-import { assignmentsMethod, cachePath, encodeAgentReport } from "../../../operator/src/serve/delivery/index.ts";
+import { assignmentsMethod, encodeAgentReport, mirrorCachePath } from "../../../operator/src/serve/delivery/index.ts";
 import { startEchoBackend } from "../../support/echo-backend.ts";
 import { calloutGrant, extension, extensionClass, onRequest } from "../../support/extension-manifests.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -142,7 +142,7 @@ for (const delivery of ["Mirror", "Agent"])
         assert.match(await call("gatewright-admin", path), /:status 403/, path);
       }
       assert.match(
-        await call("gatewright-ads", cachePath(file.sha256, "file")),
+        await call("gatewright-ads", mirrorCachePath(file.sha256, "file")),
         hasAgent ? /unknown method/ : /:status 404/,
       );
       const report = encodeAgentReport({ nodeId: "pod", nodeCluster: "team-a/gw", envoyVersion: "1.40", failures: [] });

@@ -6,7 +6,7 @@ import { buffer } from "node:stream/consumers";
 import {
   extensionFilterNames,
   knownFilters,
-  needsOwnRoute,
+  reroutesByRequestData,
   traitsOfName,
 } from "../../../operator/src/filters/index.ts";
 import { exampleOf } from "../../docs/filter-pages.ts";
@@ -23,7 +23,7 @@ const alone = extensionFilterNames.filter((name) => knownFilters.get(name)?.serv
 
 const filters = alone.map((filter) => {
   const page = filter.slice(filter.lastIndexOf(".") + 1);
-  const places = needsOwnRoute(traitsOfName(filter)) ? ["rule"] : ["rule", "service"];
+  const places = reroutesByRequestData(traitsOfName(filter)) ? ["rule"] : ["rule", "service"];
   return { page, name: page.replaceAll("_", "-"), places };
 });
 

@@ -1,7 +1,7 @@
 // The ninth law of docs/reference/filter-laws.md on a real Envoy: reports are true.
 import assert from "node:assert/strict";
 import { Agent } from "node:http";
-import { causesOf, virtualHostKey } from "../../../operator/src/core/ir/index.ts";
+import { failClosedCausesOf, virtualHostKey } from "../../../operator/src/core/ir/index.ts";
 import { check, type Finding } from "../../../operator/src/inspect/check/index.ts";
 import {
   explain,
@@ -68,7 +68,7 @@ function winnerOf(site: Site, { said }: Exchange) {
 function recordedFor({ tables: { ir, attachments } }: Reports, route: Route, { said }: Exchange) {
   const table = attachments.get(keyOf(route))?.parents[0]?.listeners[0]?.routeTable ?? "";
   const routes = ir.virtualHosts.get(virtualHostKey(table, said.host ?? ""))?.routes ?? [];
-  return routes.filter(({ name }) => name === said.route).flatMap(({ action }) => causesOf(action));
+  return routes.filter(({ name }) => name === said.route).flatMap(({ action }) => failClosedCausesOf(action));
 }
 
 function* wrongResponses(site: Site, exchange: Exchange): Generator<string> {

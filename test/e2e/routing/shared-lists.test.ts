@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import { type ClientHttp2Session, connect, type IncomingHttpStatusHeader } from "node:http2";
 import { join } from "node:path";
-import { parseUseKey } from "../../../operator/src/core/ir/index.ts";
+import { parseResourceUseKey } from "../../../operator/src/core/ir/index.ts";
 import { silentLogger, type XdsResource } from "../../../operator/src/core/lib/index.ts";
 import { createAdsServer } from "../../../operator/src/serve/ads/index.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
@@ -212,7 +212,7 @@ describe("a list of filters that many hosts share", function () {
       return xdsResourceTypes.flatMap((type) =>
         [...world.xds[type].keys()].flatMap((key) => {
           const resource: XdsResource | undefined = world.xds[type].get(key);
-          return resource ? { type, name: parseUseKey(key).name, resource } : [];
+          return resource ? { type, name: parseResourceUseKey(key).name, resource } : [];
         }),
       );
     };

@@ -1,7 +1,7 @@
 // A node whose pods are objects too, with the operator's keys and the testing pod.
 import { spawn } from "node:child_process";
 import { createAuthority, validityFrom } from "../../../operator/src/cluster/identity/index.ts";
-import { parseNodeReport, reportPath } from "../../../operator/src/core/ir/index.ts";
+import { nodeReportPath, parseNodeReport } from "../../../operator/src/core/ir/index.ts";
 import { type DesiredCondition, statusKey } from "../../../operator/src/gatewayapi/index.ts";
 import { poll } from "../../support/wait.ts";
 import { type MeshNode, openMeshNode } from "./mesh-node.ts";
@@ -91,7 +91,7 @@ status: { podIP: ${address}, podIPs: [{ ip: ${address} }, { ip: "${address6}" }]
   });
   // This process is outside of the node's network, so a program in the testing pod asks for it.
   const asking = setInterval(() => {
-    void tester.send(`http://127.0.0.1:15020${reportPath}`).then((answer) => {
+    void tester.send(`http://127.0.0.1:15020${nodeReportPath}`).then((answer) => {
       if (answer.kind === "response" && answer.status === 200)
         reconciler.reportNodes(new Map([["node-1", parseNodeReport(answer.body)]]));
     });

@@ -11,9 +11,9 @@ import {
   type NodeNetwork,
   type PodResponse,
 } from "../../../operator/src/commands/node/testing/index.ts";
-import { createIssuedKeys, type IssuedKeys } from "../../../operator/src/mesh/keys/index.ts";
+import { createMeshKeyIssuer, type MeshKeyIssuer } from "../../../operator/src/mesh/keys/index.ts";
 import { createReconciler, type Reconciler } from "../../../operator/src/serve/reconcile/index.ts";
-import { checkExtension, addingPods } from "../../../operator/src/xds/index.ts";
+import { checkExtension, podMatcherAdaptation } from "../../../operator/src/xds/index.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { patienceMs, poll } from "../../support/wait.ts";
 import { gatewrightMain } from "../../support/commands.ts";
@@ -30,7 +30,7 @@ export const adsPort = 18_000;
 export type MeshNode = {
   readonly network: NodeNetwork;
   readonly reconciler: Reconciler;
-  readonly keys: IssuedKeys;
+  readonly keys: MeshKeyIssuer;
   /** Sets the clock that issues keys back, so that they are issued again and expire sooner. */
   readonly backdateKeys: (durationMs: number) => void;
   /** Waits until Envoy has accepted all that follows from the calls so far. */
@@ -67,7 +67,7 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
   const modules = createDelivery({ logger: silentLogger, cacheFolder: join(folder, "modules") });
   const keyClock = createManualClock();
   let backdatedMs = 0;
-  const keys = createIssuedKeys({ logger: silentLogger, clock: keyClock, now: () => Date.now() - backdatedMs });
+  const keys = createMeshKeyIssuer({ logger: silentLogger, clock: keyClock, now: () => Date.now() - backdatedMs });
   const ads: AdsServer = createAdsServer({
     logger: silentLogger,
     ...modules.serving,
@@ -133,7 +133,7 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
           incarnation: `${namespace}-${name}`,
         })),
       );
-      ads.adapt("node-1", "pods", [addingPods(addresses)]);
+      ads.adapt("node-1", "pods", [podMatcherAdaptation(addresses)]);
     },
     untilRules: (isExpected) =>
       poll("the rules", async () => isExpected(network.run("nft", "list", "table", "inet", "gatewright")) || undefined),

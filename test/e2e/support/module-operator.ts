@@ -12,7 +12,7 @@ import { createFakeApiServer } from "../../../operator/src/cluster/kubernetes/te
 import { createLogger, systemClock } from "../../../operator/src/core/lib/index.ts";
 import { createMetrics, serveMetrics } from "../../../operator/src/core/telemetry/index.ts";
 import type { ProviderStore } from "../../../operator/src/providers/index.ts";
-import { keyMethods } from "../../../operator/src/serve/ads/index.ts";
+import { createJwksMethods } from "../../../operator/src/serve/ads/index.ts";
 import { freePort } from "../../support/free-port.ts";
 import { serverName } from "../../support/module-proxy.ts";
 import { startControlPlane } from "./control-plane.ts";
@@ -96,7 +96,7 @@ export async function startModuleOperator(
     streams.setMaxListeners(0).once("end", client.reconnect).emit("open");
     return modules.serving.openRelay(client);
   };
-  const methods = { ...modules.serving.methods, ...(providers && keyMethods(providers.fetchKeys)) };
+  const methods = { ...modules.serving.methods, ...(providers && createJwksMethods(providers.fetchKeys)) };
   const plane = await startControlPlane(
     folder,
     { logger, modules, ...(providers && { providers }) },

@@ -4,7 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { rm } from "node:fs/promises";
 import { connect } from "node:tls";
 import { type ResourceType, Sensitive, type XdsResource } from "../../../operator/src/core/lib/index.ts";
-import { buildDryListener } from "../../../operator/src/xds/index.ts";
+import { buildDryRunListener } from "../../../operator/src/xds/index.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { patienceMs, poll } from "../../support/wait.ts";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
@@ -423,7 +423,7 @@ describe("TLS that Envoy rejects", function () {
     for (const [team, { make }] of Object.entries(knownKinds)) {
       const odd = make(hostOf(team));
       const resource = {
-        ...buildDryListener(
+        ...buildDryRunListener(
           [
             {
               certificate: { name: team, certificateChain: odd.certificate, privateKey: new Sensitive(odd.privateKey) },

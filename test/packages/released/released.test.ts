@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { hashSources, unlessCurrent } from "../../../packaging/src/build-packages.ts";
+import { hashSources, rebuildIfStale } from "../../../packaging/src/build-packages.ts";
 import { changedTypes, lostFlags, lostNames } from "./breaks.ts";
 import { type Commands, readCommands } from "./commands.ts";
 import { type Exports, openProject, packagesOf, readExports } from "./exports.ts";
@@ -63,7 +63,7 @@ async function readToday(): Promise<Offer> {
   const sources = await hashSources([...folders, "package-lock.json", "tsconfig.json", "test/packages/released"]);
   const kept = ".cache/build/interface.json";
   const file = path.join(root, kept);
-  await unlessCurrent("interface", sources, kept, async () => writeFileSync(file, JSON.stringify(await readOffer())));
+  await rebuildIfStale("interface", sources, kept, async () => writeFileSync(file, JSON.stringify(await readOffer())));
   return JSON.parse(readFileSync(file, "utf8"));
 }
 

@@ -3,62 +3,65 @@
 // The routes for such requests directly precede the matched rule.
 import type { VirtualHost } from "../../core/ir/index.ts";
 import {
-  createHeaderRemoval,
-  filtersDecidingOn,
+  createRemovedHeaderFinder,
   isExemptByMethod,
   refuseUncheckedOverrides,
-  withoutHeaders,
+  routeSpecificFilters,
+  withRemovedHeaders,
 } from "../override-headers.ts";
-import { plainRoute, type PlannedRoute } from "../planned-route.ts";
+import { type PlannedRoute, plannedRouteOf } from "../planned-route.ts";
 import { createBypassFinder, type RewriteBypass } from "../rewrites/bypasses.ts";
 import { routesOfBypasses } from "../rewrites/routes.ts";
 import { mayHaveGuards } from "../rules/guards.ts";
-import { type HostRule, type HostRules, hostRulesOf, isClosedBy } from "../rules/rules.ts";
-import { methodGuardsOf, routesForOverrides } from "./method-overrides.ts";
+import { type HostRule, type HostRules, hostRulesOf, isBlockedByInvalidMatch } from "../rules/rules.ts";
+import { methodGuardsOf, routesForMethodOverrides } from "./method-overrides.ts";
 import { laterOverlappingRules, routesForOtherCases } from "./path-variants.ts";
 import {
-  createRouteLimit,
+  catchAllRouteOf,
+  createAddedRouteQuota,
   maxAddedRoutes,
-  maxPairs,
+  maxRulePairs,
   narrowToRule,
   type RoutePlanner,
-  withAnyMatch,
 } from "./planner.ts";
 import { routesForAmbiguousPaths, routesForGuardedVariants } from "./variant-routes.ts";
 
 export function planRoutes(host: VirtualHost): readonly PlannedRoute[] {
   const { routes, filters = [] } = host;
   if (filters.length === 0 && !host.ignoresCase && !routes.some(mayHaveGuards))
-    return routes.map((route, index) => plainRoute({ index, route }));
+    return routes.map((route, index) => plannedRouteOf({ index, route }));
   const rules = hostRulesOf(host);
   const planner = createPlanner(rules);
   const variantsBefore = routesForGuardedVariants(planner);
-  // An invalid match fails closed with a broader one. That comes last if it must not block some later rule.
-  const deferred = rules.all.filter(
-    (own) => own.route.match.isWidened && laterOverlappingRules(own, rules).some((each) => !isClosedBy(each, own)),
+  // A rule with an invalid match fails closed by refusing the requests of a broader match. That route is moved to the
+  // end if it would block a later rule that it must not block.
+  const deferredRules = rules.all.filter(
+    (ruleInfo) =>
+      ruleInfo.route.match.isWidened &&
+      laterOverlappingRules(ruleInfo, rules).some((each) => !isBlockedByInvalidMatch(each, ruleInfo)),
   );
   const hostFilters = filters.filter(({ except }) => !except?.some(({ isByRoute }) => isByRoute));
   return [
-    ...rules.all.slice(0, 1).flatMap((rule) => refuseUncheckedOverrides(withAnyMatch(rule), hostFilters)),
+    ...rules.all.slice(0, 1).flatMap((rule) => refuseUncheckedOverrides(catchAllRouteOf(rule), hostFilters)),
     ...rules.all.flatMap((rule) => [
-      ...routesOfInvalidMatches(rule, deferred, planner),
+      ...routesOfInvalidMatches(rule, deferredRules, planner),
       ...(variantsBefore.get(rule) ?? []),
       ...routesForAmbiguousPaths(rule, planner),
-      ...routesForOverrides(rule, planner),
-      ...(deferred.includes(rule) ? [] : [plainRoute(rule), ...routesForOtherCases(rule, rules)]).flatMap(
+      ...routesForMethodOverrides(rule, planner),
+      ...(deferredRules.includes(rule) ? [] : [plannedRouteOf(rule), ...routesForOtherCases(rule, rules)]).flatMap(
         planner.protect,
       ),
     ]),
-    ...deferred.map(plainRoute),
+    ...deferredRules.map(plannedRouteOf),
   ];
 }
 
 function createPlanner(rules: HostRules): RoutePlanner {
-  const limit = createRouteLimit(rules);
+  const quota = createAddedRouteQuota(rules);
   const bypassesOf = createBypassFinder(rules);
-  const headersRemovedBy = createHeaderRemoval(rules);
+  const headersRemovedBy = createRemovedHeaderFinder(rules);
   const hasMethods = rules.all.some(({ route }) => route.match.method);
-  const forwarding = rules.all.map((rule) => {
+  const forwardingRuleInfo = rules.all.map((rule) => {
     if (rule.route.action.kind !== "forward") return undefined;
     const bypasses = bypassesOf(rule);
     const methodGuards = hasMethods ? methodGuardsOf(rule, rules) : [];
@@ -66,41 +69,46 @@ function createPlanner(rules: HostRules): RoutePlanner {
     return { rule, bypasses, methodGuards, removed };
   });
 
-  function protect(given: PlannedRoute): readonly PlannedRoute[] {
-    const own = forwarding[given.index];
-    if (given.refusal || own === undefined) return [given];
-    const { rule, bypasses, removed } = own;
-    const planned = withoutHeaders(given, removed);
+  function protect(candidate: PlannedRoute): readonly PlannedRoute[] {
+    const ruleInfo = forwardingRuleInfo[candidate.index];
+    if (candidate.refusal || ruleInfo === undefined) return [candidate];
+    const { rule, bypasses, removed } = ruleInfo;
+    const planned = withRemovedHeaders(candidate, removed);
     return [
-      ...refuseUncheckedOverrides(planned, filtersDecidingOn(rules, rule.route)),
-      ...limit.charge(rule, routesOfBypasses(planned, rule, bypasses, limit.hasRoom(rule) ? maxAddedRoutes / 4 : 0)),
+      ...refuseUncheckedOverrides(planned, routeSpecificFilters(rules, rule.route)),
+      ...quota.charge(rule, routesOfBypasses(planned, rule, bypasses, quota.hasRoom(rule) ? maxAddedRoutes / 4 : 0)),
       planned,
     ];
   }
 
   return {
-    ...limit,
+    ...quota,
     rules,
     protect,
-    methodGuardsOf: ({ index }) => forwarding[index]?.methodGuards ?? [],
-    removedBy: ({ index }) => forwarding[index]?.removed ?? [],
+    methodGuardsOf: ({ index }) => forwardingRuleInfo[index]?.methodGuards ?? [],
+    removedBy: ({ index }) => forwardingRuleInfo[index]?.removed ?? [],
   };
 }
 
 const dependsOnMethod = ({ guarded: { route }, paths, exemptions = [] }: RewriteBypass): boolean =>
   paths !== undefined && [{ match: route.match, of: route }, ...exemptions].some(isExemptByMethod);
 
-/** Repeats the `deferred` rules before a rule that they must block. */
+/** Repeats the `deferredRules` rules before a rule that they must block. */
 function routesOfInvalidMatches(
   matched: HostRule,
-  deferred: readonly HostRule[],
+  deferredRules: readonly HostRule[],
   { rules, hasRoom, charge }: RoutePlanner,
 ) {
-  if (deferred.length === 0 || matched.route.action.kind !== "forward") return [];
+  if (deferredRules.length === 0 || matched.route.action.kind !== "forward") return [];
   const blocking = rules
     .near(matched)
-    .filter((own) => own.index < matched.index && deferred.includes(own) && isClosedBy(matched, own));
-  const areTooMany = blocking.length > (hasRoom(matched) ? maxPairs : 1);
-  const routes = areTooMany ? blocking.slice(0, 1).map(withAnyMatch) : blocking.map(plainRoute);
+    .filter(
+      (ruleInfo) =>
+        ruleInfo.index < matched.index &&
+        deferredRules.includes(ruleInfo) &&
+        isBlockedByInvalidMatch(matched, ruleInfo),
+    );
+  const areTooMany = blocking.length > (hasRoom(matched) ? maxRulePairs : 1);
+  const routes = areTooMany ? blocking.slice(0, 1).map(catchAllRouteOf) : blocking.map(plannedRouteOf);
   return routes.flatMap((planned) => charge(matched, narrowToRule(matched, planned, rules)));
 }

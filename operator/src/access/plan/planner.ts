@@ -1,25 +1,31 @@
 // The shared state for planning one virtual host's routes: its rules, and a quota for each namespace on the routes that
 // are added to keep requests from bypassing a guard (an auth filter or limit).
 import type { RequestFilter } from "../../core/ir/index.ts";
-import { fitsEnvoy, pathInAnyCase } from "../../filters/index.ts";
-import { pathIsIn, type PlannedRoute, withHeaderTests, withMatchConditions } from "../planned-route.ts";
+import { caseInsensitivePathMatch, fitsEnvoyRegexLimit } from "../../filters/index.ts";
+import { headerTestForPathMatch, type PlannedRoute, withHeaderTests, withMatchConditions } from "../planned-route.ts";
 import { allPaths } from "../rules/paths.ts";
 import type { HostRule, HostRules } from "../rules/rules.ts";
 
 /** A rule that guards another rule's paths under a different method. `pattern` matches the overrides that name it. */
 export type MethodGuard = { readonly guarded: HostRule; readonly pattern: string };
 
-export type RoutePlanner = ReturnType<typeof createRouteLimit> & {
+export type RoutePlanner = ReturnType<typeof createAddedRouteQuota> & {
   readonly rules: HostRules;
   readonly methodGuardsOf: (rule: HostRule) => readonly MethodGuard[];
   /** The headers that all routes of a rule remove. */
   readonly removedBy: (rule: HostRule) => readonly string[];
-  /** A route of a rule, after the routes for those of its requests that it must not serve as it is. */
+  /**
+   * Returns a route without its unsafe headers, preceded by the routes that refuse or divert those of its requests that
+   * would bypass a guard.
+   */
   readonly protect: (planned: PlannedRoute) => readonly PlannedRoute[];
 };
 
-/** A pair of rules costs Envoy a route. Beyond this many for one rule, a single coarser route replaces them all. */
-export const maxPairs = 16;
+/**
+ * Each pair of a guarded rule and a rule that could bypass it costs Envoy a route. Beyond this many pairs for one rule,
+ * a single coarser route replaces them all.
+ */
+export const maxRulePairs = 16;
 
 /**
  * No budget counts the added routes. So once a namespace has this many on a host, in addition to four for each rule,
@@ -27,39 +33,39 @@ export const maxPairs = 16;
  */
 export const maxAddedRoutes = 1_024;
 
-export function createRouteLimit({ all }: HostRules) {
+export function createAddedRouteQuota({ all }: HostRules) {
   const remaining = new Map<string, number>();
-  const change = ({ route: { origin } }: HostRule, by: number) =>
+  const adjustQuota = ({ route: { origin } }: HostRule, by: number) =>
     remaining.set(origin.namespace, (remaining.get(origin.namespace) ?? maxAddedRoutes) + by);
-  for (const rule of all) change(rule, 4);
+  for (const rule of all) adjustQuota(rule, 4);
   return {
     hasRoom: ({ route }: HostRule) => (remaining.get(route.origin.namespace) ?? 0) > 0,
     /** Counts routes against the namespace of a rule, and returns them. */
     charge: (rule: HostRule, routes: readonly PlannedRoute[]): readonly PlannedRoute[] => {
-      change(rule, -routes.length);
+      adjustQuota(rule, -routes.length);
       return routes;
     },
   };
 }
 
-const exceptsRoutes = ({ except = [] }: RequestFilter): boolean => except.some(({ routes }) => routes);
+const hasRouteExceptions = ({ except = [] }: RequestFilter): boolean => except.some(({ routes }) => routes);
 
 /** Narrows a route to the requests that `matched` would get, so that it takes none from an unrelated rule. */
 export function narrowToRule(matched: HostRule, planned: PlannedRoute, { host }: HostRules): readonly PlannedRoute[] {
   const { match } = matched.route;
-  const paths = pathIsIn(host.ignoresCase ? pathInAnyCase(match.path) : match.path);
-  const isNeeded = paths.pattern !== ".*" && fitsEnvoy(paths.pattern);
-  // A request gets the marks that let it skip a filter from the route that it matches first. So a fixed response must
-  // take it while it has none, or it would use the exception of the matched route.
-  const comesFirst = planned.route.action.kind === "respond" && matched.route.skips?.some(exceptsRoutes);
+  const paths = headerTestForPathMatch(host.ignoresCase ? caseInsensitivePathMatch(match.path) : match.path);
+  const isNeeded = paths.pattern !== ".*" && fitsEnvoyRegexLimit(paths.pattern);
+  // Envoy flags a request that may skip a filter (`marks`) on the route that it matches first. So a direct response
+  // must match the request while it has no flag, or it would use the exception of the matched route.
+  const mustMatchUnflagged = planned.route.action.kind === "respond" && matched.route.skips?.some(hasRouteExceptions);
   return withMatchConditions(
     isNeeded ? withHeaderTests(planned, paths) : planned,
-    comesFirst ? { ...match, marks: [] } : match,
+    mustMatchUnflagged ? { ...match, marks: [] } : match,
   );
 }
 
 /** The route of a rule, with a match for every request. */
-export const withAnyMatch = ({ index, route }: HostRule): PlannedRoute => ({
+export const catchAllRouteOf = ({ index, route }: HostRule): PlannedRoute => ({
   index,
   route: { ...route, match: { path: allPaths, headers: [], queryParams: [] } },
   headerTests: [],

@@ -10,9 +10,16 @@
 //   rewrites in a way that we cannot follow  are served, and the rule gets a warning
 import { filtersOfRoute, isSubstituteResponse, pathChangeOf } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
-import { gatesDirectResponse } from "../../filters/index.ts";
-import { filtersDecidingOn } from "../override-headers.ts";
-import { admitsMoreClients, type Guard, isIgnoredOn, isLenient, isPolicy, lostClientGuards } from "../rules/guards.ts";
+import { isDirectResponseGate } from "../../filters/index.ts";
+import { routeSpecificFilters } from "../override-headers.ts";
+import {
+  admitsAnonymousClients,
+  admitsMoreClients,
+  bypassedAccessGuards,
+  type Guard,
+  isExceptionIgnoredOn,
+  isRbacGuard,
+} from "../rules/guards.ts";
 import {
   allPaths,
   coversPaths,
@@ -23,18 +30,18 @@ import {
   pathsOverlap,
 } from "../rules/paths.ts";
 import { bypassesGuards, type Exemption, exemptionsOf, type HostRule, type HostRules } from "../rules/rules.ts";
-import { testsDecidingAt } from "../verdict/verdict.ts";
-import { type BorrowedFilters, canBorrowAll, copyGuards } from "./borrowed-filters.ts";
-import { gapsOfAuthentication, hasOtherAuthentication, openRulesBefore } from "./own-authentication.ts";
-import { backendPathsOf, type RewriteReach, rewriteReachOf } from "./reach.ts";
+import { pathAndMethodTestsOf } from "../verdict/verdict.ts";
+import { type BorrowedFilters, canBorrowAllFilters, copyGuards } from "./borrowed-filters.ts";
+import { closeAuthenticationGaps, earlierPublicExemptions, hasOtherAuthentication } from "./own-authentication.ts";
+import { backendPathsOf, type RewriteOverlap, rewriteOverlapOf } from "./reach.ts";
 
 /** Each bypass costs Envoy a route or a test. Beyond this number, a rule only gets the warning. */
-export const maxBypasses = 64;
+export const maxBypassesPerRule = 64;
 
 export type RewriteBypass = Remedy & {
   readonly guarded: HostRule;
   /** The paths, as clients send them, that the bypass concerns. If undefined, the requests are served unchanged. */
-  readonly paths?: RewriteReach["paths"];
+  readonly paths?: RewriteOverlap["paths"];
   /** The guards that ignore their exceptions for these paths, apart from the exceptions that are listed in each. */
   readonly enforced: readonly Guard[];
   /** The requests among these that the host already serves without the guards. The remedy spares them. */
@@ -50,7 +57,7 @@ type Remedy = {
   readonly remedy?: "borrow" | "refuse";
   /** With `refuse`, these filters still serve the paths in the very form in which the guarded rule matches them. */
   readonly borrowed?: BorrowedFilters;
-  /** Set if the missing guards admit unauthenticated clients. */
+  /** Set if the missing guards admit unauthenticated clients, as a deny list does. */
   readonly isOpen?: boolean;
 };
 
@@ -59,34 +66,43 @@ export function createBypassFinder(rules: HostRules): (rewriting: HostRule) => r
   const byDestination = Map.groupBy(
     rules.all
       .filter(({ guards }) => guards.possible.some(({ choosesClients }) => choosesClients))
-      .flatMap((rule) => rule.destinations.map((at) => ({ rule, at }))),
-    ({ at }) => at,
+      .flatMap((rule) => rule.destinations.map((destination) => ({ rule, at: destination }))),
+    ({ at: destination }) => destination,
   );
-  return (given) => {
-    if (pathChangeOf(given.route) === undefined) return [];
-    const oldPathIds = guardsSeeingOldPath(given, rules);
-    const certain = given.guards.certain?.filter(({ id }) => !oldPathIds.includes(id));
-    const rewriting = { ...given, guards: { ...given.guards, certain } };
-    return [...new Set(given.destinations.flatMap((at) => byDestination.get(at) ?? []).map(({ rule }) => rule))]
+  return (rule) => {
+    if (pathChangeOf(rule.route) === undefined) return [];
+    const preRewriteGuardIds = guardsSeeingPreRewritePath(rule, rules);
+    const certain = rule.guards.certain?.filter(({ id }) => !preRewriteGuardIds.includes(id));
+    const rewriting = { ...rule, guards: { ...rule.guards, certain } };
+    return [
+      ...new Set(
+        rule.destinations.flatMap((destination) => byDestination.get(destination) ?? []).map((other) => other.rule),
+      ),
+    ]
       .toSorted((left, right) => left.index - right.index)
       .values()
-      .flatMap((guarded) => (bypassesGuards(rewriting, guarded) ? bypassOf(rewriting, guarded, oldPathIds, rules) : []))
-      .take(maxBypasses + 1)
-      .map((each, index): RewriteBypass => (index < maxBypasses ? each : { guarded: each.guarded, enforced: [] }))
+      .flatMap((guarded) =>
+        bypassesGuards(rewriting, guarded) ? bypassOf(rewriting, guarded, preRewriteGuardIds, rules) : [],
+      )
+      .take(maxBypassesPerRule + 1)
+      .map(
+        (each, index): RewriteBypass => (index < maxBypassesPerRule ? each : { guarded: each.guarded, enforced: [] }),
+      )
       .toArray()
-      .map((each, index, all) => refusedBelowStricter(each, all.slice(index + 1)));
+      .map((each, index, all) => refuseIfUnderStricterRule(each, all.slice(index + 1)));
   };
 }
 
-const pathTestsOf = ({ filter }: Guard) => (filter ? testsDecidingAt(filter) : []).filter(({ on }) => on === "path");
+const pathTestsOf = ({ filter }: Guard) =>
+  (filter ? pathAndMethodTestsOf(filter) : []).filter(({ on }) => on === "path");
 
 /**
- * The policies for paths that run on a rule because its rewrite voids their exception. They see `/de/admin` in place of
- * `/admin`, so they count as lost.
+ * Returns the IDs of the path-based RBAC guards that run on a rule only because its rewrite voids their exception.
+ * Envoy runs them before the rewrite, so they see `/de/admin` in place of `/admin`, and count as bypassed.
  */
-function guardsSeeingOldPath({ route, guards }: HostRule, { host }: HostRules): readonly Guard["id"][] {
+function guardsSeeingPreRewritePath({ route, guards }: HostRule, { host }: HostRules): readonly Guard["id"][] {
   const voided = [...(host.filters ?? []), ...filtersOfRoute(route)].filter(({ except }) =>
-    except?.some((entry) => isIgnoredOn(route, entry)),
+    except?.some((entry) => isExceptionIgnoredOn(route, entry)),
   );
   return (guards.certain ?? [])
     .filter((guard) => voided.some(({ origin }) => deepEqual(origin, guard.filter?.origin)))
@@ -96,88 +112,106 @@ function guardsSeeingOldPath({ route, guards }: HostRule, { host }: HostRules): 
 function bypassOf(
   rewriting: HostRule,
   guarded: HostRule,
-  oldPathIds: readonly Guard["id"][],
+  preRewriteGuardIds: readonly Guard["id"][],
   rules: HostRules,
 ): readonly RewriteBypass[] {
-  const [own, other] = [rewriting.route, guarded.route];
-  if (backendPathsOf(other) === undefined || deepEqual(own.origin, other.origin)) return [];
-  const reach = rewriteReachOf(own, other);
+  const [rewritingRoute, guardedRoute] = [rewriting.route, guarded.route];
+  if (backendPathsOf(guardedRoute) === undefined || deepEqual(rewritingRoute.origin, guardedRoute.origin)) return [];
+  const reach = rewriteOverlapOf(rewritingRoute, guardedRoute);
   const { kind, paths } = reach;
   if (kind === "none") return [];
   const isUnusual = needsUnusualRequest(rewriting, guarded, reach, rules);
-  const closed = paths && closeBypass(rewriting, guarded, kind, oldPathIds, rules);
-  if (closed) return [{ ...closed, paths, isUnusual }];
-  const isExpected = hasOtherAuthentication(rewriting, guarded) || isIntended(rewriting, guarded, kind);
-  const losesGuard = lostClientGuards(rewriting.guards, guarded.guards).some(({ id }) => !oldPathIds.includes(id));
+  const remedied = paths && planBypassRemedy(rewriting, guarded, kind, preRewriteGuardIds, rules);
+  if (remedied) return [{ ...remedied, paths, isUnusual }];
+  const isExpected = hasOtherAuthentication(rewriting, guarded) || isIntendedExposure(rewriting, guarded, kind);
+  const losesGuard = bypassedAccessGuards(rewriting.guards, guarded.guards).some(
+    ({ id }) => !preRewriteGuardIds.includes(id),
+  );
   return losesGuard && (kind === "some" || !isExpected) && !isUnusual ? [{ guarded, enforced: [] }] : [];
 }
 
 /** Finds a remedy for each lost guard. Undefined if none is needed, or possible. */
-function closeBypass(
+function planBypassRemedy(
   rewriting: HostRule,
   guarded: HostRule,
-  kind: RewriteReach["kind"],
-  oldPathIds: readonly Guard["id"][],
+  kind: RewriteOverlap["kind"],
+  preRewriteGuardIds: readonly Guard["id"][],
   rules: HostRules,
 ) {
-  const [own, other, isKnown] = [rewriting.route, guarded.route, kind !== "unknown"];
-  const seesOldPath = ({ id }: Guard) => oldPathIds.includes(id);
+  const [rewritingRoute, guardedRoute, isKnown] = [rewriting.route, guarded.route, kind !== "unknown"];
+  const seesPreRewritePath = ({ id }: Guard) => preRewriteGuardIds.includes(id);
   const hasException = ({ filter }: Guard) =>
-    filtersDecidingOn(rules, own).some((each) => each.except && deepEqual(each.origin, filter?.origin));
-  const { excepted = [], lacked = [] } = Object.groupBy(lostClientGuards(rewriting.guards, guarded.guards), (guard) =>
-    seesOldPath(guard) || hasException(guard) ? "excepted" : "lacked",
+    routeSpecificFilters(rules, rewritingRoute).some((each) => each.except && deepEqual(each.origin, filter?.origin));
+  const { excepted = [], lacked: missingGuards = [] } = Object.groupBy(
+    bypassedAccessGuards(rewriting.guards, guarded.guards),
+    (guard) => (seesPreRewritePath(guard) || hasException(guard) ? "excepted" : "lacked"),
   );
-  const canCopy = (guard: Guard) => isKnown && copyGuards([guard], own, other) !== undefined;
+  const canCopy = (guard: Guard) => isKnown && copyGuards([guard], rewritingRoute, guardedRoute) !== undefined;
   // If the rewrite reaches all of a guarded rule, exceptions.ts has left only the exceptions that name the rewritten
   // paths. Their author intends this.
-  const needed = excepted.filter((guard) => seesOldPath(guard) || kind !== "whole" || other.match.method);
+  const needed = excepted.filter((guard) => seesPreRewritePath(guard) || kind !== "whole" || guardedRoute.match.method);
   // Without its exception, a policy for paths would still see the wrong path. So a copy of it runs.
   const copied = needed.filter(
-    (each) => pathTestsOf(each).length > 0 && (seesOldPath(each) || isLenient(each, other)) && canCopy(each),
+    (each) =>
+      pathTestsOf(each).length > 0 &&
+      (seesPreRewritePath(each) || admitsAnonymousClients(each, guardedRoute)) &&
+      canCopy(each),
   );
-  const asTheyAre = needed.filter((guard) => !copied.includes(guard) && !seesOldPath(guard));
+  const enforcedUnchanged = needed.filter((guard) => !copied.includes(guard) && !seesPreRewritePath(guard));
 
-  const isAlternative = hasOtherAuthentication(rewriting, guarded);
-  const gaps = isAlternative && isKnown ? gapsOfAuthentication(rewriting, guarded, lacked) : undefined;
+  const hasAlternativeAuth = hasOtherAuthentication(rewriting, guarded);
+  const gaps = hasAlternativeAuth && isKnown ? closeAuthenticationGaps(rewriting, guarded, missingGuards) : undefined;
   // The clients that use these gaps must pass the deny lists of the guarded rule.
-  const policies = gaps ? lacked.filter((each) => isPolicy(each) && isLenient(each, other) && canCopy(each)) : [];
+  const policies = gaps
+    ? missingGuards.filter((each) => isRbacGuard(each) && admitsAnonymousClients(each, guardedRoute) && canCopy(each))
+    : [];
 
   const remedy =
-    isKnown && remedyOf(rewriting, guarded, asTheyAre, isAlternative ? [] : lacked, [...copied, ...policies]);
-  const enforced = [...asTheyAre, ...(gaps?.enforced ?? [])];
+    isKnown &&
+    chooseRemedy(rewriting, guarded, enforcedUnchanged, hasAlternativeAuth ? [] : missingGuards, [
+      ...copied,
+      ...policies,
+    ]);
+  const enforced = [...enforcedUnchanged, ...(gaps?.enforced ?? [])];
   if (!remedy && !gaps?.refusesPreflights && enforced.length === 0) return undefined;
   // A rule with authentication borrows nothing from an open rule, so no earlier route has taken the paths of that one.
-  const open = isKnown && rewriting.guards.isGuarded ? openRulesBefore(guarded, rewriting, rules) : [];
+  const open = isKnown && rewriting.guards.isGuarded ? earlierPublicExemptions(guarded, rewriting, rules) : [];
   return { ...gaps, ...remedy, guarded, enforced, exemptions: [...exemptionsOf(rewriting, guarded, rules), ...open] };
 }
 
-/** `enforced` guards run on the rule as they are. The `lacked` ones must be borrowed, and the `copied` ones have copies. */
-function remedyOf(
+/**
+ * Chooses whether to refuse the requests or to borrow filters for them; undefined if neither is needed. The `enforced`
+ * guards run on the rule as they are, `missingGuards` must be borrowed, and `copied` guards run as copies for the
+ * rewritten path.
+ */
+function chooseRemedy(
   rewriting: HostRule,
   guarded: HostRule,
   enforced: readonly Guard[],
-  lacked: readonly Guard[],
+  missingGuards: readonly Guard[],
   copied: readonly Guard[],
 ): Remedy | undefined {
-  const [own, other] = [rewriting.route, guarded.route];
+  const [rewritingRoute, guardedRoute] = [rewriting.route, guarded.route];
   const testsTheirPaths = ({ by, value }: ReturnType<typeof pathTestsOf>[number]) =>
-    [own, other].some(({ match }) => mayStartWith(match.path, literalPrefixOf({ kind: by, value })));
+    [rewritingRoute, guardedRoute].some(({ match }) => mayStartWith(match.path, literalPrefixOf({ kind: by, value })));
   if (enforced.flatMap(pathTestsOf).some(testsTheirPaths)) return { remedy: "refuse" };
-  if (lacked.length + copied.length === 0) return undefined;
-  const isOpen = lacked.every((guard) => isLenient(guard, other));
-  const borrowsAll = lacked.length > 0 && canBorrowAll(rewriting, guarded, lacked);
-  const added = borrowsAll ? copyGuards(copied, own, other) : isOpen && copyGuards([...lacked, ...copied], own, other);
+  if (missingGuards.length + copied.length === 0) return undefined;
+  const isOpen = missingGuards.every((guard) => admitsAnonymousClients(guard, guardedRoute));
+  const borrowsAll = missingGuards.length > 0 && canBorrowAllFilters(rewriting, guarded, missingGuards);
+  const added = borrowsAll
+    ? copyGuards(copied, rewritingRoute, guardedRoute)
+    : isOpen && copyGuards([...missingGuards, ...copied], rewritingRoute, guardedRoute);
   if (!added) return { remedy: "refuse" };
-  // The route for an exception of a fixed response has only the requests with its mark.
-  const remedy = other.skips?.some(gatesDirectResponse) ? "refuse" : "borrow";
-  return { remedy, isOpen, borrowed: { base: borrowsAll ? other : own, added } };
+  // The route for an exception of a fixed response has only the requests that are flagged as matching that exception.
+  const remedy = guardedRoute.skips?.some(isDirectResponseGate) ? "refuse" : "borrow";
+  return { remedy, isOpen, borrowed: { base: borrowsAll ? guardedRoute : rewritingRoute, added } };
 }
 
 /**
  * A case-sensitive backend may treat `/admin/HELP` as a page of `/admin`. So the filters of `/admin/help` are not enough
  * if `/admin` has other guards. Two rules that differ only in headers or parameters have no such paths.
  */
-function refusedBelowStricter(bypass: RewriteBypass, later: readonly RewriteBypass[]): RewriteBypass {
+function refuseIfUnderStricterRule(bypass: RewriteBypass, later: readonly RewriteBypass[]): RewriteBypass {
   const { borrowed, ...rest } = bypass;
   const pathsOf = ({ guarded }: RewriteBypass) => lowerCaseMatch(backendPathsOf(guarded.route) ?? allPaths);
   const targetOf = ({ guarded: { route } }: RewriteBypass) => [
@@ -197,7 +231,7 @@ function refusedBelowStricter(bypass: RewriteBypass, later: readonly RewriteBypa
 function needsUnusualRequest(
   rewriting: HostRule,
   guarded: HostRule,
-  { kind, paths }: RewriteReach,
+  { kind, paths }: RewriteOverlap,
   { all }: HostRules,
 ): boolean {
   const { method } = guarded.route.match;
@@ -207,7 +241,7 @@ function needsUnusualRequest(
 }
 
 /** The usual way to expose a part of a guarded application is a rule for that part. A broken rule has its own status. */
-const isIntended = ({ route }: HostRule, { route: guarded }: HostRule, kind: RewriteReach["kind"]): boolean =>
+const isIntendedExposure = ({ route }: HostRule, { route: guarded }: HostRule, kind: RewriteOverlap["kind"]): boolean =>
   isSubstituteResponse(guarded.action) ||
   (kind === "part" &&
     !deepEqual(backendPathsOf(guarded), backendPathsOf(route)) &&

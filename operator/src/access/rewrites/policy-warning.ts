@@ -18,16 +18,16 @@ import {
 } from "../../core/ir/index.ts";
 import { deepEqual, memoize } from "../../core/lib/index.ts";
 import { replaceRegex } from "../../core/replay/index.ts";
-import { type FilterPassage, type FilterWarning, isEnvoyFilter, isReadable } from "../../filters/index.ts";
+import { type FilterWarning, hasDecodableConfig, isEnvoyFilter, type RouteFilterContext } from "../../filters/index.ts";
 import { holdsForSample, testsIn } from "../../core/conditions/index.ts";
-import { literalPrefixOf, matchesPath, withoutSlash as bare } from "../rules/paths.ts";
+import { literalPrefixOf, matchesPath, withoutTrailingSlash as bare } from "../rules/paths.ts";
 import { allowedRequests } from "../verdict/rbac.ts";
 import { routesServedOn } from "./routes.ts";
 
 /** The most paths of a filter that are tried for each rule. */
 const maxPaths = 32;
 
-const policiesOf = memoize((bytes: Uint8Array) => {
+const parseRbacPolicies = memoize((bytes: Uint8Array) => {
   const { action, policies: named = {} } = fromBinary(RBACPerRouteSchema, bytes).rbac?.rules ?? {};
   const policies = Object.values(action === RBAC_Action.LOG ? {} : named).map((policy) => ({
     principals: policy.principals,
@@ -44,20 +44,26 @@ const policiesOf = memoize((bytes: Uint8Array) => {
 
 export function warnOfRewrittenPath(
   filter: RequestFilter,
-  { host, route, lists }: FilterPassage,
+  { host, route, lists }: RouteFilterContext,
 ): FilterWarning | undefined {
   const change = pathChangeOf(route);
   const targetsService = routeBackendsOf(route).flatMap(serviceChecksOf).includes(filter);
   if (change === undefined) return undefined;
-  if (!isEnvoyFilter(filter) || !isReadable(filter) || !filter.config.typeUrl.endsWith(RBACPerRouteSchema.typeName))
+  if (
+    !isEnvoyFilter(filter) ||
+    !hasDecodableConfig(filter) ||
+    !filter.config.typeUrl.endsWith(RBACPerRouteSchema.typeName)
+  )
     return undefined;
-  const { denies, policies, paths } = policiesOf(filter.config.value);
+  const { denies, policies, paths } = parseRbacPolicies(filter.config.value);
   if (paths.length === 0) return undefined;
 
-  const clientsAt = (path: string) =>
+  const principalsMatchingPath = (path: string) =>
     policies.flatMap(({ when, principals }) => (holdsForSample(when, new Map([["path", [path]]])) ? [principals] : []));
-  function admitsMore(sent: string, received: string): boolean {
-    const [wider, narrower] = denies ? [clientsAt(received), clientsAt(sent)] : [clientsAt(sent), clientsAt(received)];
+  function admitsMoreBeforeRewrite(sent: string, received: string): boolean {
+    const [wider, narrower] = denies
+      ? [principalsMatchingPath(received), principalsMatchingPath(sent)]
+      : [principalsMatchingPath(sent), principalsMatchingPath(received)];
     return wider.some(
       (own) =>
         !narrower.some((other) => other.some(({ identifier }) => identifier.case === "any") || deepEqual(own, other)),
@@ -68,30 +74,30 @@ export function warnOfRewrittenPath(
       (each) => (each === route || matchesByPathAlone(each.match)) && matchesPath(each.match.path, path),
     );
   // Unless it targets a Service, a policy names paths of the host, which may belong to another backend.
-  const isSamePage = (other: Route | undefined) =>
+  const servesSameBackendPath = (other: Route | undefined) =>
     other && !pathChangeOf(other) && destinationsOf(other)?.some((each) => destinationsOf(route)?.includes(each));
 
   // An author who lists a filter on a rule knows about that rule's rewrite, but may have copied it from the other rule.
-  const isMeantFor = (other: Route | undefined) =>
+  const isFilterMeantFor = (other: Route | undefined) =>
     filter.isTargeting ||
     lists[0]?.includes(filter) ||
     (other && filtersOfRoute(other).some(({ origin }) => origin && deepEqual(origin, filter.origin)));
 
-  const found = rewritesOf(route.match.path, change, paths).find(
+  const weakerRewrite = sampleRewrites(route.match.path, change, paths).find(
     ([sent, received]) =>
-      admitsMore(sent, received) &&
+      admitsMoreBeforeRewrite(sent, received) &&
       matchedRuleOf(sent) === route &&
-      (targetsService || (isSamePage(matchedRuleOf(received)) && isMeantFor(matchedRuleOf(received)))),
+      (targetsService || (servesSameBackendPath(matchedRuleOf(received)) && isFilterMeantFor(matchedRuleOf(received)))),
   );
   // The rule may run a second copy of the policy, for the rewritten paths.
   const hasCopy = ({ name, extensions }: Route) =>
     name.startsWith(`${route.name} like `) &&
     extensions.some(({ origin, config }) => deepEqual(origin, filter.origin) && !deepEqual(config, filter.config));
-  if (found === undefined || routesServedOn(host).some(hasCopy)) return undefined;
-  const what = filter.hasSecrets ? "a path that it admits to one" : found.join(" to ");
+  if (weakerRewrite === undefined || routesServedOn(host).some(hasCopy)) return undefined;
+  const rewriteText = filter.hasSecrets ? "a path that it admits to one" : weakerRewrite.join(" to ");
   return [
     "rewritten-path",
-    `this filter sees paths before they are rewritten, and ${formatOrigin(route.origin)} rewrites ${what}, for which it has stricter policies; give both paths the same policies, or match only on the client`,
+    `this filter sees paths before they are rewritten, and ${formatOrigin(route.origin)} rewrites ${rewriteText}, for which it has stricter policies; give both paths the same policies, or match only on the client`,
   ];
 }
 
@@ -99,7 +105,7 @@ export function warnOfRewrittenPath(
  * Sample paths that a client may send, each with the rewritten path that the backend gets. They are chosen to reach
  * `targets`.
  */
-function rewritesOf(
+function sampleRewrites(
   match: PathMatch,
   change: PathChange,
   targets: readonly string[],
@@ -113,10 +119,10 @@ function rewritesOf(
   const backendPaths = targets.filter(
     (target) => bare(start) === "" || replacement.startsWith(start) || !target.startsWith(`${bare(start)}/`),
   );
-  const rests = backendPaths.flatMap((target) =>
+  const suffixes = backendPaths.flatMap((target) =>
     target.startsWith(`${replacement}/`) ? target.slice(replacement.length) : [],
   );
-  return [...rests, "", "/x"].map((rest) => {
+  return [...suffixes, "", "/x"].map((rest) => {
     const sent = bare(start) + rest || "/";
     return [
       sent,

@@ -1,8 +1,15 @@
-// Finds which paths of another rule, at the same backend, one rule's path rewrite can reach. That other rule is called
-// `guarded`, since it has auth filters that the rewrite could bypass.
+// Computes the overlap between the paths that one rule's rewrite produces and the paths that another rule sends to the
+// same backend. For example, a rule that rewrites `/de` to `/` reaches the paths of the rule `/admin` through
+// `/de/admin`, and so could bypass that rule's auth filters. The other rule is therefore called `guarded`.
 import { type PathChange, pathChangeOf, type PathMatch, type Route } from "../../core/ir/index.ts";
 import { deepEqual, parseRegex } from "../../core/lib/index.ts";
-import { ignoringParameters, inAnyCase, isUnambiguousPath, pathInAnyCase, pathPattern } from "../../filters/index.ts";
+import {
+  caseInsensitivePathMatch,
+  caseInsensitivePattern,
+  isUnambiguousPath,
+  pathPattern,
+  patternIgnoringParameters,
+} from "../../filters/index.ts";
 import {
   all,
   conditionOfPath,
@@ -11,12 +18,12 @@ import {
   type RequestCondition,
   tryFindRequest,
 } from "../../core/conditions/index.ts";
-import { coversPaths, literalPrefixOf, lowerCaseMatch, pathsOverlap, withoutSlash } from "../rules/paths.ts";
-import { isExactRewrite, pathsAtBackend, pathsLeadingTo } from "./paths.ts";
+import { coversPaths, literalPrefixOf, lowerCaseMatch, pathsOverlap, withoutTrailingSlash } from "../rules/paths.ts";
+import { clientPathsRewrittenTo, isExactRewrite, pathsAtBackend } from "./paths.ts";
 
 export const backendPathsOf = (route: Route) => pathsAtBackend(route.match.path, pathChangeOf(route));
 
-export type RewriteReach = {
+export type RewriteOverlap = {
   /**
    * Which paths of a guarded `/api` a rule reaches:
    * - `some`: it rewrites to `/`, so some of its requests get there.
@@ -25,57 +32,68 @@ export type RewriteReach = {
    * - `unknown`: it has a regex that we cannot follow.
    */
   readonly kind: "none" | "some" | "whole" | "part" | "unknown";
-  /** The paths that a client sends: a pattern for all their variants, the usual form, and one of them. */
+  /**
+   * The paths that a client must send to get there: `pattern` is a regex for them in any case and with any path
+   * parameters, `usual` matches their ordinary spelling, and `example` is one of them.
+   */
   readonly paths?: { readonly pattern: string; readonly usual: PathMatch; readonly example: string } | undefined;
 };
 
-export function rewriteReachOf(own: Route, guarded: Route): RewriteReach {
-  const [{ path }, change, result, target] = [
-    own.match,
-    pathChangeOf(own),
-    backendPathsOf(own),
+export function rewriteOverlapOf(rewriting: Route, guarded: Route): RewriteOverlap {
+  const [{ path }, rewrite, rewrittenPaths, guardedPaths] = [
+    rewriting.match,
+    pathChangeOf(rewriting),
+    backendPathsOf(rewriting),
     backendPathsOf(guarded),
   ];
-  if (change === undefined || deepEqual([path, change], [guarded.match.path, pathChangeOf(guarded)]))
+  if (rewrite === undefined || deepEqual([path, rewrite], [guarded.match.path, pathChangeOf(guarded)]))
     return { kind: "none" };
   // Envoy does not normalize a rewritten path, so a backend may read `/public/..` as `/`.
-  const [start = ""] = change.kind === "regex" ? change.substitution.split("\\") : [change.value];
-  if (target === undefined || !isUnambiguousPath(start)) return { kind: "unknown" };
-  const reach = lowerCaseMatch(result ?? { kind: "prefix", value: start.replace(/\/[^/]*$/, "") || "/" });
-  if (isExactRewrite(path, change) && !pathsOverlap(reach, lowerCaseMatch(target))) return { kind: "none" };
-  const reached = reachOfPaths(target, path, change);
-  if (reached.kind === "unknown" && target.kind === "regex") return reachOfRegex(target, path, change);
-  if (reached.kind !== "part" && !coversPaths(lowerCaseMatch(target), reach)) return reached;
-  if (reach.kind !== "prefix" || !coversPaths(reach, lowerCaseMatch(target))) return { kind: "part" };
+  const [start = ""] = rewrite.kind === "regex" ? rewrite.substitution.split("\\") : [rewrite.value];
+  if (guardedPaths === undefined || !isUnambiguousPath(start)) return { kind: "unknown" };
+  const lowerCaseRewrittenPaths = lowerCaseMatch(
+    rewrittenPaths ?? { kind: "prefix", value: start.replace(/\/[^/]*$/, "") || "/" },
+  );
+  if (isExactRewrite(path, rewrite) && !pathsOverlap(lowerCaseRewrittenPaths, lowerCaseMatch(guardedPaths)))
+    return { kind: "none" };
+  const overlap = overlapWithPaths(guardedPaths, path, rewrite);
+  if (overlap.kind === "unknown" && guardedPaths.kind === "regex") return overlapWithRegex(guardedPaths, path, rewrite);
+  if (overlap.kind !== "part" && !coversPaths(lowerCaseMatch(guardedPaths), lowerCaseRewrittenPaths)) return overlap;
+  if (lowerCaseRewrittenPaths.kind !== "prefix" || !coversPaths(lowerCaseRewrittenPaths, lowerCaseMatch(guardedPaths)))
+    return { kind: "part" };
   const paths = { pattern: ".*", usual: path, example: path.value };
-  return result && path.kind === "prefix" ? { kind: "whole", paths } : { kind: "unknown" };
+  return rewrittenPaths && path.kind === "prefix" ? { kind: "whole", paths } : { kind: "unknown" };
 }
 
-export function reachOfPaths(target: PathMatch, path: PathMatch, change: PathChange): RewriteReach {
-  const sent = pathsLeadingTo(target, path, change);
-  if (sent.kind !== "some") return { kind: sent.kind === "all" ? "part" : sent.kind };
-  const pattern = ignoringParameters(inAnyCase(sent.pattern));
-  const rest = literalPrefixOf(target).slice(pathsAtBackend(path, change)?.value.length);
-  const example = withoutSlash(`${literalPrefixOf(path)}/${rest}`.replaceAll(/\/+/g, "/")) || "/";
-  const usual = { ...target, value: target.kind === "regex" ? sent.pattern : example };
+export function overlapWithPaths(guardedPaths: PathMatch, path: PathMatch, rewrite: PathChange): RewriteOverlap {
+  const clientPaths = clientPathsRewrittenTo(guardedPaths, path, rewrite);
+  if (clientPaths.kind !== "some") return { kind: clientPaths.kind === "all" ? "part" : clientPaths.kind };
+  const pattern = patternIgnoringParameters(caseInsensitivePattern(clientPaths.pattern));
+  const rest = literalPrefixOf(guardedPaths).slice(pathsAtBackend(path, rewrite)?.value.length);
+  const example = withoutTrailingSlash(`${literalPrefixOf(path)}/${rest}`.replaceAll(/\/+/g, "/")) || "/";
+  const usual = { ...guardedPaths, value: guardedPaths.kind === "regex" ? clientPaths.pattern : example };
   return pattern ? { kind: "some", paths: { pattern, usual, example } } : { kind: "unknown" };
 }
 
-/** The text of a regex such as `/(api|dav)/.*` does not show what it matches below `/api/hooks`, so we search. */
-function reachOfRegex(target: PathMatch, path: PathMatch, change: PathChange): RewriteReach {
-  const result = pathsAtBackend(path, change);
-  if (!result || !isExactRewrite(path, change) || parseRegex(target.value).kind === "invalid")
+/**
+ * Computes the overlap if the guarded paths are a regex. The text of one such as `/(api|dav)/.*` does not show what it
+ * matches below `/api/hooks`, so we search for a request that matches both.
+ */
+function overlapWithRegex(guardedPaths: PathMatch, path: PathMatch, rewrite: PathChange): RewriteOverlap {
+  const rewrittenPaths = pathsAtBackend(path, rewrite);
+  if (!rewrittenPaths || !isExactRewrite(path, rewrite) || parseRegex(guardedPaths.value).kind === "invalid")
     return { kind: "unknown" };
-  const [space, guarded] = [hostRequestSpace(100_000), conditionOfPath(pathInAnyCase(target))];
-  const isEmpty = (...parts: readonly RequestCondition[]) =>
-    tryFindRequest(all([conditionOfPath(result), ...parts]), space) === "none";
-  if (isEmpty(guarded)) return { kind: "none" };
-  if (isEmpty(not(guarded))) return { kind: "part" };
+  const [space, guarded] = [hostRequestSpace(100_000), conditionOfPath(caseInsensitivePathMatch(guardedPaths))];
+  const noRewrittenPathMatches = (...parts: readonly RequestCondition[]) =>
+    tryFindRequest(all([conditionOfPath(rewrittenPaths), ...parts]), space) === "none";
+  if (noRewrittenPathMatches(guarded)) return { kind: "none" };
+  if (noRewrittenPathMatches(not(guarded))) return { kind: "part" };
   // The regex may constrain only the suffix, as `/.*\.php` does.
-  const tail = target.value.replace(/^.*?(?=\/?\.[*+])/, "");
-  const start = tail.startsWith("/") ? withoutSlash(result.value) : result.value;
-  const ending = { ...target, value: pathPattern(start) + tail };
-  const isEnding =
-    parseRegex(ending.value).kind !== "invalid" && isEmpty(guarded, not(conditionOfPath(pathInAnyCase(ending))));
-  return { ...(isEnding && reachOfPaths(ending, path, change)), kind: "unknown" };
+  const suffixPattern = guardedPaths.value.replace(/^.*?(?=\/?\.[*+])/, "");
+  const start = suffixPattern.startsWith("/") ? withoutTrailingSlash(rewrittenPaths.value) : rewrittenPaths.value;
+  const suffixMatch = { ...guardedPaths, value: pathPattern(start) + suffixPattern };
+  const dependsOnlyOnSuffix =
+    parseRegex(suffixMatch.value).kind !== "invalid" &&
+    noRewrittenPathMatches(guarded, not(conditionOfPath(caseInsensitivePathMatch(suffixMatch))));
+  return { ...(dependsOnlyOnSuffix && overlapWithPaths(suffixMatch, path, rewrite)), kind: "unknown" };
 }

@@ -1,6 +1,6 @@
-// Builds the routes for bypasses: requests that a rule rewrites to the paths of a rule with a guard (an auth filter).
-// They are refused, or served with copies of that rule's filters (borrowed), unless that rule exempts them too. A mark
-// says that a request matches a filter's exception.
+// Builds the routes for requests that a rule rewrites to the paths of a rule with a guard (an auth filter). They are
+// refused, or served with copies of that rule's filters (borrowed), unless that rule exempts them too. Envoy flags a
+// request that matches a filter's exception, and a route's `marks` match those flags.
 import {
   appliesToRule,
   type ExceptionBypass,
@@ -14,39 +14,39 @@ import {
 } from "../../core/ir/index.ts";
 import { deepEqual, regexProblem } from "../../core/lib/index.ts";
 import {
-  dotSegmentPath,
-  gatesDirectResponse,
+  dotSegmentPathPattern,
   hostWideGateOf,
-  ignoringParameters,
-  skipMarkOfFilter,
-  unambiguousPath,
+  isDirectResponseGate,
+  patternIgnoringParameters,
+  skipFlagOfFilter,
+  unambiguousPathPattern,
 } from "../../filters/index.ts";
 import {
   headersToRemoveFor,
   methodOverridePattern,
   refuseUncheckedOverrides,
-  withEachOverride,
-  withoutHeaders,
+  routePerOverrideHeader,
+  withRemovedHeaders,
 } from "../override-headers.ts";
 import {
-  pathMatches,
-  plainRoute,
+  noMethodOverrideTests,
+  pathHeaderTest,
   type PlannedRoute,
+  plannedRouteOf,
   withHeaderTests,
   withMatchConditions,
-  withoutOverride,
-  withQuery,
+  withOptionalQuery,
 } from "../planned-route.ts";
 import { allPaths, coversPaths, pathsOverlap } from "../rules/paths.ts";
 import { type Exemption, type HostRule, hostRulesOf } from "../rules/rules.ts";
 import { withBorrowedFilters } from "./borrowed-filters.ts";
-import { createBypassFinder, maxBypasses, type RewriteBypass } from "./bypasses.ts";
-import { isExactRewrite, pathsAtBackend, pathsLeadingTo } from "./paths.ts";
-import { backendPathsOf, reachOfPaths } from "./reach.ts";
+import { createBypassFinder, maxBypassesPerRule, type RewriteBypass } from "./bypasses.ts";
+import { clientPathsRewrittenTo, isExactRewrite, pathsAtBackend } from "./paths.ts";
+import { backendPathsOf, overlapWithPaths } from "./reach.ts";
 
-const refused = (planned: PlannedRoute): PlannedRoute => ({ ...planned, refusal: "guarded-rewrite" });
+const asRefusal = (planned: PlannedRoute): PlannedRoute => ({ ...planned, refusal: "guarded-rewrite" });
 
-const unlisted = (planned: PlannedRoute): PlannedRoute => ({ ...planned, shown: undefined });
+const hiddenFromExposure = (planned: PlannedRoute): PlannedRoute => ({ ...planned, shown: undefined });
 
 const preflightTests = [
   { header: ":method", pattern: "OPTIONS" },
@@ -65,118 +65,147 @@ export function routesOfBypasses(
     if (remedy === undefined && !refusesPreflights) return [];
     const isAsWritten = planned.headerTests.length === 0 && deepEqual(planned.route.match, rewriting.route.match);
     const start = { ...planned, shown: isAsWritten ? paths?.usual : undefined };
-    const { exempt, guarded } = splitRoute(start, rewriting.route, bypass, Math.ceil(maxExemptions / all.length));
+    const { exempt, guarded } = splitGuardedAndExempt(
+      start,
+      rewriting.route,
+      bypass,
+      Math.ceil(maxExemptions / all.length),
+    );
     const preflights = refusesPreflights
-      ? guarded.map((each) => withHeaderTests(unlisted(each), ...preflightTests))
+      ? guarded.map((each) => withHeaderTests(hiddenFromExposure(each), ...preflightTests))
       : [];
-    const rest = remedy === "refuse" ? guarded.map((each) => (borrowed ? unlisted(each) : each)) : [];
+    const rest = remedy === "refuse" ? guarded.map((each) => (borrowed ? hiddenFromExposure(each) : each)) : [];
     return [
       ...exempt,
-      ...preflights.map(refused),
-      ...guarded.flatMap((each) => borrowingRoutes(each, rewriting.route, bypass)),
-      ...rest.map(refused),
+      ...preflights.map(asRefusal),
+      ...guarded.flatMap((each) => routesWithBorrowedFilters(each, rewriting.route, bypass)),
+      ...rest.map(asRefusal),
     ];
   });
 }
 
 /** The requests of `planned` whose rewrite reaches the guarded rule, and those of them that are exempt from its guards. */
-function splitRoute(planned: PlannedRoute, own: Route, bypass: RewriteBypass, maxExemptions: number) {
-  const [{ paths, exemptions: stated = [] }, change] = [bypass, pathChangeOf(own)];
+function splitGuardedAndExempt(planned: PlannedRoute, rewriting: Route, bypass: RewriteBypass, maxExemptions: number) {
+  const [{ paths, exemptions: declaredExemptions = [] }, change] = [bypass, pathChangeOf(rewriting)];
   if (paths === undefined || change === undefined) return { exempt: [], guarded: [] };
   const { marks: _marks, method, ...match } = bypass.guarded.route.match;
-  const exemptions = (isExactRewrite(own.match.path, change) ? stated : [])
-    .flatMap((each) => (each.of ? withoutForeignMarks(each, own) : withMarksOf(bypass.guarded.route, each, own)))
+  const exemptions = (isExactRewrite(rewriting.match.path, change) ? declaredExemptions : [])
+    .flatMap((each) =>
+      each.of ? requireHostWideSkipFlags(each, rewriting) : withSkipFlagsOf(bypass.guarded.route, each, rewriting),
+    )
     .slice(0, maxExemptions);
-  const guarded = withMatchConditions(withHeaderTests(planned, pathMatches(paths.pattern)), match).flatMap((each) =>
+  const guarded = withMatchConditions(withHeaderTests(planned, pathHeaderTest(paths.pattern)), match).flatMap((each) =>
     method
       ? [
           ...withMatchConditions(each, { ...match, method, headers: [], queryParams: [] }),
-          ...withEachOverride(unlisted(each), methodOverridePattern(method)),
+          ...routePerOverrideHeader(hiddenFromExposure(each), methodOverridePattern(method)),
         ]
       : each,
   );
   const exempt = guarded.flatMap((each) =>
-    exemptions.flatMap((one) => narrowedTo(one, each, own, bypass.guarded.route)),
+    exemptions.flatMap((one) => narrowToExemption(one, each, rewriting, bypass.guarded.route)),
   );
   return { exempt, guarded };
 }
 
 /** The routes that serve some guarded requests with borrowed filters. */
-function borrowingRoutes(
+function routesWithBorrowedFilters(
   planned: PlannedRoute,
-  own: Route,
+  rewriting: Route,
   { remedy, borrowed, guarded: { route: other } }: RewriteBypass,
 ) {
   if (borrowed === undefined) return [];
-  const asMatched = withMarksOf(other, { match: { ...other.match, headers: [], queryParams: [], marks: [] } }, own);
-  const served = remedy === "borrow" ? [planned] : asMatched.flatMap((each) => narrowedTo(each, planned, own, other));
+  const asMatched = withSkipFlagsOf(
+    other,
+    { match: { ...other.match, headers: [], queryParams: [], marks: [] } },
+    rewriting,
+  );
+  const served =
+    remedy === "borrow" ? [planned] : asMatched.flatMap((each) => narrowToExemption(each, planned, rewriting, other));
   return served.flatMap((each): readonly PlannedRoute[] => [
-    ...refuseUncheckedOverrides(unlisted(each), borrowed.added),
-    withoutHeaders(
+    ...refuseUncheckedOverrides(hiddenFromExposure(each), borrowed.added),
+    withRemovedHeaders(
       { ...each, route: withBorrowedFilters(each.route, other, borrowed), hasBorrowed: true },
       headersToRemoveFor(borrowed.added),
     ),
   ]);
 }
 
-/** The route for an exception of a fixed response has only the requests with its marks, and so have its subsets. */
-const withMarksOf = (guarded: Route, subset: Exemption, own: Route): readonly Exemption[] =>
-  guarded.skips?.some(gatesDirectResponse)
-    ? withoutForeignMarks({ match: guarded.match, of: guarded }, own).map(({ match: { marks = [] } }) => ({
+/**
+ * A direct response's exception has a route that matches only flagged requests. So a subset of that route's requests
+ * must require the same flags.
+ */
+const withSkipFlagsOf = (guarded: Route, subset: Exemption, rewriting: Route): readonly Exemption[] =>
+  guarded.skips?.some(isDirectResponseGate)
+    ? requireHostWideSkipFlags({ match: guarded.match, of: guarded }, rewriting).map(({ match: { marks = [] } }) => ({
         match: { ...subset.match, marks },
       }))
     : [subset];
 
 /**
- * All exceptions of a fixed response set the same mark. If `own` has an exception that the exempting rule lacks, the mark
- * does not show that this rule would serve the request. The request then also needs the host-wide mark.
+ * All exceptions of a direct response set the same flag. If `rewriting` has an exception that the exempting rule lacks,
+ * the flag does not show that this rule would serve the request. The request then also needs the host-wide flag.
  */
-function withoutForeignMarks(exemption: Exemption, own: Route): readonly Exemption[] {
-  const { of, match } = exemption;
-  if (of?.skips === undefined) return [exemption];
+function requireHostWideSkipFlags(exemption: Exemption, rewriting: Route): readonly Exemption[] {
+  const { of: exemptingRule, match } = exemption;
+  if (exemptingRule?.skips === undefined) return [exemption];
   const applies = (entry: FilterException, route: Route) =>
     appliesToRule(entry, route.origin) && pathsOverlap(entry.path, route.match.path);
   // An exception sees the path before the rewrite. Its author can mean that only on a rule that has the filter.
-  const isForeign = (entry: FilterException, gate: RequestFilter) =>
-    !applies(entry, of) || (entry.path && !own.skips?.some(({ origin }) => deepEqual(origin, gate.origin)));
-  const gates = of.skips
+  const isForeign = (entry: FilterException, responseFilter: RequestFilter) =>
+    !applies(entry, exemptingRule) ||
+    (entry.path && !rewriting.skips?.some(({ origin }) => deepEqual(origin, responseFilter.origin)));
+  const hostWideFilters = exemptingRule.skips
     .filter(
-      (gate) =>
-        gatesDirectResponse(gate) && gate.except?.some((entry) => applies(entry, own) && isForeign(entry, gate)),
+      (responseFilter) =>
+        isDirectResponseGate(responseFilter) &&
+        responseFilter.except?.some((entry) => applies(entry, rewriting) && isForeign(entry, responseFilter)),
     )
     .map(hostWideGateOf);
-  if (!gates.every((gate) => gate !== undefined)) return [];
-  return [{ of, match: { ...match, marks: [...(match.marks ?? []), ...gates.map(skipMarkOfFilter)] } }];
+  if (!hostWideFilters.every((responseFilter) => responseFilter !== undefined)) return [];
+  return [
+    {
+      of: exemptingRule,
+      match: { ...match, marks: [...(match.marks ?? []), ...hostWideFilters.map(skipFlagOfFilter)] },
+    },
+  ];
 }
 
 /** The paths that the backend gets for the requests of an exemption. Undefined if we cannot tell. */
-function backendPathsOfExemption({ match, of }: Exemption, guarded: Route) {
-  const change = pathChangeOf(of ?? guarded);
+function backendPathsOfExemption({ match, of: exemptingRule }: Exemption, guarded: Route) {
+  const change = pathChangeOf(exemptingRule ?? guarded);
   const [paths, whole] = [pathsAtBackend(match.path, change), backendPathsOf(guarded)];
   // We know where a rewritten path arrives only for a rule that names a subset of the guarded rule's paths.
-  const isPart = of && paths && whole && coversPaths(guarded.match.path, match.path) && !coversPaths(paths, whole);
-  return change === undefined || isPart || (!of && deepEqual(match.path, guarded.match.path)) ? paths : undefined;
+  const isPart =
+    exemptingRule && paths && whole && coversPaths(guarded.match.path, match.path) && !coversPaths(paths, whole);
+  return change === undefined || isPart || (!exemptingRule && deepEqual(match.path, guarded.match.path))
+    ? paths
+    : undefined;
 }
 
-/** Narrows a route of `own` to the requests that it rewrites to those of an exemption, without any variant. */
-function narrowedTo(exemption: Exemption, planned: PlannedRoute, own: Route, guarded: Route) {
-  const [{ match }, change, target] = [exemption, pathChangeOf(own), backendPathsOfExemption(exemption, guarded)];
+/** Narrows a route of `rewriting` to the requests that it rewrites to those of an exemption, without any variant. */
+function narrowToExemption(exemption: Exemption, planned: PlannedRoute, rewriting: Route, guarded: Route) {
+  const [{ match }, change, target] = [exemption, pathChangeOf(rewriting), backendPathsOfExemption(exemption, guarded)];
   if (change === undefined || target === undefined) return [];
-  const sent = pathsLeadingTo(target, own.match.path, change);
+  const sent = clientPathsRewrittenTo(target, rewriting.match.path, change);
   if (sent.kind !== "some" && sent.kind !== "all") return [];
   const paths = sent.kind === "some" ? sent.pattern : ".*";
-  const pattern = target.kind === "regex" ? ignoringParameters(paths) : withQuery(paths);
+  const pattern = target.kind === "regex" ? patternIgnoringParameters(paths) : withOptionalQuery(paths);
   if (pattern === undefined) return [];
-  const isPlain = target.kind === "regex" ? pathMatches(unambiguousPath) : pathMatches(dotSegmentPath, true);
-  const overrides = match.method === undefined ? [] : withoutOverride();
-  const shown = planned.shown && (reachOfPaths(target, own.match.path, change).paths?.usual ?? planned.shown);
+  const noEscapeTest =
+    target.kind === "regex" ? pathHeaderTest(unambiguousPathPattern) : pathHeaderTest(dotSegmentPathPattern, true);
+  const overrides = match.method === undefined ? [] : noMethodOverrideTests();
+  const shown = planned.shown && (overlapWithPaths(target, rewriting.match.path, change).paths?.usual ?? planned.shown);
   return withMatchConditions(
-    withHeaderTests({ ...planned, shown }, pathMatches(pattern), isPlain, ...overrides),
+    withHeaderTests({ ...planned, shown }, pathHeaderTest(pattern), noEscapeTest, ...overrides),
     match,
   );
 }
 
-/** The requests of a bypass, in a form that an exception can test. If an exemption has no such form, the guard runs. */
+/**
+ * Returns the requests of a bypass as header matchers, by which an exception can exclude them. If an exemption cannot
+ * be expressed so, the guard runs for its requests too.
+ */
 export function excludedRequestsOf({ index, route }: HostRule, bypass: RewriteBypass): readonly ExceptionBypass[] {
   const {
     paths,
@@ -186,11 +215,11 @@ export function excludedRequestsOf({ index, route }: HostRule, bypass: RewriteBy
       },
     },
   } = bypass;
-  const anyRequest = plainRoute({
+  const anyRequest = plannedRouteOf({
     index,
     route: { ...route, match: { path: allPaths, headers: [], queryParams: [] } },
   });
-  const parts = splitRoute({ ...anyRequest, shown: paths?.usual }, route, bypass, maxBypasses / 4);
+  const parts = splitGuardedAndExempt({ ...anyRequest, shown: paths?.usual }, route, bypass, maxBypassesPerRule / 4);
   const testsOf = (routes: readonly PlannedRoute[]) =>
     routes
       .map(({ headerTests, route: { match } }) =>

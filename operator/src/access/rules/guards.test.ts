@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { configurationOf, type Route } from "../../core/ir/index.ts";
-import { createGuards, hasAllGuards } from "./guards.ts";
+import { createRouteGuardFinder, hasAllGuards } from "./guards.ts";
 
 const origin = { kind: "HTTPRoute", namespace: "a", name: "app" };
 
@@ -16,7 +16,7 @@ const configuring = (config?: string): Route => ({
 describe("a route's own configuration of a module", () => {
   it("counts as a guard that only an equal configuration satisfies", () => {
     const routes = ["strict", "strict", "lax", undefined].map(configuring);
-    const guardsOf = createGuards({ proxy: configurationOf("a/gw"), routeTable: "table", host: "*", routes });
+    const guardsOf = createRouteGuardFinder({ proxy: configurationOf("a/gw"), routeTable: "table", host: "*", routes });
     assert.deepEqual(
       routes.map((route) => hasAllGuards(guardsOf(route), guardsOf(configuring("strict")))),
       [true, true, false, false],

@@ -1,9 +1,9 @@
 // Lists and compares the guards of a host's routes: the filters that may refuse a request, such as authentication,
-// RBAC, and rate or body limits. A guard is lost if a request bypasses it by matching a route that lacks it.
+// RBAC, and rate or body limits. A request bypasses a guard by matching a route that lacks it.
 import {
+  alwaysRespondsWithError,
   type FilterException,
   filtersOfRoute,
-  isClosed,
   isSameRule,
   type PathMatch,
   type RequestFilter,
@@ -12,7 +12,7 @@ import {
 } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import {
-  choosesClients,
+  decidesWhoMayPass,
   isEnvoyFilter,
   isFilterOf,
   knownFilters,
@@ -46,55 +46,58 @@ export type RouteGuards = {
   readonly isGuarded: boolean;
 };
 
-/** The guards of the second route that a request bypasses by matching the first. */
-export const lostGuards = (
-  { certain: given }: RouteGuards,
-  { possible: wanted }: Pick<RouteGuards, "possible">,
-): readonly Guard[] => (given === undefined ? [] : wanted.filter((guard) => !enforces(given, guard)));
+/** Returns the guards of the second route that a request bypasses by matching the first. */
+export const guardsBypassedBy = (
+  { certain: present }: RouteGuards,
+  { possible: required }: Pick<RouteGuards, "possible">,
+): readonly Guard[] => (present === undefined ? [] : required.filter((guard) => !enforcesGuard(present, guard)));
 
-export const hasAllGuards = (own: RouteGuards, other: Pick<RouteGuards, "possible">): boolean =>
-  lostGuards(own, other).length === 0;
+export const hasAllGuards = (matched: RouteGuards, guarded: Pick<RouteGuards, "possible">): boolean =>
+  guardsBypassedBy(matched, guarded).length === 0;
 
-/** The lost guards that decide who gets through, as opposed to limits. */
-export const lostClientGuards = (own: RouteGuards, other: Pick<RouteGuards, "possible">): readonly Guard[] =>
-  lostGuards(own, other).filter(({ choosesClients: chooses }) => chooses);
+/** The bypassed guards that decide who gets through, as opposed to limits. */
+export const bypassedAccessGuards = (matched: RouteGuards, guarded: Pick<RouteGuards, "possible">): readonly Guard[] =>
+  guardsBypassedBy(matched, guarded).filter(({ choosesClients: chooses }) => chooses);
 
 /** Whether a client whom the second route refuses may get through the first. */
-export const admitsMoreClients = (own: RouteGuards, other: Pick<RouteGuards, "possible">): boolean =>
-  lostClientGuards(own, other).length > 0;
+export const admitsMoreClients = (matched: RouteGuards, guarded: Pick<RouteGuards, "possible">): boolean =>
+  bypassedAccessGuards(matched, guarded).length > 0;
 
-const enforces = (given: readonly Guard[], wanted: Guard): boolean =>
-  given.some(
+const enforcesGuard = (present: readonly Guard[], required: Guard): boolean =>
+  present.some(
     ({ id, except }) =>
-      (typeof id === "number" && typeof wanted.id === "number" ? id <= wanted.id : id === wanted.id) &&
+      (typeof id === "number" && typeof required.id === "number" ? id <= required.id : id === required.id) &&
       except.every(
         (entry) =>
-          (entry.path && !(wanted.path && pathsOverlap(lowerCaseMatch(entry.path), lowerCaseMatch(wanted.path)))) ||
-          wanted.except.some((other) => deepEqual(entry, other)),
+          (entry.path && !(required.path && pathsOverlap(lowerCaseMatch(entry.path), lowerCaseMatch(required.path)))) ||
+          required.except.some((guarded) => deepEqual(entry, guarded)),
       ),
   );
 
-const unguarded: RouteGuards = { possible: [], certain: [], isGuarded: false };
+const noGuards: RouteGuards = { possible: [], certain: [], isGuarded: false };
 
 /** A route may return only errors because its guard is invalid. A `directResponse` also blocks clients. */
-const failsClosed: RouteGuards = {
+const failClosedGuards: RouteGuards = {
   possible: [{ id: "closed", except: [], choosesClients: true }],
   certain: undefined,
   isGuarded: true,
 };
 
 /** Returns a function for a route's guards, without the listener's guards that apply to all its routes. */
-export function createGuards({ routes, filters: listenerFilters = [] }: VirtualHost): (route: Route) => RouteGuards {
+export function createRouteGuardFinder({
+  routes,
+  filters: listenerFilters = [],
+}: VirtualHost): (route: Route) => RouteGuards {
   const filters = listenerFilters.filter(({ except }) => except?.some(({ isByRoute }) => isByRoute));
-  const withEachOverride = [
+  const overriddenExtensions = [
     ...new Set(routes.flatMap(({ overrides = [] }) => overrides.map(({ extension }) => extension))),
   ];
   const context = { filters, besides: () => [], circumstancesOf: () => guardContextOf(undefined, {}) };
   return (route) => {
-    if (isClosed(route.action)) return failsClosed;
-    if (filters.length + withEachOverride.length === 0 && !mayHaveGuards(route)) return unguarded;
+    if (alwaysRespondsWithError(route.action)) return failClosedGuards;
+    if (filters.length + overriddenExtensions.length === 0 && !mayHaveGuards(route)) return noGuards;
     // Each configuration of a module counts as a guard, since it may be the stricter one.
-    const moduleGuards = withEachOverride.map((name): Guard => {
+    const moduleGuards = overriddenExtensions.map((name): Guard => {
       const override = route.overrides?.find(({ extension }) => extension === name);
       return { id: JSON.stringify([name, override?.filterName, override?.config]), except: [], choosesClients: false };
     });
@@ -108,7 +111,7 @@ export function createGuards({ routes, filters: listenerFilters = [] }: VirtualH
     const all = perBackend.flat();
     return {
       possible: all.filter((guard) => !exemptsRoute(route, guard)),
-      certain: all.filter((guard) => perBackend.every((guards) => enforces(guards, guard))),
+      certain: all.filter((guard) => perBackend.every((guards) => enforcesGuard(guards, guard))),
       isGuarded: verdicts.every(({ access }) => access === "guarded"),
     };
   };
@@ -118,13 +121,16 @@ export function createGuards({ routes, filters: listenerFilters = [] }: VirtualH
 const exemptsRoute = ({ match }: Route, { except }: Guard): boolean =>
   except.some(({ path, ...rest }) => path && Object.keys(rest).length === 0 && coversPaths(path, match.path));
 
-/** A script refuses a request by a response of its own, by an error, or by replacing the status. */
-export const onlyChanges = (filter: RequestFilter): boolean =>
+/**
+ * Whether a filter is a Lua script that cannot refuse a request. To refuse, a script must respond itself, raise an
+ * error, or replace the status.
+ */
+export const isNonRefusingScript = (filter: RequestFilter): boolean =>
   isFilterOf(lua, filter) && !/\b(?:respond|error|assert)\b|(?<!:get\(["']):status/.test(filter.config.inlineCode);
 
 export function guardOf(filter: RequestFilter, mayRefuse = true, path?: PathMatch): readonly Guard[] {
   const traits = traitsOf(filter);
-  if (!(traits.isGuard ?? traits.restricts ?? traits.limitsBody) || onlyChanges(filter)) return [];
+  if (!(traits.isGuard ?? traits.restricts ?? traits.limitsBody) || isNonRefusingScript(filter)) return [];
   const { origin, except: entries = [] } = filter;
   const id =
     traits.limitsBody && isEnvoyFilter(filter)
@@ -133,24 +139,25 @@ export function guardOf(filter: RequestFilter, mayRefuse = true, path?: PathMatc
         ? `${origin.namespace}/${origin.name}`
         : JSON.stringify(filter);
   const except = entries.filter(({ unless }) => unless === undefined);
-  return id === undefined ? [] : [{ id, except, path, filter, choosesClients: mayRefuse && choosesClients(traits) }];
+  return id === undefined ? [] : [{ id, except, path, filter, choosesClients: mayRefuse && decidesWhoMayPass(traits) }];
 }
 
-export const isPolicy = ({ filter }: Guard): boolean => filter !== undefined && shortNameOf(filter.filter) === "rbac";
+export const isRbacGuard = ({ filter }: Guard): boolean =>
+  filter !== undefined && shortNameOf(filter.filter) === "rbac";
 
-export const effectOn = (route: Route, { filter }: Guard) =>
+export const guardEffectOnRoute = (route: Route, { filter }: Guard) =>
   filter ? weakestEffect(filter, route, guardContextOf(undefined, {})).effect : "guards";
 
 /** Whether a guard leaves its route open to unauthenticated clients, as a deny list or a script for responses does. */
-export const isLenient = (guard: Guard, route: Route): boolean =>
+export const admitsAnonymousClients = (guard: Guard, route: Route): boolean =>
   guard.filter && isFilterOf(lua, guard.filter)
     ? !guard.filter.config.inlineCode.includes("envoy_on_request")
-    : ["restricts", "skipped"].includes(effectOn(route, guard));
+    : ["restricts", "skipped"].includes(guardEffectOnRoute(route, guard));
 
 /** Whether exceptions.ts has found that an exception would open too much on this route. */
-export const isIgnoredOn = ({ origin }: Route, { unless = [] }: FilterException): boolean =>
+export const isExceptionIgnoredOn = ({ origin }: Route, { unless = [] }: FilterException): boolean =>
   unless.some(({ rule }) => isSameRule(rule, origin));
 
 /** A quick test that spares most hosts the full comparison. */
 export const mayHaveGuards = (route: Route): boolean =>
-  isClosed(route.action) || route.overrides !== undefined || filtersOfRoute(route).length > 0;
+  alwaysRespondsWithError(route.action) || route.overrides !== undefined || filtersOfRoute(route).length > 0;

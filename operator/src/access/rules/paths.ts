@@ -5,7 +5,7 @@ import { acceptsValue, conditionOfPath } from "../../core/conditions/index.ts";
 
 export const allPaths: PathMatch = { kind: "prefix", value: "/" };
 
-export const withoutSlash = (prefix: string): string => prefix.replace(/\/$/, "");
+export const withoutTrailingSlash = (prefix: string): string => prefix.replace(/\/$/, "");
 
 /** Rules and backends may match paths case-insensitively. */
 export const lowerCaseMatch = (path: PathMatch): PathMatch => ({ ...path, value: path.value.toLowerCase() });
@@ -45,7 +45,7 @@ export const commonPathPrefix = ({ kind, value }: PathMatch): string =>
   kind === "regex" ? literalPrefix(value) : value === "/" && kind === "prefix" ? value : `${value}/`;
 
 /** Returns a lookup of the items whose paths may overlap an item's, in any case, without comparing all pairs. */
-export function indexByStart<T extends { readonly start: string; readonly index: number }>(all: readonly T[]) {
+export function indexByPathPrefix<T extends { readonly start: string; readonly index: number }>(all: readonly T[]) {
   const byStart = Map.groupBy(all, ({ start }) => start.toLowerCase());
   const overlaps = new Map<string, string[]>();
   let prefixes: string[] = [];

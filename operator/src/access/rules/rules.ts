@@ -16,12 +16,12 @@ import { deepEqual, namespaceOf } from "../../core/lib/index.ts";
 import {
   commonPathPrefix,
   coversPaths,
-  indexByStart,
+  indexByPathPrefix,
   lowerCaseMatch,
   matchesAllRequests,
   pathsOverlap,
 } from "./paths.ts";
-import { admitsMoreClients, createGuards, lostGuards, type RouteGuards } from "./guards.ts";
+import { admitsMoreClients, createRouteGuardFinder, guardsBypassedBy, type RouteGuards } from "./guards.ts";
 
 export type HostRule = {
   readonly route: Route;
@@ -47,16 +47,16 @@ export type HostRules = {
 };
 
 export function hostRulesOf(host: VirtualHost): HostRules {
-  const guardsOf = createGuards(host);
+  const guardsOf = createRouteGuardFinder(host);
   const all = host.routes.map((route, index) => {
     // The callback and logout paths of an OIDC filter do not correspond to any path of a backend.
     const own =
       route.origin.kind === "HTTPFilter" ? [] : (destinationsOf(route) ?? (isRefusal(route) ? undefined : []));
     const later = own ? [] : host.routes.slice(index + 1);
-    const destinations = own ?? refusedBy(route, later, host);
+    const destinations = own ?? backendsBehindRefusal(route, later, host);
     const named =
       own ??
-      refusedBy(
+      backendsBehindRefusal(
         route,
         later.filter(({ origin }) => origin.namespace === route.origin.namespace),
         host,
@@ -64,17 +64,21 @@ export function hostRulesOf(host: VirtualHost): HostRules {
     return { route, index, start: commonPathPrefix(route.match.path), guards: guardsOf(route), destinations, named };
   });
   let near: HostRules["near"] | undefined;
-  return { host, all, near: (rule) => (near ??= indexByStart(all))(rule) };
+  return { host, all, near: (rule) => (near ??= indexByPathPrefix(all))(rule) };
 }
 
 const isRefusal = ({ action }: Route): boolean =>
   action.kind === "respond" && (isSubstituteResponse(action) || [401, 403, 404].includes(action.status));
 
 /**
- * A fixed 401, 403 or 404, or a rule that fails closed, counts as a guard of the backends that would otherwise get its
- * paths, unless they are another team's.
+ * Returns the backends that a refusing rule protects. A fixed 401, 403 or 404, or a rule that fails closed, counts as a
+ * guard of the backends that would otherwise get its paths, unless they are another team's.
  */
-function refusedBy({ match, origin }: Route, routes: readonly Route[], { proxy }: VirtualHost): readonly string[] {
+function backendsBehindRefusal(
+  { match, origin }: Route,
+  routes: readonly Route[],
+  { proxy }: VirtualHost,
+): readonly string[] {
   const later = routes.filter((each) => pathsOverlap(lowerCaseMatch(each.match.path), lowerCaseMatch(match.path)));
   // A rule for all these paths hides only the later rules of its own namespace, so that no neighbour can lift the guard.
   const reached = Map.groupBy(later, (each) => each.origin.namespace)
@@ -93,7 +97,7 @@ function refusedBy({ match, origin }: Route, routes: readonly Route[], { proxy }
     .toArray();
 }
 
-export const newHostOf = ({ route }: Pick<HostRule, "route">): string | undefined =>
+export const rewrittenHostOf = ({ route }: Pick<HostRule, "route">): string | undefined =>
   route.action.kind === "forward" ? (routeBackendsOf(route)[0]?.hostRewrite ?? route.action.rewrite?.host) : undefined;
 
 /** Whether `matched` forwards to a backend of `guarded`. With `sharesPods`, the Services of one owner count as one. */
@@ -102,14 +106,16 @@ export function sharesBackend(
   guarded: HostRule,
   sharesPods = false,
 ): boolean {
-  const [one, other] = [newHostOf(matched), newHostOf(guarded)];
+  const [one, other] = [rewrittenHostOf(matched), rewrittenHostOf(guarded)];
   if (matched.route.action.kind !== "forward" || (one && other && one !== other)) return false;
   const { namespace } = guarded.route.origin;
-  const mayShare = (own: string, its: string) =>
-    namespaceOfDestination(own) === namespaceOfDestination(its) &&
+  const mayShare = (own: string, guardedBackend: string) =>
+    namespaceOfDestination(own) === namespaceOfDestination(guardedBackend) &&
     [namespaceOfDestination(own), matched.route.origin.namespace].includes(namespace);
   return matched.destinations.some(
-    (own) => guarded.destinations.includes(own) || (sharesPods && guarded.named.some((its) => mayShare(own, its))),
+    (own) =>
+      guarded.destinations.includes(own) ||
+      (sharesPods && guarded.named.some((guardedBackend) => mayShare(own, guardedBackend))),
   );
 }
 
@@ -121,7 +127,7 @@ export const bypassesGuards = (matched: HostRule, guarded: HostRule): boolean =>
  * Whether the fail-closed replacement of an invalid match precedes a rule. It never precedes other teams' rules for
  * other backends, or their fixed responses.
  */
-export const isClosedBy = (matched: HostRule, { route: { origin }, destinations }: HostRule): boolean =>
+export const isBlockedByInvalidMatch = (matched: HostRule, { route: { origin }, destinations }: HostRule): boolean =>
   matched.route.origin.namespace === origin.namespace ||
   (matched.route.action.kind === "forward" &&
     matched.destinations.some((at) => destinations.includes(at) || namespaceOfDestination(at) === origin.namespace));
@@ -140,24 +146,24 @@ export function exemptionsOf(
   matched: HostRule,
   guarded: HostRule,
   { near }: HostRules,
-  ofParameters = false,
+  forPathParameters = false,
 ): readonly Exemption[] {
   const earlier = near(guarded).filter(
     (each) =>
       each.index < guarded.index &&
       each.index !== matched.index &&
       each.route.action.kind === "forward" &&
-      sharesBackend(matched, each, ofParameters) &&
+      sharesBackend(matched, each, forPathParameters) &&
       !admitsMoreClients(matched.guards, each.guards),
   );
-  const [first, ...others] = lostGuards(matched.guards, guarded.guards).filter(
-    (each) => ofParameters || each.choosesClients,
+  const [first, ...others] = guardsBypassedBy(matched.guards, guarded.guards).filter(
+    (each) => forPathParameters || each.choosesClients,
   );
-  const isCommon = (entry: FilterException) =>
+  const isSharedByAllGuards = (entry: FilterException) =>
     others.every(({ except }) => except.some((one) => deepEqual(one, entry)));
   const own = guarded.route.match.path;
   const excepted = (first?.except ?? [])
-    .filter((entry) => (entry.clients ?? entry.hostnames) === undefined && isCommon(entry))
+    .filter((entry) => (entry.clients ?? entry.hostnames) === undefined && isSharedByAllGuards(entry))
     .flatMap(({ path = own, methods = [undefined] }) =>
       methods.map((method) => ({
         match: { path: coversPaths(path, own) ? own : path, headers: [], queryParams: [], ...(method && { method }) },

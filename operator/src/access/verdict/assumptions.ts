@@ -23,11 +23,11 @@ export type ClientNetwork = Pick<ClientSettings, "trustedProxies" | "proxyProtoc
 
 /** Even without `proxy`, the result has everything needed to decide whether an assumption is false. */
 export function clientNetworkOf({ trustedProxies, proxyProtocol }: ClientSettings = {}, proxy?: Proxy): ClientNetwork {
-  const stated = { ...(trustedProxies && { trustedProxies }), ...(proxyProtocol && { proxyProtocol }) };
-  if (proxy === undefined || (proxy.deployment.network ?? "Pod") !== "Pod") return stated;
+  const proxySettings = { ...(trustedProxies && { trustedProxies }), ...(proxyProtocol && { proxyProtocol }) };
+  if (proxy === undefined || (proxy.deployment.network ?? "Pod") !== "Pod") return proxySettings;
   const { type, externalTrafficPolicy, loadBalancerSourceRanges: sources = [] } = proxy.deployment.service ?? {};
   return {
-    ...stated,
+    ...proxySettings,
     hasSourceNat: type !== "ClusterIP" && externalTrafficPolicy !== "Local",
     isFenced: type === "ClusterIP" || (sources.length > 0 && !sources.some(isWideRange)),
   };
@@ -49,31 +49,31 @@ function rangesOverlap(left: readonly string[], right: readonly string[]): boole
 
 const privateRanges = ["10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"];
 
-const onlyProxies: Assumption = { text: "only your proxies can reach the port" };
+const onlyProxiesReachPort: Assumption = { text: "only your proxies can reach the port" };
 
-const forgeable = (cause: string, remedy: string) =>
+const forgedAddressWarning = (cause: string, remedy: string) =>
   ({ rule: "forged-address", message: `${cause}, and pass the guard; ${remedy}` }) as const;
 
-const optionalHeader: Assumption = {
-  ...onlyProxies,
-  warning: forgeable(
+const optionalProxyHeader: Assumption = {
+  ...onlyProxiesReachPort,
+  warning: forgedAddressWarning(
     "with clients.proxyProtocol Optional, a client that bypasses your proxies can forge an allowed address",
     "set it to Required or Disabled",
   ),
 };
 
-const everyoneTrusted: Assumption = {
-  ...onlyProxies,
+const everyClientTrusted: Assumption = {
+  ...onlyProxiesReachPort,
   isFalse: true,
-  warning: forgeable(
+  warning: forgedAddressWarning(
     "clients.trustedProxies lets any client forge an allowed address",
     "list only the addresses of your proxies there",
   ),
 };
 
 const countedHops: Assumption = {
-  ...onlyProxies,
-  warning: forgeable(
+  ...onlyProxiesReachPort,
+  warning: forgedAddressWarning(
     "with clients.trustedProxies.hops, a client that bypasses your proxies can forge an allowed address",
     "list the proxies in trustedProxies.addresses, or in proxy.service.loadBalancerSourceRanges",
   ),
@@ -88,10 +88,10 @@ const proxiesNameClients: Assumption = {
   },
 };
 
-const nodesAreOutside: Assumption = { text: "no node's address is admitted or trusted" };
+const nodesNotAllowed: Assumption = { text: "no node's address is admitted or trusted" };
 
-const nodesMayBeInside: Assumption = {
-  ...nodesAreOutside,
+const nodesLikelyAllowed: Assumption = {
+  ...nodesNotAllowed,
   warning: {
     rule: "proxy-address",
     message:
@@ -101,7 +101,7 @@ const nodesMayBeInside: Assumption = {
 };
 
 /** UDP has no handshake that proves an address. */
-export const genuineSenders: Assumption = { text: "your network drops datagrams with a forged sender" };
+export const noSpoofedDatagrams: Assumption = { text: "your network drops datagrams with a forged sender" };
 
 /**
  * Where a guard gets the client's address: from the socket only, also from a PROXY header, or also from request
@@ -118,15 +118,15 @@ export function assumptionsOfAddresses(
   ranges: readonly string[],
   network: ClientNetwork,
 ): readonly Assumption[] {
-  const header = source === "socket" ? undefined : network.proxyProtocol;
+  const proxyProtocolMode = source === "socket" ? undefined : network.proxyProtocol;
   const proxies = source === "request" ? network.trustedProxies : undefined;
   const listed = proxies?.kind === "addresses" ? proxies : undefined;
   const trusted = listed?.ranges.map(formatRange) ?? [];
-  if (trusted.some(isWideRange)) return [everyoneTrusted];
-  if (header === "optional") return [optionalHeader];
-  if (proxies?.kind === "hops") return [network.isFenced ? onlyProxies : countedHops];
+  if (trusted.some(isWideRange)) return [everyClientTrusted];
+  if (proxyProtocolMode === "optional") return [optionalProxyHeader];
+  if (proxies?.kind === "hops") return [network.isFenced ? onlyProxiesReachPort : countedHops];
   return [
-    ...(header ? [onlyProxies] : assumptionsOfNat(ranges, trusted, network)),
+    ...(proxyProtocolMode ? [onlyProxiesReachPort] : assumptionsOfNat(ranges, trusted, network)),
     ...(rangesOverlap(ranges, trusted) && !listed?.header?.isRequired ? [proxiesNameClients] : []),
   ];
 }
@@ -137,8 +137,8 @@ function assumptionsOfNat(
   network: ClientNetwork,
 ): readonly Assumption[] {
   if (!network.hasSourceNat || !rangesOverlap([...ranges, ...trusted], privateRanges)) return [];
-  const isWhole = ranges.some((range) => privateRanges.includes(range) || range === "fd00::/8");
-  return [isWhole && !network.isFenced ? nodesMayBeInside : nodesAreOutside];
+  const allowsWholePrivateRange = ranges.some((range) => privateRanges.includes(range) || range === "fd00::/8");
+  return [allowsWholePrivateRange && !network.isFenced ? nodesLikelyAllowed : nodesNotAllowed];
 }
 
 /** The well-known issuers that give a token to whoever registers. The ID is that of Microsoft's personal accounts. */
@@ -154,7 +154,7 @@ const publicIssuers = new Set([
   "www.linkedin.com/oauth",
 ]);
 
-const trustedAccounts: Assumption = {
+const issuerLimitsAccounts: Assumption = {
   text: "the issuer, where anybody can register, gives tokens for this application only to your users",
   warning: {
     rule: "public-issuer",
@@ -163,7 +163,7 @@ const trustedAccounts: Assumption = {
   },
 };
 
-const oneApplication: Assumption = {
+const noForeignAudienceTokens: Assumption = {
   text: "no outsider has a token that the issuer made for another application",
   warning: {
     rule: "any-audience",
@@ -174,8 +174,8 @@ const oneApplication: Assumption = {
 
 /** What a guard relies on if it admits the tokens of an issuer. */
 export const assumptionsOfTokens = (issuer: string, hasAudiences: boolean): readonly Assumption[] => [
-  ...(publicIssuers.has(issuer.replaceAll(/^https:\/\/|\/$/g, "")) ? [trustedAccounts] : []),
-  ...(hasAudiences ? [] : [oneApplication]),
+  ...(publicIssuers.has(issuer.replaceAll(/^https:\/\/|\/$/g, "")) ? [issuerLimitsAccounts] : []),
+  ...(hasAudiences ? [] : [noForeignAudienceTokens]),
 ];
 
 /**
@@ -183,10 +183,10 @@ export const assumptionsOfTokens = (issuer: string, hasAudiences: boolean): read
  */
 export const guardLabel = "gatewright.dev/guard";
 
-export const codeRefuses: Assumption = {
+export const codeRefusesAnonymous: Assumption = {
   text: `the code with the label ${guardLabel} refuses unauthenticated clients`,
 };
 
-export const knowsSentPaths: Assumption = {
+export const checksPreRewritePaths: Assumption = {
   text: "the guard's server or code checks the paths as clients send them, before the rule rewrites them",
 };

@@ -20,11 +20,11 @@ import {
   all,
   always,
   conditionOfMatch,
+  corsPreflightCondition,
   type DescribedCondition,
   never,
   not,
   operandsOf,
-  preflight,
   type RequestCondition,
 } from "../../core/conditions/index.ts";
 import {
@@ -33,11 +33,11 @@ import {
   assumptionsOfAddresses,
   assumptionsOfTokens,
   type ClientNetwork,
-  codeRefuses,
+  codeRefusesAnonymous,
   formatRange,
-  genuineSenders,
   guardLabel,
   isWideRange,
+  noSpoofedDatagrams,
 } from "./assumptions.ts";
 import {
   admittedAddresses,
@@ -49,15 +49,15 @@ import {
 } from "./rbac.ts";
 import {
   buildFilter,
+  hasDecodableConfig,
   isEnvoyFilter,
   isFilterOf,
-  isReadable,
   oidc,
   respond,
   restrictsAccess,
+  setsTrustedHeaders,
   shortNameOf,
   traitsOf,
-  vouchesForHeaders,
 } from "../../filters/index.ts";
 
 /**
@@ -114,17 +114,17 @@ export type GuardEffects = {
   readonly methodTests?: readonly MethodTest[];
 };
 
-export const forAllRequests = (judgement: Judgement): readonly EffectCase[] => [
+export const casesForAllRequests = (judgement: Judgement): readonly EffectCase[] => [
   { when: always, shown: always, ...judgement },
 ];
 
-export const only = (effect: GuardEffect): readonly EffectCase[] => forAllRequests({ effect });
+export const unconditionalEffect = (effect: GuardEffect): readonly EffectCase[] => casesForAllRequests({ effect });
 
-const guardsIf = (premises: readonly Assumption[]): Judgement =>
+const guardAssuming = (premises: readonly Assumption[]): Judgement =>
   withAssumptions<Judgement>(premises, { effect: "guards" });
 
 /** The judgement on code that has the `guardLabel`. */
-export const declaredGuard = guardsIf([codeRefuses]);
+export const declaredGuardJudgement = guardAssuming([codeRefusesAnonymous]);
 
 /** The configuration that Envoy gets for this filter, if it has this type. */
 function builtConfigOf<Desc extends DescMessage>(filter: RequestFilter, schema: Desc): MessageShape<Desc> | undefined {
@@ -133,21 +133,21 @@ function builtConfigOf<Desc extends DescMessage>(filter: RequestFilter, schema: 
 }
 
 /** The authentication filters that cannot be configured to allow a request without credentials. */
-const strictAuth = new Set(["apiKeyAuth", "basicAuth", "externalAuth", "forwardAuth"]);
+const strictAuthFilters = new Set(["apiKeyAuth", "basicAuth", "externalAuth", "forwardAuth"]);
 
-const known = new WeakMap<object, Map<string, GuardEffects>>();
+const effectsCache = new WeakMap<object, Map<string, GuardEffects>>();
 
 /** The effects of a filter on the requests that its exceptions do not cover. */
 export function guardEffectsOf(filter: RequestFilter, context: GuardContext): GuardEffects {
   const { config, except = [] } = filter;
   // All uses of an HTTPFilter share its configuration.
-  const shared = typeof config === "object" && config !== null ? config : filter;
+  const cacheKey = typeof config === "object" && config !== null ? config : filter;
   const [variants, id] = [
-    known.get(shared) ?? new Map<string, GuardEffects>(),
+    effectsCache.get(cacheKey) ?? new Map<string, GuardEffects>(),
     JSON.stringify([filter.filter, context]),
   ];
   const own = variants.get(id) ?? effectsOfConfig(filter, context);
-  known.set(shared, variants.set(id, own));
+  effectsCache.set(cacheKey, variants.set(id, own));
   const ranges = except.flatMap(({ clients = [] }) => clients.map(formatRange)).filter((range) => !isWideRange(range));
   if (ranges.length === 0) return own;
   const premises = assumptionsOfAddresses("request", ranges, context.network);
@@ -155,40 +155,43 @@ export function guardEffectsOf(filter: RequestFilter, context: GuardContext): Gu
 }
 
 /** The effects of a filter's configuration alone. */
-export const plainEffectsOf = (filter: RequestFilter): GuardEffects =>
+export const configEffectsOf = (filter: RequestFilter): GuardEffects =>
   guardEffectsOf({ ...filter, except: [] }, guardContextOf(undefined, {}));
 
 function effectsOfConfig(filter: RequestFilter, context: GuardContext): GuardEffects {
   const type = shortNameOf(filter.filter);
-  if (isFilterOf(respond, filter)) return { cases: only("refuses"), status: filter.config.status };
+  if (isFilterOf(respond, filter)) return { cases: unconditionalEffect("refuses"), status: filter.config.status };
   if (isFilterOf(oidc, filter))
     return {
-      cases: forAllRequests(guardsIf(filter.config.tokenIssuers.flatMap((each) => assumptionsOfTokens(each, true)))),
+      cases: casesForAllRequests(
+        guardAssuming(filter.config.tokenIssuers.flatMap((each) => assumptionsOfTokens(each, true))),
+      ),
     };
-  if (strictAuth.has(type)) return { cases: only("guards") };
-  if (!isReadable(filter)) return { cases: only(traitsOf(filter).isGuard ? "unknown" : "changes") };
+  if (strictAuthFilters.has(type)) return { cases: unconditionalEffect("guards") };
+  if (!hasDecodableConfig(filter))
+    return { cases: unconditionalEffect(traitsOf(filter).isGuard ? "unknown" : "changes") };
   try {
     if (type === "rbac") return effectsOfRbac(filter, context);
     if (type === "jwt") return { cases: casesOfJwt(builtConfigOf(filter, JwtAuthenticationSchema), context.isSecret) };
   } catch (error) {
     if (!(error instanceof CannotSay)) throw error;
-    return { cases: only("unknown") };
+    return { cases: unconditionalEffect("unknown") };
   }
   const extAuthz = type === "ext_authz" ? builtConfigOf(filter, ExtAuthzSchema) : undefined;
   if (
     extAuthz &&
     !(extAuthz.failureModeAllow || extAuthz.shadowMode || extAuthz.filterEnabled || extAuthz.filterEnabledMetadata)
   )
-    return { cases: only("guards") };
-  return { cases: forAllRequests(judgeByTraits(filter, context)) };
+    return { cases: unconditionalEffect("guards") };
+  return { cases: casesForAllRequests(judgeByTraits(filter, context)) };
 }
 
 function judgeByTraits(filter: RequestFilter, { isDeclared }: GuardContext): Judgement {
   const traits = traitsOf(filter);
   if (traits.authenticates) return { effect: "unknown" };
   if (traits.runsCode ?? (traits.isGuard && traits.changesAnyHeader))
-    return isDeclared && !failsOpen(filter) ? declaredGuard : { effect: "unknown" };
-  return { effect: restrictsAccess(traits) && !vouchesForHeaders(traits) ? "restricts" : "changes" };
+    return isDeclared && !failsOpen(filter) ? declaredGuardJudgement : { effect: "unknown" };
+  return { effect: restrictsAccess(traits) && !setsTrustedHeaders(traits) ? "restricts" : "changes" };
 }
 
 function failsOpen(filter: RequestFilter): boolean {
@@ -198,9 +201,11 @@ function failsOpen(filter: RequestFilter): boolean {
 
 function effectsOfRbac(filter: RequestFilter, context: GuardContext): GuardEffects {
   const { rules, matcher } = builtConfigOf(filter, RBACSchema) ?? {};
-  const written = isEnvoyFilter(filter) ? fromBinary(RBACPerRouteSchema, filter.config.value).rbac?.rules : undefined;
-  if (matcher !== undefined) return { cases: only("unknown") };
-  if (rules === undefined || written === undefined) return { cases: only("skipped") };
+  const authoredRules = isEnvoyFilter(filter)
+    ? fromBinary(RBACPerRouteSchema, filter.config.value).rbac?.rules
+    : undefined;
+  if (matcher !== undefined) return { cases: unconditionalEffect("unknown") };
+  if (rules === undefined || authoredRules === undefined) return { cases: unconditionalEffect("skipped") };
   const casesOf = (
     client: ClientKind,
     effect: GuardEffect,
@@ -210,7 +215,7 @@ function effectsOfRbac(filter: RequestFilter, context: GuardContext): GuardEffec
       const passes = allowedRequests(form, client, { ...context, forged });
       return effect === "refuses" ? not(passes) : passes;
     };
-    const [when, shown] = [conditionIn(rules), conditionIn(written)];
+    const [when, shown] = [conditionIn(rules), conditionIn(authoredRules)];
     // Each alternative is a case of its own, so that it can be shown with its own path.
     const alternatives = operandsOf("any", shown);
     const parts = alternatives.length > 1 ? alternatives : [];
@@ -218,7 +223,7 @@ function effectsOfRbac(filter: RequestFilter, context: GuardContext): GuardEffec
   };
   // The requests that are blocked only because of the client's address. In each case, the client also forges the
   // address sources of the earlier cases.
-  const forgeable = admittedAddresses(written)
+  const forgeable = admittedAddresses(authoredRules)
     .map(({ source, ranges }) => ({
       source,
       premises: assumptionsOfAddresses(source, ranges, context.network),
@@ -234,7 +239,7 @@ function effectsOfRbac(filter: RequestFilter, context: GuardContext): GuardEffec
     ...casesOf("stranger", "restricts"),
     ...casesOf("clever stranger", "unknown"),
     ...byAddress,
-    ...only("guards"),
+    ...unconditionalEffect("guards"),
   ];
   const isExact = !context.isSecret && decidesByAddress(rules);
   return {
@@ -246,7 +251,7 @@ function effectsOfRbac(filter: RequestFilter, context: GuardContext): GuardEffec
 }
 
 function casesOfJwt(config: JwtAuthentication | undefined, isSecret: boolean): readonly EffectCase[] {
-  if (config === undefined || config.filterStateRules !== undefined) return only("unknown");
+  if (config === undefined || config.filterStateRules !== undefined) return unconditionalEffect("unknown");
   const ruleCases = config.rules.map(({ match, requirementType: type }): EffectCase => {
     const when = match ? conditionOfMatch(match) : never;
     if (isSecret && (when.kind !== "test" || when.value !== "/")) throw new CannotSay("rules with secret values");
@@ -254,11 +259,11 @@ function casesOfJwt(config: JwtAuthentication | undefined, isSecret: boolean): r
     return {
       when,
       shown: when,
-      ...(needsToken(requirement) ? guardsIf(assumptionsOfJwt(requirement, config)) : { effect: "restricts" }),
+      ...(needsToken(requirement) ? guardAssuming(assumptionsOfJwt(requirement, config)) : { effect: "restricts" }),
     };
   });
-  const exempt = config.bypassCorsPreflight ? preflight : never;
-  return [{ when: exempt, shown: exempt, effect: "skipped" }, ...ruleCases, ...only("skipped")];
+  const exempt = config.bypassCorsPreflight ? corsPreflightCondition : never;
+  return [{ when: exempt, shown: exempt, effect: "skipped" }, ...ruleCases, ...unconditionalEffect("skipped")];
 }
 
 function needsToken(requirement: JwtRequirement | undefined): boolean {
@@ -290,9 +295,9 @@ export function judgeAddressList(
   const admitted = [...(action === "allow" ? ranges : []), ...except].map(formatRange);
   const refusesRest = action === "allow" || ranges.filter(({ prefixLength }) => prefixLength === 0).length === 2;
   if (!refusesRest || admitted.some(isWideRange)) return { effect: "restricts" };
-  if (admitted.length === 0) return guardsIf([]);
+  if (admitted.length === 0) return guardAssuming([]);
   const premises = assumptionsOfAddresses(isUdp ? "socket" : "connection", admitted, network);
-  return guardsIf(isUdp ? [...premises, genuineSenders] : premises);
+  return guardAssuming(isUdp ? [...premises, noSpoofedDatagrams] : premises);
 }
 
 export const judgeClientValidation = ({ accept }: ClientValidation): Judgement => ({

@@ -69,14 +69,14 @@ function allowedRequestsFrom(
     if (node.case === "notId") return not(evaluate(node.value.identifier, !passValue));
     if (parts !== undefined) {
       const operands = parts.map((part) => evaluate(part, passValue));
-      return node.case?.startsWith("and") ? all(operands) : (asSegments(operands) ?? any(operands));
+      return node.case?.startsWith("and") ? all(operands) : (asPathPrefixCondition(operands) ?? any(operands));
     }
     if (!isSecret && node.case === "urlPath") return conditionOfString("path", node.value.rule.value);
     if (!isSecret && !isByPath && node.case === "header" && node.value.name === ":method")
       return conditionOfHeader(node.value);
     const sent = client === "sender" && !isSecret ? conditionOfSender(node) : undefined;
     if (sent !== undefined) return sent;
-    return (isInWholeFamily(node, family) ?? assume(node, client, passValue, options)) ? always : never;
+    return (isInWholeFamily(node, family) ?? assumedNodeValue(node, client, passValue, options)) ? always : never;
   }
   if (action === RBAC_Action.LOG) return always;
   const allows = action === RBAC_Action.ALLOW;
@@ -95,8 +95,11 @@ function childrenOf(node: RbacNode): readonly RbacNode[] | undefined {
   return undefined;
 }
 
-/** Recognizes the typed form's `pathPrefix`. */
-function asSegments([exact, below, ...others]: readonly RequestCondition[]): RequestCondition | undefined {
+/**
+ * Recognizes the pair of matchers that an HTTPFilter's `pathPrefix` becomes: the exact path, or that path and a slash
+ * as a prefix.
+ */
+function asPathPrefixCondition([exact, below, ...others]: readonly RequestCondition[]): RequestCondition | undefined {
   if (exact?.kind !== "test" || below?.kind !== "test" || others.length > 0) return undefined;
   const isPair = exact.by === "exact" && below.by === "prefix" && below.value === `${exact.value}/`;
   return isPair && exact.on === "path" && below.on === "path" && !exact.value.endsWith("/")
@@ -105,11 +108,11 @@ function asSegments([exact, below, ...others]: readonly RequestCondition[]): Req
 }
 
 function isInWholeFamily(node: RbacNode, family: 4 | 6 | undefined): boolean | undefined {
-  const range = family && rangeIn(node);
+  const range = family && cidrOf(node);
   return range?.endsWith("/0") ? range.includes(":") === (family === 6) : undefined;
 }
 
-function assume(
+function assumedNodeValue(
   node: RbacNode,
   client: ClientKind,
   passValue: boolean,
@@ -117,8 +120,8 @@ function assume(
 ): boolean {
   if (client === "everyone") return !passValue;
   if (client === "someone" || client === "sender") return passValue;
-  if (forged.some((source) => source === sourceIn(node))) return passValue;
-  const range = rangeIn(node);
+  if (forged.some((source) => source === addressSourceOf(node))) return passValue;
+  const range = cidrOf(node);
   if (range !== undefined) return isWideRange(range) ? passValue : false;
   if (isCredential(node, isSecret)) return false;
   if (client === "clever stranger") return passValue;
@@ -127,7 +130,7 @@ function assume(
 }
 
 /** Where the node takes the client's address from, if it is about that address, or about its country or network. */
-function sourceIn(node: RbacNode): AddressSource | undefined {
+function addressSourceOf(node: RbacNode): AddressSource | undefined {
   if (node.case === "directRemoteIp") return "socket";
   if (node.case === "sourceIp") return "connection";
   const isGeoIp = node.case === "header" && node.value.name.startsWith("x-gatewright-");
@@ -138,29 +141,36 @@ function sourceIn(node: RbacNode): AddressSource | undefined {
 export type MethodTest = { readonly when: RequestCondition; readonly paths?: readonly PartTest[] };
 
 export function methodTestsOf({ policies }: RbacRules): readonly MethodTest[] {
-  const ofMethod = (node: RbacNode) =>
+  const methodConditionOf = (node: RbacNode) =>
     node.case === "header" && node.value.name === ":method" ? conditionOfHeader(node.value) : [];
   function pathsIn(node: RbacNode): readonly PartTest[] | undefined {
     if (node.case === "urlPath") return [conditionOfString("path", node.value.rule.value)];
     const parts = node.case === "orRules" ? (childrenOf(node) ?? []).map(pathsIn) : [undefined];
     return parts.every((each) => each !== undefined) ? parts.flat() : undefined;
   }
-  function testsAmong(nodes: readonly RbacNode[], isOr: boolean, outer?: readonly PartTest[]): readonly MethodTest[] {
-    const [own, paths] = [nodes.flatMap(ofMethod), outer ?? (isOr ? undefined : nodes.map(pathsIn).find(Boolean))];
+  function collectMethodTests(
+    nodes: readonly RbacNode[],
+    isOr: boolean,
+    outer?: readonly PartTest[],
+  ): readonly MethodTest[] {
+    const [own, paths] = [
+      nodes.flatMap(methodConditionOf),
+      outer ?? (isOr ? undefined : nodes.map(pathsIn).find(Boolean)),
+    ];
     const inner = nodes.flatMap((node) => {
       const negated =
         node.case === "notRule" ? node.value.rule : node.case === "notId" ? node.value.identifier : undefined;
       const parts = negated ? [negated] : childrenOf(node);
-      return parts ? testsAmong(parts, !node.case?.startsWith("and"), paths) : [];
+      return parts ? collectMethodTests(parts, !node.case?.startsWith("and"), paths) : [];
     });
     return [...(own.length > 0 ? [{ when: isOr ? any(own) : all(own), ...(paths && { paths }) }] : []), ...inner];
   }
   return Object.values(policies).flatMap((policy) => [
-    ...testsAmong(
+    ...collectMethodTests(
       policy.permissions.map(({ rule }) => rule),
       true,
     ),
-    ...testsAmong(
+    ...collectMethodTests(
       policy.principals.map(({ identifier }) => identifier),
       true,
     ),
@@ -169,15 +179,15 @@ export function methodTestsOf({ policies }: RbacRules): readonly MethodTest[] {
 
 /** The ranges by which the rules admit clients, for each source that they use. The easiest to forge comes first. */
 export function admittedAddresses({ action, policies }: RBAC) {
-  function helping(node: RbacNode, passValue: boolean): readonly RbacNode[] {
-    if (node.case === "notRule") return helping(node.value.rule, !passValue);
-    if (node.case === "notId") return helping(node.value.identifier, !passValue);
-    return childrenOf(node)?.flatMap((part) => helping(part, passValue)) ?? (passValue ? [node] : []);
+  function admittingNodes(node: RbacNode, passValue: boolean): readonly RbacNode[] {
+    if (node.case === "notRule") return admittingNodes(node.value.rule, !passValue);
+    if (node.case === "notId") return admittingNodes(node.value.identifier, !passValue);
+    return childrenOf(node)?.flatMap((part) => admittingNodes(part, passValue)) ?? (passValue ? [node] : []);
   }
-  const nodes = nodesOf(policies).flatMap((node) => helping(node, action === RBAC_Action.ALLOW));
+  const nodes = nodesOf(policies).flatMap((node) => admittingNodes(node, action === RBAC_Action.ALLOW));
   return (["request", "connection", "socket"] as const).flatMap((source) => {
-    const own = nodes.filter((node) => sourceIn(node) === source);
-    return own.length === 0 ? [] : { source, ranges: own.flatMap((node) => rangeIn(node) ?? []) };
+    const own = nodes.filter((node) => addressSourceOf(node) === source);
+    return own.length === 0 ? [] : { source, ranges: own.flatMap((node) => cidrOf(node) ?? []) };
   });
 }
 
@@ -187,7 +197,7 @@ const nodesOf = (policies: RBAC["policies"]): readonly RbacNode[] =>
     ...principals.map(({ identifier }) => identifier),
   ]);
 
-const rangeIn = (node: RbacNode): string | undefined =>
+const cidrOf = (node: RbacNode): string | undefined =>
   node.case === "remoteIp" || node.case === "directRemoteIp" || node.case === "sourceIp"
     ? `${node.value.addressPrefix}/${node.value.prefixLen ?? 0}`
     : undefined;
@@ -197,8 +207,8 @@ function isCredential(node: RbacNode, isSecret: boolean): boolean {
   if (node.case === "authenticated") return true;
   if (node.case === "custom") return node.value.typedConfig?.typeUrl.endsWith(".mtls_authenticated.v3.Config") === true;
   if (node.case === "header") {
-    const { name, invertMatch, headerMatchSpecifier: wanted } = node.value;
-    const isExact = wanted.case === "stringMatch" && wanted.value.matchPattern.case === "exact" && !invertMatch;
+    const { name, invertMatch, headerMatchSpecifier: specifier } = node.value;
+    const isExact = specifier.case === "stringMatch" && specifier.value.matchPattern.case === "exact" && !invertMatch;
     // The filter itself sets the headers for the client's country and network.
     return isExact && (name.startsWith("x-gatewright-") || (isSecret && !name.startsWith(":")));
   }
@@ -208,7 +218,7 @@ function isCredential(node: RbacNode, isSecret: boolean): boolean {
 }
 
 function conditionOfSender(node: RbacNode): RequestCondition | undefined {
-  const range = rangeIn(node);
+  const range = cidrOf(node);
   if (range !== undefined) return test("client", "range", range);
   if (node.case !== "header" || /^(:|x-gatewright-)/.test(node.value.name)) return undefined;
   return node.value.headerMatchSpecifier.case === "stringMatch" ? conditionOfHeader(node.value) : undefined;
@@ -216,11 +226,13 @@ function conditionOfSender(node: RbacNode): RequestCondition | undefined {
 
 /** Whether the rules decide only by path, method and address. Headers do not count, since filters may change them. */
 export function decidesByAddress({ policies }: RBAC): boolean {
-  function isPlain(node: RbacNode): boolean {
-    if (node.case === "notRule") return isPlain(node.value.rule);
-    if (node.case === "notId") return isPlain(node.value.identifier);
+  function usesOnlyPathMethodAddress(node: RbacNode): boolean {
+    if (node.case === "notRule") return usesOnlyPathMethodAddress(node.value.rule);
+    if (node.case === "notId") return usesOnlyPathMethodAddress(node.value.identifier);
     if (node.case === "header") return node.value.name === ":method";
-    return childrenOf(node)?.every(isPlain) ?? ["any", "urlPath", "remoteIp"].includes(node.case ?? "");
+    return (
+      childrenOf(node)?.every(usesOnlyPathMethodAddress) ?? ["any", "urlPath", "remoteIp"].includes(node.case ?? "")
+    );
   }
-  return nodesOf(policies).every(isPlain);
+  return nodesOf(policies).every(usesOnlyPathMethodAddress);
 }

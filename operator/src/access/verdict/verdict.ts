@@ -14,9 +14,9 @@ import {
   type WeightedBackend,
 } from "../../core/ir/index.ts";
 import { deepEqual, memoize, parseRegex } from "../../core/lib/index.ts";
-import { anyPathTest, holdsForMatch, preflight, testsIn } from "../../core/conditions/index.ts";
+import { anyPathTest, corsPreflightCondition, holdsForMatch, testsIn } from "../../core/conditions/index.ts";
 import { type Assumption, formatRange, isWideRange } from "./assumptions.ts";
-import { type GuardContext, guardEffectsOf, type Judgement, plainEffectsOf, withAssumptions } from "./effects.ts";
+import { configEffectsOf, type GuardContext, guardEffectsOf, type Judgement, withAssumptions } from "./effects.ts";
 
 export type ClientAccess = "guarded" | "unknown" | "open";
 
@@ -48,22 +48,22 @@ type ListenerFilterList = Pick<VirtualHost, "filters">;
  */
 const filtersPerBackend = (listener: ListenerFilterList, route: Route) =>
   filterPathsOf(listener, route).map((path) => {
-    const all = filtersInOrder(path).map((filter) => atRoute(filter, route));
+    const all = filtersInOrder(path).map((filter) => withExceptionsForRoute(filter, route));
     return { inEffect: all.filter((each) => !isSkippedOnRule(each)), skipped: all.filter(isSkippedOnRule) };
   });
 
-function atRoute(filter: RequestFilter, { origin }: Route): RequestFilter {
+function withExceptionsForRoute(filter: RequestFilter, { origin }: Route): RequestFilter {
   if (!filter.except?.some(({ routes, detours }) => routes ?? detours)) return filter;
-  const { except: stated, ...rest } = filter;
-  const except = stated.flatMap(({ routes, detours: _detours, ...entry }) => {
+  const { except: declaredExceptions, ...rest } = filter;
+  const except = declaredExceptions.flatMap(({ routes, detours: _detours, ...entry }) => {
     if (routes === undefined) return entry;
-    return routes.includes(exceptedRouteKey(origin)) ? (isForEverybody(entry) ? {} : entry) : [];
+    return routes.includes(exceptedRouteKey(origin)) ? (exemptsAllRequests(entry) ? {} : entry) : [];
   });
   return except.length > 0 ? { ...rest, except } : rest;
 }
 
 /** Whether an exception matches unauthenticated clients, whatever they request. */
-const isForEverybody = ({ hostnames, methods, unless, path, clients }: FilterException): boolean =>
+const exemptsAllRequests = ({ hostnames, methods, unless, path, clients }: FilterException): boolean =>
   (hostnames ?? methods ?? unless) === undefined &&
   (path === undefined || matchesAnyPath(path)) &&
   (clients?.map(formatRange).some(isWideRange) ?? true);
@@ -78,11 +78,11 @@ function matchesAnyPath({ kind, value }: PathMatch): boolean {
 }
 
 /** The path and method tests by which a filter's own policies decide who gets through. */
-export const testsDecidingAt = (filter: RequestFilter) => testsDecidingIn(plainEffectsOf(filter));
+export const pathAndMethodTestsOf = (filter: RequestFilter) => pathAndMethodTestsIn(configEffectsOf(filter));
 
-const testsDecidingIn = memoize(({ cases }: ReturnType<typeof guardEffectsOf>) =>
+const pathAndMethodTestsIn = memoize(({ cases }: ReturnType<typeof guardEffectsOf>) =>
   cases
-    .flatMap(({ shown }) => (shown === preflight ? [] : testsIn(shown)))
+    .flatMap(({ shown }) => (shown === corsPreflightCondition ? [] : testsIn(shown)))
     .flatMap(({ on, ...test }) => (on === "path" || on === "method" ? ({ ...test, on } as const) : []))
     .filter((test) => !deepEqual(test, anyPathTest)),
 );
@@ -116,14 +116,17 @@ export const backendVerdictsOf = (route: Route, context: VerdictContext): readon
         const own = judge(filter);
         return {
           filter,
-          ...(own.effect !== "changes" && filter.except?.some(isForEverybody) ? { effect: "skipped" } : own),
+          ...(own.effect !== "changes" && filter.except?.some(exemptsAllRequests) ? { effect: "skipped" } : own),
         };
       }),
     ];
     return { ...accessVerdictOf(passed), passed, isExcepted: skipped.some((each) => judge(each).effect === "guards") };
   });
 
-/** A filter that refuses everybody counts as a guard. */
+/**
+ * Returns the most permissive effect that a filter has on any request of a route. A filter that refuses everybody
+ * counts as a guard.
+ */
 export function weakestEffect(
   filter: RequestFilter,
   { match }: Pick<Route, "match">,
@@ -131,7 +134,7 @@ export function weakestEffect(
 ): Judgement {
   let weakest: Judgement = { effect: "guards" };
   for (const each of guardContext ? guardEffectsOf(filter, guardContext).cases : []) {
-    const applies = each.shown !== preflight && holdsForMatch(each.shown, match);
+    const applies = each.shown !== corsPreflightCondition && holdsForMatch(each.shown, match);
     if (applies === false) continue;
     if (each.effect !== "guards" && each.effect !== "refuses") return each;
     weakest = withAssumptions(each.premises ?? [], weakest);

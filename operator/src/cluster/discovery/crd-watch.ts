@@ -30,22 +30,22 @@ export type CrdWatchOptions = {
   readonly onVersions: () => void;
 };
 
-/** Only their metadata is read. Without the permission for that, only discovery's regular polling remains. */
+/** Watches only the metadata of CRDs. Without the permission for that, only discovery's regular polling remains. */
 export function watchCrds(options: CrdWatchOptions): {
   readonly start: () => void;
   /** Why the installed release of the Gateway API is unsupported; undefined if it is supported or unknown. */
   readonly versionProblem: () => string | undefined;
   readonly close: () => void;
 } {
-  const versions = createBundleVersions();
+  const versions = createBundleVersionCheck();
   let watch: ListWatch | undefined;
-  let cancel: (() => void)[] = [];
+  let timerCancels: (() => void)[] = [];
   const changed = new Set<string>();
 
   function scheduleChange(names: readonly string[]): void {
-    stop();
+    cancelTimers();
     for (const name of names) changed.add(name);
-    cancel = options.delaysMs.map((delayMs, index, { length }) =>
+    timerCancels = options.delaysMs.map((delayMs, index, { length }) =>
       options.clock.after(delayMs, () => {
         options.onChange(changed);
         if (index === length - 1) changed.clear();
@@ -53,9 +53,9 @@ export function watchCrds(options: CrdWatchOptions): {
     );
   }
 
-  function stop(): void {
-    for (const one of cancel) one();
-    cancel = [];
+  function cancelTimers(): void {
+    for (const one of timerCancels) one();
+    timerCancels = [];
   }
 
   return {
@@ -85,7 +85,7 @@ export function watchCrds(options: CrdWatchOptions): {
     },
     versionProblem: versions.problem,
     close: () => {
-      stop();
+      cancelTimers();
       watch?.close();
     },
   };
@@ -102,14 +102,14 @@ const isSupported = (version: string): boolean =>
   /^v\d+\.\d+\.\d+$/.test(version) && compareReleases(version, oldest) >= 0 && compareReleases(version, newest) <= 0;
 
 /** Checks whether all CRDs of the Gateway API belong to a supported release. */
-type BundleVersions = {
+type BundleVersionCheck = {
   /** Processes changes of CRDs. Returns whether the problem has changed. */
   readonly take: (events: readonly ObjectEvent[]) => boolean;
   /** The problem as a message for statuses; undefined if there is none. */
   readonly problem: () => string | undefined;
 };
 
-function createBundleVersions(): BundleVersions {
+function createBundleVersionCheck(): BundleVersionCheck {
   /** The versions by the name of their CRD. */
   const unsupported = new Map<string, string>();
   let problem: string | undefined;
@@ -117,7 +117,7 @@ function createBundleVersions(): BundleVersions {
     take: (events) => {
       for (const event of events) {
         if (!isOfGatewayApi(event.key)) continue;
-        const version = event.kind === "present" ? (versionOf(event.object) ?? "none") : undefined;
+        const version = event.kind === "present" ? (bundleVersionOf(event.object) ?? "none") : undefined;
         if (version === undefined || isSupported(version)) unsupported.delete(event.key);
         else unsupported.set(event.key, version);
       }
@@ -129,7 +129,7 @@ function createBundleVersions(): BundleVersions {
   };
 }
 
-function versionOf({ metadata }: RawObject): string | undefined {
+function bundleVersionOf({ metadata }: RawObject): string | undefined {
   const annotations: unknown = Reflect.get(metadata, "annotations");
   const version = isFields(annotations) ? annotations[bundleVersionAnnotation] : undefined;
   return typeof version === "string" && version !== "" ? version : undefined;

@@ -6,10 +6,10 @@ import {
   ApiUnreachableError,
   createBackoff,
   isSuccess,
+  keepProcessAlive,
   resourcePath,
   type ServedKind,
   type ServedKinds,
-  stayAlive,
 } from "../kubernetes/index.ts";
 import { type Clock, deepEqual, type Logger, systemClock } from "../../core/lib/index.ts";
 import type { OptionalField } from "../../core/store/index.ts";
@@ -62,9 +62,9 @@ export type DiscoveryState = {
 
 /** How many consecutive probes must miss a kind before it may count as removed, and the short delays between them. */
 const missesUntilRemoved = 3;
-const afterMissMs = [1_000, 4_000];
+const delaysAfterMissMs = [1_000, 4_000];
 /** When to probe after a change of CRDs. We probe several times, because the server's discovery lags behind. */
-const afterChangeMs = [200, 1_000, 5_000];
+const delaysAfterCrdChangeMs = [200, 1_000, 5_000];
 
 /**
  * A starting or partly unavailable server must not make kinds disappear, so a kind counts as removed only after several
@@ -84,9 +84,9 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
   let lastProbe: number | undefined;
   let problem: string | undefined;
   let cancelNext: (() => void) | undefined;
-  let started: (() => void) | undefined;
+  let resolveStart: (() => void) | undefined;
   let isRunning = false;
-  let release: (() => void) | undefined;
+  let releaseKeepAlive: (() => void) | undefined;
 
   /**
    * Runs one probe at a time. A call during a probe waits for the next one, since the running one may miss a change.
@@ -95,7 +95,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
     if (probing === undefined) {
       probing = readDiscovery().finally(() => {
         probing = undefined;
-        if (isRunning) schedule();
+        if (isRunning) scheduleNextProbe();
       });
       return probing;
     }
@@ -108,21 +108,21 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
 
   async function readDiscovery(): Promise<void> {
     try {
-      const result = await readDiscoveryDocuments(api, versionsOf(options.kinds), closing.signal);
+      const result = await readDiscoveryDocuments(api, groupVersionsOf(options.kinds), closing.signal);
       const found = result.kind === "offer" ? await servedKindsOf(result.offer) : result.message;
-      if (typeof found === "string") return fail(found);
-      const hasOtherFields = await fieldDetector.look(closing.signal);
+      if (typeof found === "string") return recordFailure(found);
+      const haveFieldsChanged = await fieldDetector.look(closing.signal);
       lastProbe = Date.now();
       problem = undefined;
       backoff.reset();
-      applyResult(found, hasOtherFields);
+      applyResult(found, haveFieldsChanged);
     } catch (error) {
       if (!(error instanceof ApiUnreachableError)) throw error;
-      fail(error.message);
+      recordFailure(error.message);
     }
   }
 
-  function fail(message: string): void {
+  function recordFailure(message: string): void {
     if (closing.signal.aborted) return;
     const fields = { problem: message };
     if (problem === undefined) logger.warn(fields, "API discovery failed; trying again");
@@ -147,7 +147,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
       }
       const before = served.get(name);
       const isUncertain = versions.some((version) => stale.has(`${group}/${version.name}`));
-      const kept = isUncertain ? before : await keptUnlessGone(name, before);
+      const kept = isUncertain ? before : await keepUnlessRemoved(name, before);
       if (typeof kept === "string") return kept;
       if (kept !== undefined) result.set(name, kept);
     }
@@ -158,15 +158,17 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
    * Decides about a kind that the discovery documents do not list. If it was served before, it stays so until
    * `missesUntilRemoved` probes have missed it and the server confirms that it is gone. A string is an error message.
    */
-  async function keptUnlessGone(
+  async function keepUnlessRemoved(
     name: KindName,
     before: ServedKind | undefined,
   ): Promise<ServedKind | string | undefined> {
-    const times = (misses.get(name) ?? 0) + 1;
-    misses.set(name, times);
+    const missCount = (misses.get(name) ?? 0) + 1;
+    misses.set(name, missCount);
     if (before === undefined) return lastProbe === undefined ? await confirmMissing(name) : undefined;
-    if (times < missesUntilRemoved) return before;
-    const isGone = isBuiltIn(name) ? (await discoveredBuiltIn(name)) === undefined : (await statusOf(before)) === 404;
+    if (missCount < missesUntilRemoved) return before;
+    const isGone = isBuiltIn(name)
+      ? (await lookUpBuiltInKind(name)) === undefined
+      : (await listStatusOf(before)) === 404;
     return isGone ? undefined : before;
   }
 
@@ -174,9 +176,9 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
    * Requests a kind's own path to confirm that it is missing, since a starting server lists fewer kinds than it has.
    */
   async function confirmMissing(name: KindName): Promise<ServedKind | string | undefined> {
-    if (isBuiltIn(name)) return discoveredBuiltIn(name);
+    if (isBuiltIn(name)) return lookUpBuiltInKind(name);
     const { group, version, plural } = kinds[name];
-    const status = await statusOf({ group, version, plural });
+    const status = await listStatusOf({ group, version, plural });
     if (status === 404 || status === 403) return undefined;
     return status === 200 ? { group, version, plural } : `${plural} are answered by ${status}`;
   }
@@ -185,7 +187,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
    * Looks up a built-in kind in the discovery document of its group version, which is always complete. This avoids a
    * request for objects of a kind that may not exist.
    */
-  async function discoveredBuiltIn(name: KindName): Promise<ServedKind | string | undefined> {
+  async function lookUpBuiltInKind(name: KindName): Promise<ServedKind | string | undefined> {
     const { group, kind, versions } = kinds[name];
     for (const { name: version } of versions) {
       const plurals = await groupVersionPlurals(api, { group, version }, closing.signal);
@@ -196,19 +198,19 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
     return undefined;
   }
 
-  async function statusOf(kind: ServedKind): Promise<number> {
+  async function listStatusOf(kind: ServedKind): Promise<number> {
     const path = resourcePath(kind);
     const response = await api.request({ method: "GET", path, query: { limit: 1 }, signal: closing.signal });
     return isSuccess(response) ? 200 : response.status;
   }
 
-  function applyResult(found: ReadonlyMap<KindName, ServedKind>, hasOtherFields: boolean): void {
+  function applyResult(found: ReadonlyMap<KindName, ServedKind>, haveFieldsChanged: boolean): void {
     const before = served;
     served = found;
-    const isFirstProbe = started !== undefined;
-    started?.();
-    started = undefined;
-    if (deepEqual(before, found) && !hasOtherFields) return;
+    const isFirstProbe = resolveStart !== undefined;
+    resolveStart?.();
+    resolveStart = undefined;
+    if (deepEqual(before, found) && !haveFieldsChanged) return;
     for (const name of options.kinds) logChange(name, before.get(name), found.get(name), isFirstProbe);
     notifyListeners();
   }
@@ -229,7 +231,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
     else logger.info({ before: before.version, now: now.version }, `reading ${name} in another version`);
   }
 
-  function schedule(): void {
+  function scheduleNextProbe(): void {
     cancelNext?.();
     if (closing.signal.aborted) return;
     cancelNext = clock.after(problem === undefined ? delayMs() : backoff.next(), () => void probe());
@@ -238,15 +240,15 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
   /** The delay before the next probe. It is shorter while a served kind has been missed and may have been removed. */
   function delayMs(): number {
     const missCounts = [...served.keys()].flatMap((name) => misses.get(name) ?? []);
-    const retryMs = afterMissMs[Math.max(0, ...missCounts) - 1];
+    const retryMs = delaysAfterMissMs[Math.max(0, ...missCounts) - 1];
     return Math.min(intervalMs, retryMs ?? intervalMs) * (0.9 + 0.2 * random());
   }
 
-  const definitions = watchCrds({
+  const crdWatch = watchCrds({
     ...options,
     clock,
     groups: new Set(options.kinds.map((name) => kinds[name].group)),
-    delaysMs: afterChangeMs,
+    delaysMs: delaysAfterCrdChangeMs,
     onChange: (names) => {
       for (const [kind, at] of served)
         if (names.has(`${at.plural}.${at.group}`)) for (const listener of redefinitionListeners) listener(kind, at);
@@ -266,7 +268,7 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
       await probe();
       return !fieldDetector.absent().has(field);
     },
-    versionProblem: definitions.versionProblem,
+    versionProblem: crdWatch.versionProblem,
     served: () => served,
     onChange: (listener) => {
       listeners.add(listener);
@@ -278,26 +280,26 @@ export function createDiscovery(options: DiscoveryOptions): Discovery {
     },
     start: () =>
       new Promise((resolve) => {
-        started = resolve;
+        resolveStart = resolve;
         isRunning = true;
-        release = stayAlive();
-        definitions.start();
+        releaseKeepAlive = keepProcessAlive();
+        crdWatch.start();
         void probe();
       }),
     probe,
     state: () => ({ ...(lastProbe !== undefined && { lastProbe }), ...(problem !== undefined && { problem }) }),
     close: () => {
-      release?.();
+      releaseKeepAlive?.();
       closing.abort();
       cancelNext?.();
-      definitions.close();
+      crdWatch.close();
     },
   };
 }
 
 const isBuiltIn = (name: KindName): boolean => kinds[name].source === "kubernetes";
 
-function versionsOf(names: readonly KindName[]): readonly GroupVersion[] {
+function groupVersionsOf(names: readonly KindName[]): readonly GroupVersion[] {
   const all = names.flatMap((name) =>
     kinds[name].versions.map((version) => ({ group: kinds[name].group, version: version.name })),
   );

@@ -27,9 +27,9 @@ export function createFieldDetector(api: ApiServer, ofKinds: readonly KindName[]
     .filter((name) => ofKinds.includes(optionalFields[name].kind));
   let absent: ReadonlySet<OptionalField> = new Set(names);
   let invalidations = 1;
-  let lastRead = 0;
+  let invalidationsAtLastRead = 0;
 
-  async function read(kind: KindName, signal: AbortSignal): Promise<(name: OptionalField) => Presence> {
+  async function readFieldPresence(kind: KindName, signal: AbortSignal): Promise<(name: OptionalField) => Presence> {
     const { group, plural, version } = kinds[kind];
     const definitions = resourcePath({
       group: "apiextensions.k8s.io",
@@ -39,24 +39,24 @@ export function createFieldDetector(api: ApiServer, ofKinds: readonly KindName[]
     const response = await api.request({ method: "GET", path: `${definitions}/${plural}.${group}`, signal });
     if (isSuccess(response))
       return (name) => (hasField(response.body, version, optionalFields[name]) ? "there" : "absent");
-    const finding = response.status === 403 || response.status === 404 ? "absent" : "unknown";
-    return () => finding;
+    const presence = response.status === 403 || response.status === 404 ? "absent" : "unknown";
+    return () => presence;
   }
 
   return {
     look: async (signal) => {
-      if (lastRead === invalidations) return false;
-      const seen = invalidations;
+      if (invalidationsAtLastRead === invalidations) return false;
+      const invalidationsAtStart = invalidations;
       const found = new Map<OptionalField, Presence>();
       for (const [kind, ofKind] of Map.groupBy(names, (name) => optionalFields[name].kind)) {
-        const findingOf = await read(kind, signal);
-        for (const name of ofKind) found.set(name, findingOf(name));
+        const presenceOf = await readFieldPresence(kind, signal);
+        for (const name of ofKind) found.set(name, presenceOf(name));
       }
       // If the server does not respond, the last result stays.
       const next = names.filter(
         (name) => found.get(name) === "absent" || (found.get(name) === "unknown" && absent.has(name)),
       );
-      if (![...found.values()].includes("unknown")) lastRead = seen;
+      if (![...found.values()].includes("unknown")) invalidationsAtLastRead = invalidationsAtStart;
       const hasChanged = next.length !== absent.size || next.some((name) => !absent.has(name));
       absent = new Set(next);
       return hasChanged;

@@ -18,7 +18,7 @@ export type GroupVersion = { readonly group: string; readonly version: string };
  * The media types of aggregated discovery, which needs only two requests. Servers before 1.27 do not support it:
  * https://kubernetes.io/docs/concepts/overview/kubernetes-api/#aggregated-discovery
  */
-const aggregated = [
+const aggregatedAcceptHeader = [
   "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList",
   "application/json;g=apidiscovery.k8s.io;v=v2beta1;as=APIGroupDiscoveryList",
   "application/json",
@@ -26,20 +26,20 @@ const aggregated = [
 
 type MutableDiscovery = { readonly plurals: Map<string, string>; readonly stale: Set<string> };
 
-/** Without aggregated discovery, it reads only the documents of the wanted versions. */
+/** Without aggregated discovery, it reads only the documents of the requested versions. */
 export async function readDiscoveryDocuments(
   api: ApiServer,
-  wanted: readonly GroupVersion[],
+  requestedVersions: readonly GroupVersion[],
   signal: AbortSignal,
 ): Promise<DiscoveryResult> {
   const gathered: MutableDiscovery = { plurals: new Map(), stale: new Set() };
   for (const path of ["/api", "/apis"]) {
-    const response = await api.request({ method: "GET", path, accept: aggregated, signal });
-    if (!isSuccess(response)) return failed(path, response);
+    const response = await api.request({ method: "GET", path, accept: aggregatedAcceptHeader, signal });
+    if (!isSuccess(response)) return failureResult(path, response);
     const { body } = response;
-    if (isFields(body) && body["kind"] === "APIGroupDiscoveryList") gatherAggregated(body, gathered);
+    if (isFields(body) && body["kind"] === "APIGroupDiscoveryList") readAggregatedDocument(body, gathered);
     else {
-      const failure = await gatherOneByOne(api, path, wanted, gathered, signal);
+      const failure = await readPerVersionDocuments(api, path, requestedVersions, gathered, signal);
       if (failure !== undefined) return failure;
     }
   }
@@ -47,15 +47,15 @@ export async function readDiscoveryDocuments(
 }
 
 /** Reads one document per version; 404 means that the version does not exist. */
-async function gatherOneByOne(
+async function readPerVersionDocuments(
   api: ApiServer,
   root: string,
-  wanted: readonly GroupVersion[],
+  requestedVersions: readonly GroupVersion[],
   { plurals }: MutableDiscovery,
   signal: AbortSignal,
 ): Promise<DiscoveryResult | undefined> {
-  const own = wanted.filter(({ group }) => (group === "") === (root === "/api"));
-  for (const one of own) {
+  const versionsUnderRoot = requestedVersions.filter(({ group }) => (group === "") === (root === "/api"));
+  for (const one of versionsUnderRoot) {
     const offered = await groupVersionPlurals(api, one, signal);
     if (typeof offered === "string") return { kind: "failed", message: offered };
     for (const [kind, plural] of offered) plurals.set(gvkKey(one.group, one.version, kind), plural);
@@ -72,7 +72,7 @@ export async function groupVersionPlurals(
   const path = group === "" ? `/api/${version}` : `/apis/${group}/${version}`;
   const response = await api.request({ method: "GET", path, signal });
   if (response.status === 404) return new Map();
-  if (!isSuccess(response)) return failed(path, response).message;
+  if (!isSuccess(response)) return failureResult(path, response).message;
   return new Map(
     listIn(response.body, "resources").flatMap(({ name, kind }): [string, string][] =>
       typeof name === "string" && !name.includes("/") ? [[String(kind), name]] : [],
@@ -80,7 +80,7 @@ export async function groupVersionPlurals(
   );
 }
 
-function gatherAggregated(body: unknown, { plurals, stale }: MutableDiscovery): void {
+function readAggregatedDocument(body: unknown, { plurals, stale }: MutableDiscovery): void {
   for (const { metadata, versions } of listIn(body, "items")) {
     const group = isFields(metadata) && typeof metadata["name"] === "string" ? metadata["name"] : "";
     for (const { version, freshness, resources } of listIn({ versions }, "versions")) {
@@ -100,7 +100,7 @@ function listIn(value: unknown, field: string): readonly Readonly<Record<string,
   return Array.isArray(list) ? list.filter(isFields) : [];
 }
 
-const failed = (path: string, response: ApiResponse): Extract<DiscoveryResult, { readonly kind: "failed" }> => ({
+const failureResult = (path: string, response: ApiResponse): Extract<DiscoveryResult, { readonly kind: "failed" }> => ({
   kind: "failed",
   message: `${path} returned ${apiFailure(response)}`,
 });

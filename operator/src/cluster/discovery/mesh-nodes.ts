@@ -3,11 +3,11 @@
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { compareText, type Fields } from "../../core/lib/index.ts";
 
-const component = "app.kubernetes.io/component";
-export const meshPodSelector = `app.kubernetes.io/name=gatewright,${component} in (node,capture-test)`;
+const componentLabel = "app.kubernetes.io/component";
+export const meshPodSelector = `app.kubernetes.io/name=gatewright,${componentLabel} in (node,capture-test)`;
 
 export const isMeshProxy = (labels: Fields): boolean =>
-  labels["app.kubernetes.io/name"] === "gatewright" && labels[component] === "node";
+  labels["app.kubernetes.io/name"] === "gatewright" && labels[componentLabel] === "node";
 
 /**
  * Whether a pod of the mesh's proxy gets a certificate for its own node, or has only the one that all nodes share.
@@ -54,7 +54,7 @@ function nodeOf({ spec }: Pod): string {
 }
 
 function roleOf({ metadata, spec }: Pod): MeshPod["role"] {
-  if (metadata?.labels?.[component] === "capture-test") return "test";
+  if (metadata?.labels?.[componentLabel] === "capture-test") return "test";
   return spec?.containers?.[0]?.args?.some((each) => each.startsWith("--test-service=")) ? "proxy" : "earlier proxy";
 }
 
@@ -64,8 +64,8 @@ function roleOf({ metadata, spec }: Pod): MeshPod["role"] {
  */
 export const nodeStates = (pods: readonly MeshPod[], nowMs: number): readonly NodeState[] =>
   [...Map.groupBy(pods, ({ node }) => node)]
-    .filter(([, own]) => own.some(({ role }) => role !== "test"))
-    .map(([node, own]) => ({ node, state: stateOf(own, nowMs) }))
+    .filter(([, nodePods]) => nodePods.some(({ role }) => role !== "test"))
+    .map(([node, nodePods]) => ({ node, state: stateOf(nodePods, nowMs) }))
     .toSorted((a, b) => compareText(a.node, b.node));
 
 function stateOf(pods: readonly MeshPod[], nowMs: number): NodeState["state"] {
@@ -74,6 +74,6 @@ function stateOf(pods: readonly MeshPod[], nowMs: number): NodeState["state"] {
   if (proxies.length === 0) return "down";
   if (tests.some(({ isReady }) => isReady)) return "passed";
   if (tests.length === 0 || proxies.some(({ role }) => role === "earlier proxy")) return "untested";
-  const isNew = ({ sinceMs }: MeshPod) => nowMs - sinceMs < captureTestGraceMs;
-  return proxies.every(isNew) || tests.every(isNew) ? "testing" : "failed";
+  const isWithinGracePeriod = ({ sinceMs }: MeshPod) => nowMs - sinceMs < captureTestGraceMs;
+  return proxies.every(isWithinGracePeriod) || tests.every(isWithinGracePeriod) ? "testing" : "failed";
 }

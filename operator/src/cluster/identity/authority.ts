@@ -70,7 +70,7 @@ export async function createAuthority(lifetime: ValidityPeriod): Promise<KeyPair
     },
     webcrypto,
   );
-  return pairOf(pemOf(certificate), keys.privateKey);
+  return toKeyPair(pemOf(certificate), keys.privateKey);
 }
 
 /** Issues a certificate with a new key. Throws if the CA's key cannot be read. */
@@ -82,7 +82,7 @@ export async function issueCertificate(
   const keys = await webcrypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
   // X.509 limits the common name to 64 characters; the alternative names identify the subject.
   const named = { ...subject, commonName: subject.commonName.slice(0, 64) };
-  return pairOf(await signCertificate(authority, named, lifetime, KeyObject.from(keys.publicKey)), keys.privateKey);
+  return toKeyPair(await signCertificate(authority, named, lifetime, KeyObject.from(keys.publicKey)), keys.privateKey);
 }
 
 /** Returns a certificate in PEM for the holder of a key of the curve P-256. Throws if the CA's key cannot be read. */
@@ -130,7 +130,7 @@ export async function signCertificate(
 }
 
 /** 2.5.29.14 */
-const subjectKeyIdentifier = "551d0e";
+const subjectKeyIdentifierOid = "551d0e";
 
 /**
  * Names the CA's key as the CA does, or verifiers would not find the issuer: openssl derives that identifier by SHA-1,
@@ -138,15 +138,17 @@ const subjectKeyIdentifier = "551d0e";
  */
 async function keyIdentifierOf(issuer: X509Certificate): Promise<AuthorityKeyIdentifierExtension> {
   // The library's `getExtension` decodes all extensions, and throws for a form of name that it does not know.
-  const stated = x509ExtensionsOf(new NodeCertificate(Buffer.from(issuer.rawData))).get(subjectKeyIdentifier)?.value;
-  return stated === undefined
+  const issuerKeyId = x509ExtensionsOf(new NodeCertificate(Buffer.from(issuer.rawData))).get(
+    subjectKeyIdentifierOid,
+  )?.value;
+  return issuerKeyId === undefined
     ? await AuthorityKeyIdentifierExtension.create(issuer, false)
-    : new AuthorityKeyIdentifierExtension(stated.content.toString("hex"), false);
+    : new AuthorityKeyIdentifierExtension(issuerKeyId.content.toString("hex"), false);
 }
 
 const pemOf = (certificate: X509Certificate): string => `${certificate.toString("pem").trim()}\n`;
 
-async function pairOf(certificate: string, key: webcrypto.CryptoKey): Promise<KeyPair> {
+async function toKeyPair(certificate: string, key: webcrypto.CryptoKey): Promise<KeyPair> {
   const der = Buffer.from(await webcrypto.subtle.exportKey("pkcs8", key));
   const privateKey = createPrivateKey({ key: der, format: "der", type: "pkcs8" });
   return {

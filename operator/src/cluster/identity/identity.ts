@@ -1,10 +1,10 @@
 // The operator's PKI for mTLS on xDS: its CA, and the certificates of the xDS server, the Envoys and the replicas.
 import type { ConfigurationKey } from "../../core/ir/index.ts";
-import { isDue, type TimePeriod, validityPeriodOf } from "../../core/lib/index.ts";
+import { isRenewalDue, type TimePeriod, validityPeriodOf } from "../../core/lib/index.ts";
 import { issueCertificate, type KeyPair, renewalPeriodOf, validityFrom } from "./authority.ts";
 import { certifyProxy, proxySecretData, type ProxySubject } from "./proxy-identity.ts";
 import { createReloadableCredentials, type ServerCredentials } from "./server-credentials.ts";
-import { openStoredTrust, type StoredTrustOptions, type TrustUpkeep } from "./stored-trust.ts";
+import { type CaMaintenance, openStoredTrust, type StoredTrustOptions } from "./stored-trust.ts";
 import { type CaTrust, isTrusted, type SecretData } from "./trust.ts";
 
 export type OperatorIdentityOptions = StoredTrustOptions & {
@@ -12,7 +12,7 @@ export type OperatorIdentityOptions = StoredTrustOptions & {
   readonly serverNames: readonly string[];
 };
 
-export type OperatorIdentity = TrustUpkeep & {
+export type OperatorIdentity = CaMaintenance & {
   /** Credentials of the xDS server, which requires client certificates. */
   readonly credentials: ServerCredentials;
   /** The trusted CAs, in PEM. */
@@ -67,7 +67,7 @@ export async function createIdentity(options: OperatorIdentityOptions): Promise<
     replicaCertificate: async () => (replicaPair = await replicaCertificate(current(), replicaPair, now())),
     renew: async (mayWrite) => {
       // This comes first, because it needs no API server.
-      if (isDue(serverRenewalPeriod, now())) await issueServerCertificate();
+      if (isRenewalDue(serverRenewalPeriod, now())) await issueServerCertificate();
       await upkeep.renew(mayWrite);
     },
     onChange: (listener) => {
@@ -88,7 +88,7 @@ export const isReplicaCertificate = (subjectAltName: string | undefined): boolea
 async function replicaCertificate(trust: CaTrust, existing: KeyPair | undefined, now: number): Promise<KeyPair> {
   if (
     existing &&
-    !isDue(validityPeriodOf(existing.certificate, 1 / 2), now) &&
+    !isRenewalDue(validityPeriodOf(existing.certificate, 1 / 2), now) &&
     isTrusted(existing.certificate, trust, now)
   )
     return existing;

@@ -10,6 +10,6 @@ export {
 export { isProxyCertificate, proxyRenewalPeriod, proxyUri } from "./proxy-identity.ts";
 export type { ServerCredentials, ServerMaterial } from "./server-credentials.ts";
 export { isIssuedBy, lifetimeElapsed, splitCertificates } from "../../core/lib/index.ts";
-export { type ObservedSecret, openStoredTrust, type SecretDamage, type TrustUpkeep } from "./stored-trust.ts";
+export { type CaMaintenance, type CaSecretProblem, type ObservedSecret, openStoredTrust } from "./stored-trust.ts";
 export { type CaTrust, parseTrust, type SecretData } from "./trust.ts";
 export { testCaHandshake } from "./try-authority.ts";

@@ -2,7 +2,7 @@
 // configuration, that of a Gateway or of the mesh's nodes, have the same ID.
 import { type KeyObject, X509Certificate } from "node:crypto";
 import { type ConfigurationKey, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
-import { isDue, type TimePeriod } from "../../core/lib/index.ts";
+import { isRenewalDue, type TimePeriod } from "../../core/lib/index.ts";
 import { issueCertificate, renewalPeriodOf, signCertificate, validityFrom } from "./authority.ts";
 import { type CaTrust, fromBase64, isTrusted, readKeyPair, type SecretData, toBase64 } from "./trust.ts";
 
@@ -69,7 +69,7 @@ export const certifyProxy = (
 function isStillValid(key: ConfigurationKey, trust: CaTrust, existing: SecretData, now: number): boolean {
   const pair = readKeyPair(existing, "tls");
   if (typeof pair === "string") return false;
-  if (isDue(renewalPeriodOf(pair.certificate, renewalFraction, trust.authority.certificate), now)) return false;
+  if (isRenewalDue(renewalPeriodOf(pair.certificate, renewalFraction, trust.authority.certificate), now)) return false;
   const { subjectAltName } = new X509Certificate(pair.certificate);
   return isProxyCertificate(key, subjectAltName) && isTrusted(pair.certificate, trust, now);
 }

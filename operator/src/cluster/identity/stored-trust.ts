@@ -5,11 +5,11 @@ import { isValidAt, lifetimeElapsed, type Logger, validityPeriodOf } from "../..
 import {
   type CaTrust,
   createTrust,
-  formatTrust,
   parseTrust,
   renewTrust,
   type SecretData,
-  takeOverAt,
+  switchToNextCaAt,
+  trustToSecretData,
 } from "./trust.ts";
 
 export type StoredTrustOptions = {
@@ -25,11 +25,11 @@ export type StoredTrustOptions = {
 };
 
 /** Keeps our copy of the CA in sync with the Secret that stores it. */
-export type TrustUpkeep = {
+export type CaMaintenance = {
   /** Call it with the Secret's current state: another replica or an admin may have changed or damaged it. */
   readonly observe: (secret: ObservedSecret | undefined) => Promise<void>;
   /** What is wrong with the Secret; undefined if it is valid. The last valid content stays in use in any case. */
-  readonly damage: () => SecretDamage | undefined;
+  readonly damage: () => CaSecretProblem | undefined;
   /**
    * If `mayWrite`, restores a deleted or damaged Secret from memory, so that all certificates stay valid. Returns the
    * restored Secret; undefined if there was nothing to do, another replica was faster, or the Secret is an admin's.
@@ -43,7 +43,7 @@ export type TrustUpkeep = {
   readonly renew: (mayWrite: boolean) => Promise<void>;
 };
 
-export type StoredTrust = TrustUpkeep & { readonly current: () => CaTrust };
+export type StoredTrust = CaMaintenance & { readonly current: () => CaTrust };
 
 export type ObservedSecret = {
   readonly metadata: {
@@ -55,7 +55,7 @@ export type ObservedSecret = {
   readonly data?: SecretData;
 };
 
-export type SecretDamage = {
+export type CaSecretProblem = {
   readonly message: string;
   /** Whether we may restore the Secret; one that an admin created is not ours. */
   readonly isOurs: boolean;
@@ -68,7 +68,7 @@ type StoredCa = { readonly trust: CaTrust; readonly version: string | undefined;
 const formatDate = (ms: number): string => new Date(ms).toISOString();
 
 /** Why the signing CA is not valid now, if it is not. */
-function invalidityOf({ authority }: CaTrust, nowMs: number): string | undefined {
+function caValidityProblem({ authority }: CaTrust, nowMs: number): string | undefined {
   const { fromMs, untilMs } = validityPeriodOf(authority.certificate);
   if (nowMs < fromMs) return `its CA is not valid before ${formatDate(fromMs)}`;
   return nowMs >= untilMs ? `its CA expired at ${formatDate(untilMs)}` : undefined;
@@ -78,7 +78,7 @@ const isSecret = (body: unknown): body is ObservedSecret =>
   typeof body === "object" && body !== null && "metadata" in body && typeof body.metadata === "object";
 
 const managedBy = { "app.kubernetes.io/managed-by": "gatewright" };
-const carriesOurLabel = ({ metadata }: ObservedSecret): boolean =>
+const hasManagedByLabel = ({ metadata }: ObservedSecret): boolean =>
   metadata.labels?.["app.kubernetes.io/managed-by"] === "gatewright";
 
 /** `purpose` completes "the CA for" in log messages. Throws if the Secret cannot be read, created or used. */
@@ -88,9 +88,9 @@ export async function openStoredTrust(
 ): Promise<StoredTrust> {
   const { api, apiAtStart = api, logger, namespace, secretName, now = Date.now } = options;
   const secretKey = `Secret ${namespace}/${secretName}`;
-  let { trust, version, isOurs } = await load().then(withValidAuthority);
-  let damage: SecretDamage | undefined;
-  let warned: string | undefined;
+  let { trust, version, isOurs } = await readOrCreateSecret().then(withValidAuthority);
+  let damage: CaSecretProblem | undefined;
+  let lastWarning: string | undefined;
   warnOfExpiry();
 
   function pathOf(name?: string): string {
@@ -103,22 +103,23 @@ export async function openStoredTrust(
     });
   }
 
-  async function load() {
+  async function readOrCreateSecret() {
     const found = await apiAtStart.request({ method: "GET", path: pathOf(secretName) });
     if (isSuccess(found)) return parseResponse(found);
     if (found.status !== 404) throw new Error(`${secretKey} cannot be read: ${apiFailure(found)}`);
-    const made = await apiAtStart.request({
+    const created = await apiAtStart.request({
       method: "POST",
       path: pathOf(),
-      body: secretOf(await createTrust(now())),
+      body: buildSecret(await createTrust(now())),
     });
-    if (isSuccess(made)) {
+    if (isSuccess(created)) {
       logger.info({ secret: `${namespace}/${secretName}` }, `created a CA for ${purpose}`);
-      return parseResponse(made);
+      return parseResponse(created);
     }
     // Another replica was faster.
-    const again = made.status === 409 ? await apiAtStart.request({ method: "GET", path: pathOf(secretName) }) : made;
-    if (!isSuccess(again)) throw new Error(`${secretKey} cannot be created: ${apiFailure(made)}`);
+    const again =
+      created.status === 409 ? await apiAtStart.request({ method: "GET", path: pathOf(secretName) }) : created;
+    if (!isSuccess(again)) throw new Error(`${secretKey} cannot be created: ${apiFailure(created)}`);
     return parseResponse(again);
   }
 
@@ -128,26 +129,30 @@ export async function openStoredTrust(
    */
   async function withValidAuthority(read: StoredCa): Promise<StoredCa> {
     if (!read.isOurs || isValidAt(read.trust.authority.certificate, now())) return read;
-    const response = await replace(apiAtStart, read, await renewTrust(read.trust, now()));
-    return isSuccess(response) ? parseResponse(response) : load();
+    const response = await replaceSecret(apiAtStart, read, await renewTrust(read.trust, now()));
+    return isSuccess(response) ? parseResponse(response) : readOrCreateSecret();
   }
 
-  async function replace(through: ApiServer, before: Omit<StoredCa, "isOurs">, renewed: CaTrust): Promise<ApiResponse> {
-    const body = secretOf(renewed, before.version);
-    const response = await through.request({ method: "PUT", path: pathOf(secretName), body });
-    const problem = invalidityOf(before.trust, now());
+  async function replaceSecret(
+    server: ApiServer,
+    before: Omit<StoredCa, "isOurs">,
+    renewed: CaTrust,
+  ): Promise<ApiResponse> {
+    const body = buildSecret(renewed, before.version);
+    const response = await server.request({ method: "PUT", path: pathOf(secretName), body });
+    const problem = caValidityProblem(before.trust, now());
     if (isSuccess(response) && problem !== undefined)
       logger.warn({ secret: `${namespace}/${secretName}`, problem }, `replaced the CA for ${purpose}`);
     return response;
   }
 
-  function secretOf(wanted: CaTrust, resourceVersion?: string, type = "kubernetes.io/tls") {
+  function buildSecret(desiredTrust: CaTrust, resourceVersion?: string, type = "kubernetes.io/tls") {
     return {
       apiVersion: "v1",
       kind: "Secret",
       metadata: { name: secretName, namespace, labels: managedBy, ...(resourceVersion && { resourceVersion }) },
       type,
-      data: formatTrust(wanted),
+      data: trustToSecretData(desiredTrust),
     };
   }
 
@@ -161,21 +166,21 @@ export async function openStoredTrust(
   function readSecret(secret: ObservedSecret): StoredCa | string {
     const parsed = parseTrust(secret.data ?? {});
     if (parsed.kind === "unusable") return parsed.message;
-    return { trust: parsed.trust, version: secret.metadata.resourceVersion, isOurs: carriesOurLabel(secret) };
+    return { trust: parsed.trust, version: secret.metadata.resourceVersion, isOurs: hasManagedByLabel(secret) };
   }
 
   /** A CA that is not valid now, such as one from an old backup, does not replace a valid one. */
   function readUpdate(secret: ObservedSecret): StoredCa | string {
     const read = readSecret(secret);
     if (typeof read === "string" || !isValidAt(trust.authority.certificate, now())) return read;
-    return invalidityOf(read.trust, now()) ?? read;
+    return caValidityProblem(read.trust, now()) ?? read;
   }
 
   /** Records the damage. The CA in memory stays in use. */
   function recordDamage(message: string, secret: ObservedSecret | undefined): void {
     damage = {
       message,
-      isOurs: isOurs && (secret === undefined || carriesOurLabel(secret)),
+      isOurs: isOurs && (secret === undefined || hasManagedByLabel(secret)),
       ...(secret !== undefined && { secret }),
     };
     logger.warn(
@@ -186,26 +191,26 @@ export async function openStoredTrust(
     );
   }
 
-  async function restoreSecret({ secret }: SecretDamage): Promise<ObservedSecret | undefined> {
+  async function restoreSecret({ secret }: CaSecretProblem): Promise<ObservedSecret | undefined> {
     const response =
       secret === undefined
-        ? await api.request({ method: "POST", path: pathOf(), body: secretOf(trust) })
+        ? await api.request({ method: "POST", path: pathOf(), body: buildSecret(trust) })
         : await api.request({
             method: "PUT",
             path: pathOf(secretName),
             // The Secret keeps its type, which is immutable.
-            body: secretOf(trust, secret.metadata.resourceVersion, secret.type),
+            body: buildSecret(trust, secret.metadata.resourceVersion, secret.type),
           });
     // Somebody has created, changed or deleted the Secret meanwhile, which `observe` will report.
     if (response.status === 409 || (secret !== undefined && response.status === 404)) return undefined;
     if (!isSuccess(response) || !isSecret(response.body))
       throw new Error(`${secretKey} cannot be restored: ${apiFailure(response)}`);
     damage = undefined;
-    await adopt(parseResponse(response));
+    await adoptStoredCa(parseResponse(response));
     return response.body;
   }
 
-  async function adopt(read: StoredCa): Promise<void> {
+  async function adoptStoredCa(read: StoredCa): Promise<void> {
     const before = trust;
     ({ trust, version, isOurs } = read);
     if (before.bundle === trust.bundle && before.authority.certificate === trust.authority.certificate) return;
@@ -216,9 +221,9 @@ export async function openStoredTrust(
   async function renewAuthority(): Promise<void> {
     const renewed = await renewTrust(trust, now());
     if (renewed === trust) return;
-    const response = await replace(api, { trust, version }, renewed);
+    const response = await replaceSecret(api, { trust, version }, renewed);
     // On a conflict another replica has renewed the CA, which `observe` will report.
-    if (isSuccess(response)) await adopt(parseResponse(response));
+    if (isSuccess(response)) await adoptStoredCa(parseResponse(response));
     else if (response.status !== 409)
       logger.warn({ secret: `${namespace}/${secretName}`, failure: apiFailure(response) }, "the CA cannot be renewed");
   }
@@ -227,17 +232,17 @@ export async function openStoredTrust(
   function warnOfExpiry(): void {
     if (isOurs) return;
     const { certificate } = trust.authority;
-    const ending =
-      lifetimeElapsed(certificate, now()) > takeOverAt
+    const expiryNotice =
+      lifetimeElapsed(certificate, now()) > switchToNextCaAt
         ? `its CA expires at ${formatDate(validityPeriodOf(certificate).untilMs)}`
         : undefined;
-    const problem = invalidityOf(trust, now()) ?? ending;
-    if (problem !== undefined && problem !== warned)
+    const problem = caValidityProblem(trust, now()) ?? expiryNotice;
+    if (problem !== undefined && problem !== lastWarning)
       logger.warn(
         { secret: `${namespace}/${secretName}`, problem },
         `the owner of the CA for ${purpose} must renew it`,
       );
-    warned = problem;
+    lastWarning = problem;
   }
 
   return {
@@ -246,7 +251,7 @@ export async function openStoredTrust(
       const read = secret === undefined ? "it was deleted" : readUpdate(secret);
       if (typeof read === "string") return recordDamage(read, secret);
       damage = undefined;
-      if (read.version !== version) await adopt(read);
+      if (read.version !== version) await adoptStoredCa(read);
     },
     damage: () => damage,
     mend: async (mayWrite) => (mayWrite && damage?.isOurs === true ? await restoreSecret(damage) : undefined),
@@ -255,7 +260,7 @@ export async function openStoredTrust(
       const read = damage?.secret && readUpdate(damage.secret);
       if (typeof read === "object") {
         damage = undefined;
-        await adopt(read);
+        await adoptStoredCa(read);
       }
       if (mayWrite && isOurs && damage === undefined) await renewAuthority();
       warnOfExpiry();

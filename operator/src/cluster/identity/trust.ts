@@ -20,21 +20,21 @@ export type CaTrust = {
   readonly bundle: string;
 };
 
-const authorityMs = 365 * 86_400_000;
+const caLifetimeMs = 365 * 86_400_000;
 
 /** Fractions of the CA's lifetime at which the next CA becomes trusted, and at which it starts to sign. */
-const announceAt = 2 / 3;
-export const takeOverAt = 5 / 6;
+const trustNextCaAt = 2 / 3;
+export const switchToNextCaAt = 5 / 6;
 /** Even a CA that is announced late is trusted for this long before it signs, so that each pod and replica knows it. */
-const noticeMs = 3_600_000;
+const minTrustBeforeSigningMs = 3_600_000;
 
-export async function createTrust(now: number, durationMs = authorityMs): Promise<CaTrust> {
+export async function createTrust(now: number, durationMs = caLifetimeMs): Promise<CaTrust> {
   const authority = await createAuthority(validityFrom(now, durationMs));
   return { authority, bundle: authority.certificate };
 }
 
 /** Rotates the CA if necessary; otherwise returns the same object. */
-export async function renewTrust(trust: CaTrust, now: number, durationMs = authorityMs): Promise<CaTrust> {
+export async function renewTrust(trust: CaTrust, now: number, durationMs = caLifetimeMs): Promise<CaTrust> {
   const { authority } = trust;
   const next = trust.next && isValidAt(trust.next.certificate, now) ? trust.next : undefined;
   const create = () => createAuthority(validityFrom(now, durationMs));
@@ -45,18 +45,18 @@ export async function renewTrust(trust: CaTrust, now: number, durationMs = autho
     return { authority: successor, bundle };
   }
   const age = lifetimeElapsed(authority.certificate, now);
-  if (age < announceAt) return trust;
+  if (age < trustNextCaAt) return trust;
   if (next === undefined) {
     const announced = await create();
     return {
       authority,
       next: announced,
-      bundle: bundleOf([authority.certificate, announced.certificate], trust.bundle, now),
+      bundle: unexpiredBundleOf([authority.certificate, announced.certificate], trust.bundle, now),
     };
   }
   const announcedMs = validityPeriodOf(next.certificate).fromMs + backdatingMs(durationMs);
-  if (age < takeOverAt || now < announcedMs + noticeMs) return trust;
-  return { authority: next, bundle: bundleOf([next.certificate, authority.certificate], trust.bundle, now) };
+  if (age < switchToNextCaAt || now < announcedMs + minTrustBeforeSigningMs) return trust;
+  return { authority: next, bundle: unexpiredBundleOf([next.certificate, authority.certificate], trust.bundle, now) };
 }
 
 /** Whether a certificate is from the signing CA, or from another trusted one that is valid now. */
@@ -65,13 +65,13 @@ export function isTrusted(pem: string, { authority, bundle }: CaTrust, now: numb
   return isIssuedBy(pem, authority.certificate) || isIssuedBy(pem, others().join(""));
 }
 
-const bundleOf = (first: readonly string[], previous: string, now: number): string =>
+const unexpiredBundleOf = (first: readonly string[], previous: string, now: number): string =>
   [...new Set([...first, ...splitCertificates(previous)])].filter((pem) => lifetimeElapsed(pem, now) < 1).join("");
 
 /** `data` of a Secret, in base64. */
 export type SecretData = Readonly<Record<string, string>>;
 
-export function formatTrust({ authority, next, bundle }: CaTrust): SecretData {
+export function trustToSecretData({ authority, next, bundle }: CaTrust): SecretData {
   return {
     "tls.crt": toBase64(authority.certificate),
     "tls.key": toBase64(authority.privateKey.reveal()),
@@ -88,18 +88,18 @@ export type ParsedTrust =
  * `ca.crt`.
  */
 export function parseTrust(data: SecretData): ParsedTrust {
-  const bad = (message: string): ParsedTrust => ({ kind: "unusable", message });
+  const unusable = (message: string): ParsedTrust => ({ kind: "unusable", message });
   const signing = readKeyPair(data, "tls");
-  if (typeof signing === "string") return bad(signing);
+  if (typeof signing === "string") return unusable(signing);
   if (!new X509Certificate(signing.certificate).ca)
-    return bad("tls.crt is not a CA certificate, or its key usage lacks keyCertSign");
+    return unusable("tls.crt is not a CA certificate, or its key usage lacks keyCertSign");
   const keyProblem = signingKeyProblem(signing.privateKey);
-  if (keyProblem !== undefined) return bad(`tls.key ${keyProblem}`);
+  if (keyProblem !== undefined) return unusable(`tls.key ${keyProblem}`);
   const next = data["next.crt"] === undefined ? undefined : readKeyPair(data, "next");
-  if (typeof next === "string") return bad(next);
+  if (typeof next === "string") return unusable(next);
   const others = data["ca.crt"] === undefined ? [] : splitCertificates(fromBase64(data["ca.crt"]));
   const unreadable = others.findIndex((pem) => !isCertificate(pem));
-  if (unreadable !== -1) return bad(`ca.crt: certificate ${unreadable + 1} cannot be read`);
+  if (unreadable !== -1) return unusable(`ca.crt: certificate ${unreadable + 1} cannot be read`);
   const bundle = [...new Set([signing.certificate, ...(next ? [next.certificate] : []), ...others])].join("");
   return { kind: "usable", trust: { authority: signing, ...(next && { next }), bundle } };
 }

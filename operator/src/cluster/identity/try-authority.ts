@@ -13,30 +13,34 @@ export async function testCaHandshake(
   server: CertificateSubject,
   client: CertificateSubject,
 ): Promise<string | undefined> {
-  async function optionsOf(subject: CertificateSubject) {
+  async function tlsOptionsFor(subject: CertificateSubject) {
     const pair = await issueCertificate(trust.authority, subject, validityFrom(Date.now(), 60_000));
     const ca = trustAnchorsOf(trust.bundle);
     // The verdicts are read below, where they have a cause.
     return { cert: pair.certificate, key: pair.privateKey.reveal(), ca, rejectUnauthorized: false };
   }
-  const [near, far] = duplexPair();
+  const [clientSide, serverSide] = duplexPair();
   try {
-    const listener = createServer({ ...(await optionsOf(server)), requestCert: true });
-    const caller = connect({ ...(await optionsOf(client)), socket: near, checkServerIdentity: () => undefined });
-    const accepted = new Promise<TLSSocket>((resolve, reject) => {
-      listener.on("secureConnection", resolve).on("tlsClientError", reject).emit("connection", far);
+    const listener = createServer({ ...(await tlsOptionsFor(server)), requestCert: true });
+    const clientSocket = connect({
+      ...(await tlsOptionsFor(client)),
+      socket: clientSide,
+      checkServerIdentity: () => undefined,
     });
-    const [callee] = await Promise.all([accepted, once(caller, "secureConnect")]);
-    return failureOf(caller, "server") ?? failureOf(callee, "client");
+    const accepted = new Promise<TLSSocket>((resolve, reject) => {
+      listener.on("secureConnection", resolve).on("tlsClientError", reject).emit("connection", serverSide);
+    });
+    const [serverSocket] = await Promise.all([accepted, once(clientSocket, "secureConnect")]);
+    return verificationFailureOf(clientSocket, "server") ?? verificationFailureOf(serverSocket, "client");
   } catch (error) {
     return messageOf(error);
   } finally {
-    near.destroy();
-    far.destroy();
+    clientSide.destroy();
+    serverSide.destroy();
   }
 }
 
-function failureOf({ authorized, authorizationError }: TLSSocket, peer: string): string | undefined {
+function verificationFailureOf({ authorized, authorizationError }: TLSSocket, peer: string): string | undefined {
   if (authorized) return undefined;
   const code = String(authorizationError);
   // Node has no code for these causes.

@@ -1,6 +1,6 @@
 // Builds the container of the agent: a sidecar that passes xDS on to Envoy, and downloads modules for it.
 import type { Container } from "@gatewright/crd-types/core/v1";
-import { ownFolders, ownPorts } from "../../core/ir/index.ts";
+import { reservedProxyFolders, reservedProxyPorts } from "../../core/ir/index.ts";
 
 export type AgentSettings = {
   readonly image: string;
@@ -11,10 +11,10 @@ export type AgentSettings = {
 };
 
 /** The volume that agent and Envoy share, with the socket and the modules. */
-export const agentMount = { name: "agent", mountPath: ownFolders.agent } as const;
+export const agentMount = { name: "agent", mountPath: reservedProxyFolders.agent } as const;
 export const agentSocket = `${agentMount.mountPath}/xds.sock`;
 
-const metricsPort = ownPorts.agentMetrics;
+const metricsPort = reservedProxyPorts.agentMetrics;
 
 /** It needs no probes: Envoy keeps serving without it, and is not ready before it has passed on a configuration. */
 export const agentContainer = (
@@ -29,7 +29,7 @@ export const agentContainer = (
     "agent",
     `--socket=${agentSocket}`,
     `--cache-folder=${agentMount.mountPath}/modules`,
-    `--identity-folder=${ownFolders.identity}`,
+    `--identity-folder=${reservedProxyFolders.identity}`,
     `--ads-name=${adsName}`,
     ...(adsHost === undefined ? [] : [`--ads-host=${adsHost}`]),
     `--ads-port=${adsPort}`,
@@ -37,5 +37,5 @@ export const agentContainer = (
   ],
   ...(servesMetrics && { ports: [{ name: "agent-metrics", containerPort: metricsPort, protocol: "TCP" }] }),
   resources: { requests: { cpu: "10m", memory: "128Mi" } },
-  volumeMounts: [agentMount, { name: "identity", mountPath: ownFolders.identity, readOnly: true }],
+  volumeMounts: [agentMount, { name: "identity", mountPath: reservedProxyFolders.identity, readOnly: true }],
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Container, PodSpec } from "@gatewright/crd-types/core/v1";
 import type { Proxy } from "../../core/ir/index.ts";
-import { isAsDeployed } from "./as-deployed.ts";
+import { matchesDeployedPodSpec } from "./as-deployed.ts";
 import { podSpec } from "./pod.ts";
 
 const proxy: Proxy = {
@@ -26,17 +26,17 @@ const withEnvoy = (more: Partial<Container>) => ({ containers: [{ ...envoy, ...m
 const other = { name: "other", image: "busybox" };
 const exec = { exec: { command: ["kill", "-SEGV", "1"] } };
 
-describe("isAsDeployed()", () => {
+describe("matchesDeployedPodSpec()", () => {
   it("accepts a pod as the API server stores it, on any node, and leaves Envoy's image and environment to the caller", () => {
     const text = JSON.stringify({ ...spec, ...withEnvoy({ image: "theirs", env: [] }), nodeName: "node" });
     const stored = text.replace('"configMap":{', '"configMap":{"defaultMode":420,').replace("1024Mi", "1Gi");
-    assert.ok(isAsDeployed(JSON.parse(stored), proxy, settings));
+    assert.ok(matchesDeployedPodSpec(JSON.parse(stored), proxy, settings));
   });
 
   it("accepts the sidecars and init containers of the class", () => {
     const sidecars = [{ ...other, env: [{ name: "A", value: "b" }] }];
     const own = { ...proxy, deployment: { sidecars, initContainers: [{ ...other, name: "first" }] } };
-    assert.ok(isAsDeployed(JSON.parse(JSON.stringify(podSpec(own, settings))), own, settings));
+    assert.ok(matchesDeployedPodSpec(JSON.parse(JSON.stringify(podSpec(own, settings))), own, settings));
   });
 
   const changes: Record<string, Partial<PodSpec>> = {
@@ -58,5 +58,6 @@ describe("isAsDeployed()", () => {
     agent: { initContainers: [{ ...agent, image: "theirs" }] },
   };
   for (const [what, change] of Object.entries(changes))
-    it(`refuses a pod with its own ${what}`, () => assert.ok(!isAsDeployed({ ...spec, ...change }, proxy, settings)));
+    it(`refuses a pod with its own ${what}`, () =>
+      assert.ok(!matchesDeployedPodSpec({ ...spec, ...change }, proxy, settings)));
 });

@@ -1,13 +1,13 @@
 // Checks that nobody has changed which programs an Envoy's pod runs, by comparing it with the spec that we deploy.
 import type { Proxy } from "../../core/ir/index.ts";
 import { fieldOf, fieldsOf, isFields, listOf } from "../../core/lib/index.ts";
-import { patchedPod } from "./patches.ts";
+import { patchedPodSpec } from "./patches.ts";
 import { type PodSettings, podSpec } from "./pod.ts";
 
 /** Ignores the image and environment of the pod's Envoy, its scheduling and its resources. */
-export function isAsDeployed(spec: unknown, proxy: Proxy, settings: PodSettings): boolean {
-  const [desired, actual] = [executionFields(patchedPod(podSpec(proxy, settings), proxy)), executionFields(spec)];
-  return desired.length === actual.length && desired.every((each, at) => matches(each, actual[at]));
+export function matchesDeployedPodSpec(spec: unknown, proxy: Proxy, settings: PodSettings): boolean {
+  const [desired, actual] = [executionFields(patchedPodSpec(podSpec(proxy, settings), proxy)), executionFields(spec)];
+  return desired.length === actual.length && desired.every((each, at) => equalsStoredValue(each, actual[at]));
 }
 
 /**
@@ -29,16 +29,23 @@ function executionFields(spec: unknown): readonly unknown[] {
 }
 
 /** Fields that are not compared, because the API server fills them in or rewrites their quantities. */
-const rewritten = new Set(["apiVersion", "defaultMode", "divisor", "expirationSeconds", "pullPolicy", "sizeLimit"]);
+const serverRewrittenFields = new Set([
+  "apiVersion",
+  "defaultMode",
+  "divisor",
+  "expirationSeconds",
+  "pullPolicy",
+  "sizeLimit",
+]);
 
 /** Compares a part of the desired spec with the stored one, from which the API server has left out empty values. */
-function matches(desired: unknown, actual: unknown): boolean {
+function equalsStoredValue(desired: unknown, actual: unknown): boolean {
   if (Array.isArray(desired) || Array.isArray(actual)) {
     const [left, right] = [listOf(desired), listOf(actual)];
-    return left.length === right.length && left.every((each, at) => matches(each, right[at]));
+    return left.length === right.length && left.every((each, at) => equalsStoredValue(each, right[at]));
   }
   if (!isFields(desired) || !isFields(actual)) return desired === actual || (!desired && !actual);
   return Object.keys({ ...desired, ...actual }).every(
-    (key) => rewritten.has(key) || matches(desired[key], actual[key]),
+    (key) => serverRewrittenFields.has(key) || equalsStoredValue(desired[key], actual[key]),
   );
 }

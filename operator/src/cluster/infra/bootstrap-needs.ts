@@ -1,18 +1,18 @@
 // The ports, paths and limits on which an Envoy's pod and its bootstrap configuration must agree.
 import { createHash } from "node:crypto";
 import {
-  type ConfigurationKey,
   configurationKey,
+  type ConfigurationKey,
   heapLimitOf,
   heapShare,
-  ownFolders,
-  ownPorts,
   type Proxy,
+  reservedProxyFolders,
+  reservedProxyPorts,
 } from "../../core/ir/index.ts";
 import { managementLoopback, proxyNetwork } from "./network.ts";
 
 /** The port for readiness, metrics and draining. It is the only one that Gateways cannot use. */
-export const managementPort: number = ownPorts.management;
+export const managementPort: number = reservedProxyPorts.management;
 
 /** Ports that listeners cannot use in a cluster, with the reason for the status. */
 export const reservedPorts: ReadonlyMap<number, string> = new Map([
@@ -24,7 +24,7 @@ export const bootstrapFile = "bootstrap.json";
 const defaultDrainSeconds = 30;
 
 /** What an Envoy's bootstrap configuration must contain for the rest of the deployment to work. */
-export type BootstrapNeeds = {
+export type BootstrapRequirements = {
   /**
    * Envoy's `node.cluster`: the configuration that it requests. The pod's name is passed separately, by
    * `--service-node`.
@@ -42,19 +42,22 @@ export type BootstrapNeeds = {
 };
 
 /** Where the proxy's ConfigMap and its Secret (`ca.crt`, `tls.crt`, `tls.key`, updated at run time) are mounted. */
-export const proxyFolders = { configFolder: ownFolders.config, secretFolder: ownFolders.identity } as const;
+export const proxyFolders = {
+  configFolder: reservedProxyFolders.config,
+  secretFolder: reservedProxyFolders.identity,
+} as const;
 
 /** The runtime key by which the pod tells Envoy its real memory limit, which a LimitRange may have changed. */
 export const containerMemory = { runtimeKey: "gatewright.container_memory_bytes", heapShare } as const;
 
-export function bootstrapNeeds(proxy: Proxy): BootstrapNeeds {
+export function bootstrapRequirementsOf(proxy: Proxy): BootstrapRequirements {
   const { namespace, name, uid, deployment } = proxy;
   const seconds = deployment.drainSeconds ?? defaultDrainSeconds;
   // Other pods can reach this port too, so the path must not be guessable.
   const path = `/drain/${createHash("sha256").update(uid).digest("hex").slice(0, 32)}`;
   return {
     nodeCluster: configurationKey({ namespace, name }),
-    admin: { path: `${ownFolders.work}/admin.sock` },
+    admin: { path: `${reservedProxyFolders.work}/admin.sock` },
     management: {
       ...(proxyNetwork(proxy) === "Host" && { address: managementLoopback(proxy) }),
       port: managementPort,

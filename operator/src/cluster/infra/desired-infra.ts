@@ -69,9 +69,9 @@ class ProxyChart extends Chart {
 
   private addDisruptionBudget(proxy: Proxy, metadata: ProxyMetadata): void {
     const { replicas = 1, autoscaling, disruption } = proxy.deployment;
-    const least = autoscaling === undefined ? replicas : minReplicasOf(autoscaling);
+    const minimumReplicas = autoscaling === undefined ? replicas : minReplicasOf(autoscaling);
     // A single pod gets no PodDisruptionBudget by default, because that would block draining its node.
-    if (disruption === undefined && least < 2) return;
+    if (disruption === undefined && minimumReplicas < 2) return;
     new PodDisruptionBudget(this, "disruption-budget", {
       metadata,
       spec: {
@@ -111,26 +111,26 @@ const minReplicasOf = ({ minReplicas, maxReplicas }: NonNullable<Proxy["deployme
   minReplicas ?? Math.min(2, maxReplicas);
 
 /** Kubernetes' default deadline for a rollout. It rejects a deadline that is not above `minReadySeconds`. */
-const progressSeconds = 600;
+const defaultProgressDeadlineSeconds = 600;
 
 function deploymentSpec(proxy: Proxy, settings: InfraSettings): DeploymentSpec {
   const { replicas = 1, autoscaling, minReadySeconds = 0 } = proxy.deployment;
   return {
-    ...commonSpec(proxy, settings),
+    ...commonWorkloadSpec(proxy, settings),
     // With autoscaling, the HorizontalPodAutoscaler sets the number.
     ...(autoscaling === undefined && { replicas }),
-    ...(minReadySeconds > 0 && { progressDeadlineSeconds: progressSeconds + minReadySeconds }),
-    strategy: strategyOf(proxy),
+    ...(minReadySeconds > 0 && { progressDeadlineSeconds: defaultProgressDeadlineSeconds + minReadySeconds }),
+    strategy: updateStrategyOf(proxy),
   };
 }
 
 const daemonSetSpec = (proxy: Proxy, settings: InfraSettings): DaemonSetSpec => ({
-  ...commonSpec(proxy, settings),
-  updateStrategy: strategyOf(proxy),
+  ...commonWorkloadSpec(proxy, settings),
+  updateStrategy: updateStrategyOf(proxy),
 });
 
 /** Both kinds of workload have the same selector, so the Service has the pods of both during a switch. */
-function commonSpec(proxy: Proxy, settings: InfraSettings) {
+function commonWorkloadSpec(proxy: Proxy, settings: InfraSettings) {
   const { minReadySeconds = 0 } = proxy.deployment;
   return {
     ...(minReadySeconds > 0 && { minReadySeconds }),
@@ -144,7 +144,7 @@ function commonSpec(proxy: Proxy, settings: InfraSettings) {
  * How pods are replaced. If they use host ports, the old pod must end first, since it holds the ports that the new one
  * needs.
  */
-const strategyOf = (proxy: Proxy) =>
+const updateStrategyOf = (proxy: Proxy) =>
   ({
     type: "RollingUpdate",
     rollingUpdate:

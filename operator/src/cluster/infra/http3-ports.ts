@@ -8,19 +8,21 @@ import { awsUdpProblem, http3RefusedAnnotation } from "../../core/lib/index.ts";
  * removed if it then reports an error or loses the address. AWS reports no errors, so there they are added only if we
  * know that the load balancer can serve them.
  */
-export function withSafeHttp3(proxy: Proxy, main: Service | undefined): Proxy {
+export function withServableHttp3Ports(proxy: Proxy, mainService: Service | undefined): Proxy {
   const { ports, deployment } = proxy;
   const { type = "LoadBalancer", udp, annotations } = deployment.service ?? {};
   const http3Ports = ports.filter(({ isForHttp3 }) => isForHttp3);
-  if (http3Ports.length === 0 || udp !== undefined || (main?.spec?.type ?? type) !== "LoadBalancer") return proxy;
-  const works = isWorking(main);
-  const hasUdpPorts = main?.spec?.ports?.some(
+  if (http3Ports.length === 0 || udp !== undefined || (mainService?.spec?.type ?? type) !== "LoadBalancer")
+    return proxy;
+  const isHealthy = isLoadBalancerHealthy(mainService);
+  const hasUdpPorts = mainService?.spec?.ports?.some(
     (each) => each.protocol === "UDP" && http3Ports.some(({ port }) => port === each.port),
   );
   const isRefused =
-    main?.metadata.annotations?.[http3RefusedAnnotation] !== undefined || (hasUdpPorts === true && !works);
-  const isServable = ({ port }: ProxyPort) => main === undefined || awsUdpProblem(main, port) === undefined;
-  if (works && !isRefused)
+    mainService?.metadata.annotations?.[http3RefusedAnnotation] !== undefined || (hasUdpPorts === true && !isHealthy);
+  const isServable = ({ port }: ProxyPort) =>
+    mainService === undefined || awsUdpProblem(mainService, port) === undefined;
+  if (isHealthy && !isRefused)
     return { ...proxy, ports: ports.filter((each) => !http3Ports.includes(each) || isServable(each)) };
   const service = { ...deployment.service, annotations: { ...annotations, [http3RefusedAnnotation]: "true" } };
   return {
@@ -30,8 +32,8 @@ export function withSafeHttp3(proxy: Proxy, main: Service | undefined): Proxy {
   };
 }
 
-function isWorking(main: Service | undefined): boolean {
-  const { loadBalancer: { ingress = [] } = {}, conditions = [] } = main?.status ?? {};
+function isLoadBalancerHealthy(mainService: Service | undefined): boolean {
+  const { loadBalancer: { ingress = [] } = {}, conditions = [] } = mainService?.status ?? {};
   return (
     ingress.length > 0 &&
     !ingress.some((each) => each.ports?.some(({ error }) => Boolean(error))) &&

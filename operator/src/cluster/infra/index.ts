@@ -1,9 +1,9 @@
-export { withSafeHttp3 } from "./http3-ports.ts";
+export { withServableHttp3Ports } from "./http3-ports.ts";
 export { agentSocket } from "./agent.ts";
-export { isAsDeployed } from "./as-deployed.ts";
+export { matchesDeployedPodSpec } from "./as-deployed.ts";
 export {
-  type BootstrapNeeds,
-  bootstrapNeeds,
+  type BootstrapRequirements,
+  bootstrapRequirementsOf,
   containerMemory,
   managementPort,
   proxyFolders,
@@ -11,14 +11,14 @@ export {
 } from "./bootstrap-needs.ts";
 export type { DesiredObject } from "../../core/lib/index.ts";
 export type { InfraSettings } from "./infra-settings.ts";
-export { keepInternal } from "./keep-internal.ts";
+export { preserveInternalAddresses } from "./keep-internal.ts";
 export { infraKinds } from "./kinds.ts";
 export { infraName, toLabelValue } from "./names.ts";
 export { applyProxyPatches, withoutPatchedEnv } from "./patches.ts";
 export { defaultImage } from "./pod.ts";
 export { imageUser } from "./security.ts";
-export { addressServices, type ServiceContext } from "./service.ts";
-export { trialFiles, type TrialPod, trialPodSpec } from "./trial-pod.ts";
+export { addressRequestsByService, type ServiceContext } from "./service.ts";
+export { moduleTestFiles, type ModuleTestPodOptions, moduleTestPodSpec } from "./trial-pod.ts";
 
 /**
  * Imports `desiredInfra` on demand, because it loads cdk8s. Only the leader needs that, and not before it serves

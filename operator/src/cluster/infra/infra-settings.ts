@@ -5,8 +5,8 @@ export type InfraSettings = {
   /** The name of the controller that owns the objects. */
   readonly controllerName: string;
   /**
-   * Files for Envoy's startup by name: `bootstrap.json`, which satisfies `bootstrapNeeds(proxy)`, and the files that it
-   * refers to.
+   * Files for Envoy's startup by name: `bootstrap.json`, which satisfies `bootstrapRequirementsOf(proxy)`, and the
+   * files that it refers to.
    */
   readonly files: Readonly<Record<string, string>>;
   /**

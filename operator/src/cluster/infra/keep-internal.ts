@@ -7,8 +7,12 @@ const internalAnnotation = "gatewright.dev/internal-generation";
 /** Marks the same Services after the CRD has dropped `routability`, until the Gateway has the field again. */
 const droppedAnnotation = "gatewright.dev/routability-dropped";
 
-/** The standard channel's CRD drops the field from existing Gateways. `service` is the current main Service. */
-export async function keepInternal(
+/**
+ * Returns the proxy, with its addresses set back to cluster-internal if they have lost `routability` only because the
+ * standard channel's CRD drops that field. `service` is the current main Service, whose annotations record the earlier
+ * state.
+ */
+export async function preserveInternalAddresses(
   proxy: Proxy,
   service: Pick<Service, "metadata"> | undefined,
   crdHasRoutability: () => Promise<boolean>,
@@ -16,14 +20,16 @@ export async function keepInternal(
   const { addresses, deployment } = proxy;
   if (addresses === undefined) return proxy;
   const generation = `${proxy.uid}/${proxy.generation}`;
-  const { [internalAnnotation]: internalAt = "", [droppedAnnotation]: dropped } = service?.metadata.annotations ?? {};
-  const external = addresses.filter(({ routability }) => routability === "").length;
-  const isInternal = external === 0;
-  const hasLostField = !isInternal && external === addresses.length && internalAt.startsWith(`${proxy.uid}/`);
+  const { [internalAnnotation]: lastInternalGeneration = "", [droppedAnnotation]: dropped } =
+    service?.metadata.annotations ?? {};
+  const externalCount = addresses.filter(({ routability }) => routability === "").length;
+  const isInternal = externalCount === 0;
+  const hasLostField =
+    !isInternal && externalCount === addresses.length && lastInternalGeneration.startsWith(`${proxy.uid}/`);
   // Finds out whether the CRD has dropped `routability`. The missing field counts as a user's edit only if the
   // Gateway's generation has changed and the CRD still has the field.
   const isDropped =
-    hasLostField && (dropped !== undefined || internalAt === generation || !(await crdHasRoutability()));
+    hasLostField && (dropped !== undefined || lastInternalGeneration === generation || !(await crdHasRoutability()));
   if (!isInternal && !isDropped) return proxy;
   const annotations = {
     ...deployment.service?.annotations,

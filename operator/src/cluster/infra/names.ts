@@ -13,25 +13,29 @@ type NameParts = Pick<Proxy, "name" | "className">;
 export const infraName = (owner: NameParts): string => buildName(owner, "");
 
 /**
- * The name of an additional object of a kind, such as a second Service. The suffix `suffix` consists of letters, digits
- * and dashes.
+ * The name of an additional object of a kind, such as a second Service. `suffix` consists of letters, digits and
+ * dashes.
  */
 export const suffixedInfraName = (owner: NameParts, suffix: string): string => buildName(owner, `-${suffix}`);
 
 function buildName({ name, className }: NameParts, suffix: string): string {
-  const whole = `${name}-${className}${suffix}`;
-  const sanitized = whole.replaceAll(".", "-").replace(/^(?=[^a-z])/, "gw-");
+  const originalName = `${name}-${className}${suffix}`;
+  const sanitized = originalName.replaceAll(".", "-").replace(/^(?=[^a-z])/, "gw-");
   // Gateway `a-b` of class `c` would collide with `a` of class `b-c`, so a dash in a class's name adds a hash.
-  return truncateWithHash(sanitized, whole, className.includes("-") ? `${name}/${className}${suffix}` : undefined);
+  return truncateWithHash(
+    sanitized,
+    originalName,
+    className.includes("-") ? `${name}/${className}${suffix}` : undefined,
+  );
 }
 
 /** Makes a name valid as a label value. */
 export const toLabelValue = (name: string): string => truncateWithHash(name, name);
 
-function truncateWithHash(text: string, whole: string, ambiguous?: string): string {
-  if (text === whole && text.length <= maxLength && ambiguous === undefined) return text;
+function truncateWithHash(text: string, originalName: string, unambiguousName?: string): string {
+  if (text === originalName && text.length <= maxLength && unambiguousName === undefined) return text;
   const hash = createHash("sha256")
-    .update(ambiguous ?? whole)
+    .update(unambiguousName ?? originalName)
     .digest("hex")
     .slice(0, 8);
   return `${text.slice(0, maxLength - hash.length - 1).replace(/[-.]+$/, "")}-${hash}`;

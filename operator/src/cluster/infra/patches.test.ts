@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Proxy, ProxyDeployment } from "../../core/ir/index.ts";
 import { fieldAt, listOf } from "../../core/lib/index.ts";
-import { isAsDeployed } from "./as-deployed.ts";
+import { matchesDeployedPodSpec } from "./as-deployed.ts";
 import { desiredInfra } from "./desired-infra.ts";
 import { withoutPatchedEnv } from "./patches.ts";
 
@@ -60,7 +60,7 @@ describe("the patches of a class", () => {
   it("leave a pod recognizable, so that its crashes still count against a module", () => {
     const containers = [{ name: "envoy", env: [{ name: "A", valueFrom: {} }], envFrom: [{ prefix: "B" }] }];
     const { spec, proxy } = deploy(pod({ containers }));
-    assert.ok(isAsDeployed(spec, proxy, {}));
+    assert.ok(matchesDeployedPodSpec(spec, proxy, {}));
     assert.deepEqual(withoutPatchedEnv(spec, proxy), deploy({}).spec);
   });
 });

@@ -7,35 +7,35 @@ export function applyProxyPatches(object: unknown, kind: string, patches: readon
   const matching = patches.filter((patch) => patch.kind === kind);
   if (matching.length === 0) return object;
   const result = matching.reduce(applyPatch, object);
-  if (kind === "Service") return withoutStrayPorts(result);
+  if (kind === "Service") return withoutUnnamedPorts(result);
   return kind === "Deployment" || kind === "DaemonSet" ? repairPatchedPod(result, object, matching) : result;
 }
 
-const podIn = (workload: unknown) => fieldsOf(fieldAt(workload, "spec", "template", "spec"));
-const workloadWith = (spec: object) => ({ spec: { template: { spec } } });
+const podSpecOf = (workload: unknown) => fieldsOf(fieldAt(workload, "spec", "template", "spec"));
+const workloadWithPodSpec = (spec: object) => ({ spec: { template: { spec } } });
 
 /** Applies the patches of a proxy's workload to the spec of its pods. */
-export const patchedPod = (spec: object, { deployment: { kind = "Deployment", patches } }: Proxy): unknown =>
-  podIn(applyProxyPatches(workloadWith(spec), kind, patches));
+export const patchedPodSpec = (spec: object, { deployment: { kind = "Deployment", patches } }: Proxy): unknown =>
+  podSpecOf(applyProxyPatches(workloadWithPodSpec(spec), kind, patches));
 
 /** A class's patch may change a port that this Gateway lacks. Such an entry is dropped, unless it has a name. */
-function withoutStrayPorts(service: unknown): unknown {
+function withoutUnnamedPorts(service: unknown): unknown {
   const ports = listOf(fieldAt(service, "spec", "ports")).filter((port) => fieldOf(port, "name") !== undefined);
   return mergePatch(service, { spec: { ports } });
 }
 
 function repairPatchedPod(workload: unknown, before: unknown, patches: readonly ProxyPatch[]): unknown {
-  const pod = podIn(workload);
+  const pod = podSpecOf(workload);
   // A patch may change the agent, which only some pods have.
   const isAgent = (container: unknown) => fieldOf(container, "name") === "agent";
-  const hasAgent = listOf(podIn(before)["initContainers"]).some(isAgent);
+  const hasAgent = listOf(podSpecOf(before)["initContainers"]).some(isAgent);
   const initContainers = listOf(pod["initContainers"]).filter((container) => hasAgent || !isAgent(container));
   const hasSidecar =
     listOf(pod["containers"]).length > 1 || initContainers.some((each) => fieldOf(each, "restartPolicy"));
-  const asksToShare = patches.some(({ value }) => "shareProcessNamespace" in podIn(value));
+  const asksToShare = patches.some(({ value }) => "shareProcessNamespace" in podSpecOf(value));
   return mergePatch(
     workload,
-    workloadWith({
+    workloadWithPodSpec({
       initContainers: initContainers.length > 0 ? initContainers : null,
       // As in `podSpec`, code in Envoy must not be able to read the files of a sidecar.
       ...(hasSidecar && !asksToShare && { shareProcessNamespace: null }),
@@ -48,7 +48,7 @@ function repairPatchedPod(workload: unknown, before: unknown, patches: readonly 
  * `proxy.env`.
  */
 export function withoutPatchedEnv(spec: unknown, proxy: Proxy): unknown {
-  const containers = listOf(fieldOf(patchedPod({}, proxy), "containers")).map(fieldsOf);
+  const containers = listOf(fieldOf(patchedPodSpec({}, proxy), "containers")).map(fieldsOf);
   const { env, envFrom } = containers.find(({ name }) => name === "envoy") ?? {};
   const added = listOf(env).map((each) => ({ name: fieldOf(each, "name"), $patch: "delete" }));
   const envoy = { name: "envoy", env: added, ...(envFrom !== undefined && { envFrom: null }) };

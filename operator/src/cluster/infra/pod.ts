@@ -8,10 +8,10 @@ import type {
   ResourceRequirements,
   TopologySpreadConstraint,
 } from "@gatewright/crd-types/core/v1";
-import { concurrencyOf, type ExtraContainer, ownFolders, type Proxy } from "../../core/ir/index.ts";
+import { concurrencyOf, type ExtraContainer, type Proxy, reservedProxyFolders } from "../../core/ir/index.ts";
 import { testedEnvoy } from "../../core/lib/index.ts";
 import { agentContainer, agentMount } from "./agent.ts";
-import { bootstrapFile, bootstrapNeeds, containerMemory, reservedPorts } from "./bootstrap-needs.ts";
+import { bootstrapFile, bootstrapRequirementsOf, containerMemory, reservedPorts } from "./bootstrap-needs.ts";
 import type { InfraSettings } from "./infra-settings.ts";
 import { proxyLabels, selectorLabels } from "./metadata.ts";
 import { infraName } from "./names.ts";
@@ -48,7 +48,7 @@ const podAnnotations = (proxy: Proxy, { files, agent }: InfraSettings) => ({
   ].join(","),
   ...(proxyNetwork(proxy) !== "Host" && {
     "prometheus.io/scrape": "true",
-    "prometheus.io/port": String(bootstrapNeeds(proxy).management.port),
+    "prometheus.io/port": String(bootstrapRequirementsOf(proxy).management.port),
     "prometheus.io/path": "/stats/prometheus",
   }),
   ...proxy.deployment.podAnnotations,
@@ -92,7 +92,7 @@ export function podSpec(proxy: Proxy, settings: PodSettings): PodSpec {
     sidecars = [],
     image = settings.image ?? defaultImage,
   } = proxy.deployment;
-  const { drain } = bootstrapNeeds(proxy).management;
+  const { drain } = bootstrapRequirementsOf(proxy).management;
   const name = infraName(proxy);
   const isOnHost = proxyNetwork(proxy) === "Host";
   const security = securityContextsOf(proxy, image === defaultImage || settings.assignsUsers === true);
@@ -129,16 +129,16 @@ export function podSpec(proxy: Proxy, settings: PodSettings): PodSpec {
 
 function envoyContainer(proxy: Proxy, { agent }: PodSettings): Container {
   const { deployment } = proxy;
-  const { drain, address } = bootstrapNeeds(proxy).management;
-  const get = (path: string) => ({
+  const { drain, address } = bootstrapRequirementsOf(proxy).management;
+  const httpGetAction = (path: string) => ({
     httpGet: { path, port: "management", ...(address !== undefined && { host: address }) },
   });
-  const field = (name: string, fieldPath: string) => ({ name, valueFrom: { fieldRef: { fieldPath } } });
+  const downwardApiVariable = (name: string, fieldPath: string) => ({ name, valueFrom: { fieldRef: { fieldPath } } });
   return {
     name: "envoy",
     args: [
       ...Object.entries({
-        "--config-path": `${ownFolders.config}/${bootstrapFile}`,
+        "--config-path": `${reservedProxyFolders.config}/${bootstrapFile}`,
         "--config-yaml": memoryLimitLayer("$(GATEWRIGHT_MEMORY_LIMIT)"),
         "--service-node": "$(POD_NAMESPACE)/$(POD_NAME)",
         "--concurrency": String(concurrencyOf(proxy.deployment)),
@@ -156,8 +156,8 @@ function envoyContainer(proxy: Proxy, { agent }: PodSettings): Container {
       "--disable-hot-restart",
     ],
     env: [
-      field("POD_NAME", "metadata.name"),
-      field("POD_NAMESPACE", "metadata.namespace"),
+      downwardApiVariable("POD_NAME", "metadata.name"),
+      downwardApiVariable("POD_NAMESPACE", "metadata.namespace"),
       // If the container has no memory limit, this yields the node's allocatable memory.
       { name: "GATEWRIGHT_MEMORY_LIMIT", valueFrom: { resourceFieldRef: { resource: "limits.memory" } } },
       // Started as root, the entrypoint of Envoy's other images would try to change to another user.
@@ -166,22 +166,22 @@ function envoyContainer(proxy: Proxy, { agent }: PodSettings): Container {
         value,
       })),
     ],
-    ports: portsOf(proxy),
+    ports: containerPortsOf(proxy),
     resources: resourcesOf(proxy),
     readinessProbe: {
-      ...get("/ready"),
+      ...httpGetAction("/ready"),
       periodSeconds: 2,
       timeoutSeconds: 2,
       failureThreshold: 3,
     },
     // No liveness probe: Envoy keeps its last configuration when the operator is down, and the watchdogs of its
     // bootstrap end it if it hangs.
-    ...(drain && { lifecycle: { preStop: get(drain.path) } }),
+    ...(drain && { lifecycle: { preStop: httpGetAction(drain.path) } }),
     volumeMounts: [
-      { name: "config", mountPath: ownFolders.config, readOnly: true },
+      { name: "config", mountPath: reservedProxyFolders.config, readOnly: true },
       // With an agent, code in Envoy can neither read the key for xDS nor change the cached modules.
-      { ...(agent ? agentMount : { name: "identity", mountPath: ownFolders.identity }), readOnly: true },
-      { name: "work", mountPath: ownFolders.work },
+      { ...(agent ? agentMount : { name: "identity", mountPath: reservedProxyFolders.identity }), readOnly: true },
+      { name: "work", mountPath: reservedProxyFolders.work },
       ...(deployment.volumeMounts ?? []),
     ],
   };
@@ -197,9 +197,9 @@ const memoryLimitLayer = (bytes: string): string =>
  * The ports that the pod declares. Declaring the host ports makes the scheduler keep such pods apart: on one node,
  * their Envoys would share a port and get each other's connections.
  */
-function portsOf(proxy: Proxy): readonly ContainerPort[] {
-  const { address, port: containerPort } = bootstrapNeeds(proxy).management;
-  const onNode = proxyNetwork(proxy) === "Pod" ? [] : proxy.ports.filter(({ port }) => !reservedPorts.has(port));
+function containerPortsOf(proxy: Proxy): readonly ContainerPort[] {
+  const { address, port: containerPort } = bootstrapRequirementsOf(proxy).management;
+  const hostPorts = proxyNetwork(proxy) === "Pod" ? [] : proxy.ports.filter(({ port }) => !reservedPorts.has(port));
   return [
     {
       name: "management",
@@ -207,7 +207,7 @@ function portsOf(proxy: Proxy): readonly ContainerPort[] {
       protocol: "TCP",
       ...(address !== undefined && { hostIP: address, hostPort: containerPort }),
     },
-    ...onNode.map(({ port, protocol }) => ({
+    ...hostPorts.map(({ port, protocol }) => ({
       name: `${protocol.toLowerCase()}-${port}`,
       containerPort: port,
       hostPort: port,
@@ -218,35 +218,37 @@ function portsOf(proxy: Proxy): readonly ContainerPort[] {
 
 function resourcesOf({ deployment: { resources: { requests = {}, limits } = {} } }: Proxy): ResourceRequirements {
   // A resource with a limit gets no default request, because Kubernetes then uses the limit as the request.
-  const missing = Object.entries(defaultRequests).filter(([name]) => limits?.[name] === undefined);
-  return { requests: { ...Object.fromEntries(missing), ...requests }, ...(limits && { limits }) };
+  const defaultedRequests = Object.entries(defaultRequests).filter(([name]) => limits?.[name] === undefined);
+  return { requests: { ...Object.fromEntries(defaultedRequests), ...requests }, ...(limits && { limits }) };
 }
 
 function schedulingOf(proxy: Proxy): Partial<PodSpec> {
   const { kind = "Deployment", scheduling = {} } = proxy.deployment;
   const isSpread = kind === "Deployment" && scheduling.topologySpreadConstraints === undefined;
-  const { topologySpreadConstraints: spread = isSpread ? [overNodes] : [], ...rest } = scheduling;
+  const { topologySpreadConstraints: spread = isSpread ? [nodeSpreadConstraint] : [], ...rest } = scheduling;
   // `matchLabelKeys` spreads the pods of each revision separately, so that old pods do not count during an update.
-  const own = {
+  const sameRevisionSelector = {
     labelSelector: { matchLabels: selectorLabels(proxy) },
     matchLabelKeys: [kind === "Deployment" ? "pod-template-hash" : "controller-revision-hash"],
   };
-  const constraints = spread.map((each) => (each.labelSelector === undefined ? { ...own, ...each } : each));
+  const constraints = spread.map((each) =>
+    each.labelSelector === undefined ? { ...sameRevisionSelector, ...each } : each,
+  );
   // Zones get an anti-affinity instead of a second constraint, because the scheduler applies none of a pod's
   // constraints to a node that lacks the label of one of them.
-  const overZones = {
+  const zoneAntiAffinity = {
     preferredDuringSchedulingIgnoredDuringExecution: [
-      { weight: 100, podAffinityTerm: { ...own, topologyKey: "topology.kubernetes.io/zone" } },
+      { weight: 100, podAffinityTerm: { ...sameRevisionSelector, topologyKey: "topology.kubernetes.io/zone" } },
     ],
   };
   return {
     ...rest,
-    ...(isSpread && { affinity: { podAntiAffinity: overZones, ...rest.affinity } }),
+    ...(isSpread && { affinity: { podAntiAffinity: zoneAntiAffinity, ...rest.affinity } }),
     ...(constraints.length > 0 && { topologySpreadConstraints: constraints }),
   };
 }
 
-const overNodes: TopologySpreadConstraint = {
+const nodeSpreadConstraint: TopologySpreadConstraint = {
   topologyKey: "kubernetes.io/hostname",
   maxSkew: 1,
   whenUnsatisfiable: "ScheduleAnyway",
@@ -261,7 +263,7 @@ const overNodes: TopologySpreadConstraint = {
 const extraContainerRequests = { cpu: "10m", memory: "32Mi" } as const;
 
 /** Converts quantities to text, since they may be written as numbers. */
-const asTexts = (amounts: Readonly<Record<string, string | number>>) =>
+const quantitiesAsStrings = (amounts: Readonly<Record<string, string | number>>) =>
   Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, String(amount)]));
 
 /**
@@ -272,12 +274,14 @@ function extraContainers(proxy: Proxy): readonly Container[] {
   const { initContainers = [], sidecars = [] } = proxy.deployment;
   const containerOf = ({ resources = {}, securityContext, ...rest }: ExtraContainer): Container => {
     // A resource with a limit gets no default request, because Kubernetes then uses the limit as the request.
-    const missing = Object.entries(extraContainerRequests).filter(([name]) => resources.limits?.[name] === undefined);
+    const defaultedRequests = Object.entries(extraContainerRequests).filter(
+      ([name]) => resources.limits?.[name] === undefined,
+    );
     return {
       ...rest,
       resources: {
-        requests: asTexts({ ...Object.fromEntries(missing), ...resources.requests }),
-        ...(resources.limits && { limits: asTexts(resources.limits) }),
+        requests: quantitiesAsStrings({ ...Object.fromEntries(defaultedRequests), ...resources.requests }),
+        ...(resources.limits && { limits: quantitiesAsStrings(resources.limits) }),
       },
       securityContext: {
         ...unprivilegedContext(securityContext?.runAsUser === 0),

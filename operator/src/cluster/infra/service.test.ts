@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { type Proxy, type RequestedAddress, requestKey } from "../../core/ir/index.ts";
-import { keepInternal } from "./keep-internal.ts";
-import { addressServices, proxyServices } from "./service.ts";
+import { type Proxy, type RequestedAddress, requestedAddressKey } from "../../core/ir/index.ts";
+import { preserveInternalAddresses } from "./keep-internal.ts";
+import { addressRequestsByService, proxyServices } from "./service.ts";
 
 const proxyOf = (addresses: Proxy["addresses"], more: Partial<Proxy> = {}): Proxy => ({
   namespace: "shop",
@@ -160,8 +160,11 @@ describe("proxyServices()", () => {
   });
 
   it("maps each Service to the address that it requests", () => {
-    const services = addressServices(proxyOf([usual, inner, { ...inner, value: "fd00::9" }]));
-    assert.deepEqual([...services], [["web-gatewright-cluster-fd00--9", requestKey({ ...inner, value: "fd00::9" })]]);
+    const services = addressRequestsByService(proxyOf([usual, inner, { ...inner, value: "fd00::9" }]));
+    assert.deepEqual(
+      [...services],
+      [["web-gatewright-cluster-fd00--9", requestedAddressKey({ ...inner, value: "fd00::9" })]],
+    );
   });
 });
 
@@ -173,7 +176,9 @@ describe("an internal Gateway whose addresses lose their routability", () => {
     let proxy = proxyOf(undefined);
     for (const { crd, ...change } of [{ addresses: [inner] }, ...steps] as Step[]) {
       const service = { metadata: { annotations: { ...proxy.deployment.service?.annotations } } };
-      proxy = await keepInternal(proxyOf(undefined, change), service, () => Promise.resolve(crd !== "standard"));
+      proxy = await preserveInternalAddresses(proxyOf(undefined, change), service, () =>
+        Promise.resolve(crd !== "standard"),
+      );
     }
     return proxyServices(proxy)[0]?.spec.type;
   }
@@ -182,10 +187,14 @@ describe("an internal Gateway whose addresses lose their routability", () => {
 
   it("keeps all its Services, with their static addresses", async () => {
     const hasField = () => Promise.resolve(true);
-    const internal = await keepInternal(proxyOf([inner, { ...inner, value: "198.51.100.9" }]), undefined, hasField);
+    const internal = await preserveInternalAddresses(
+      proxyOf([inner, { ...inner, value: "198.51.100.9" }]),
+      undefined,
+      hasField,
+    );
     const annotations = { ...internal.deployment.service?.annotations };
     const pruned = proxyOf([usual, { ...usual, value: "198.51.100.9" }]);
-    assert.deepEqual(await keepInternal(pruned, { metadata: { annotations } }, hasField), {
+    assert.deepEqual(await preserveInternalAddresses(pruned, { metadata: { annotations } }, hasField), {
       ...internal,
       deployment: { service: { annotations: { ...annotations, "gatewright.dev/routability-dropped": "true" } } },
     });

@@ -1,21 +1,21 @@
 // Plans the Kubernetes Services that expose a Gateway's Envoys on the addresses that the Gateway requests.
 import { isIP } from "node:net";
 import type { ServiceSpec } from "@gatewright/crd-types/core/v1";
-import { type Proxy, type ProxyPort, type RequestedAddress, requestKey } from "../../core/ir/index.ts";
+import { type Proxy, type ProxyPort, type RequestedAddress, requestedAddressKey } from "../../core/ir/index.ts";
 import { selectorLabels } from "./metadata.ts";
 import { infraName, suffixedInfraName } from "./names.ts";
 import { isExposed, proxyNetwork } from "./network.ts";
 
 /** An unused port for a Gateway without any. A Service needs one, and deleting it would release its address. */
-const placeholder: ProxyPort = { port: 65_535, protocol: "TCP" };
+const placeholderPort: ProxyPort = { port: 65_535, protocol: "TCP" };
 
 export type DesiredService = {
   readonly name: string;
   readonly spec: ServiceSpec;
   readonly annotations?: Readonly<Record<string, string>>;
   /**
-   * The `requestKey` of the address that this Service exists for. If the cluster rejects the Service, the Gateway still
-   * works without that address.
+   * The `requestedAddressKey` of the address that this Service exists for. If the cluster rejects the Service, the
+   * Gateway still works without that address.
    */
   readonly request?: string;
 };
@@ -40,27 +40,31 @@ export type ServiceContext = {
  */
 export function proxyServices(
   proxy: Proxy,
-  { standing = () => undefined, clusterFamily = "IPv4" }: ServiceContext = {},
+  { standing: existingSpecOf = () => undefined, clusterFamily = "IPv4" }: ServiceContext = {},
 ): readonly DesiredService[] {
-  const main = standing(infraName(proxy));
-  const first = main?.ipFamilies?.[0] ?? proxy.deployment.service?.ipFamilies?.[0] ?? clusterFamily;
+  const main = existingSpecOf(infraName(proxy));
+  const primaryFamily = main?.ipFamilies?.[0] ?? proxy.deployment.service?.ipFamilies?.[0] ?? clusterFamily;
   const plan = planServices(proxy, {
     isServed: ({ value }) => main?.type === "LoadBalancer" && value === (main.loadBalancerIP ?? ""),
     canServe: ({ value }) =>
-      (value === "" || familyOf(value) === first) &&
-      standing(suffixedInfraName(proxy, nameSuffixFor("balancer", value, 1))) === undefined,
+      (value === "" || familyOf(value) === primaryFamily) &&
+      existingSpecOf(suffixedInfraName(proxy, nameSuffixFor("balancer", value, 1))) === undefined,
   });
   const { served } = plan;
   const planned: readonly PlannedAddress[] = [
     {
       type: plan.type,
       value: served?.value ?? "",
-      first,
-      ...(served !== undefined && served.value !== "" && { request: requestKey(served) }),
+      first: primaryFamily,
+      ...(served !== undefined && served.value !== "" && { request: requestedAddressKey(served) }),
     },
-    ...plan.further.map(({ request, ...rest }) => ({ ...rest, value: request.value, request: requestKey(request) })),
+    ...plan.further.map(({ request, ...rest }) => ({
+      ...rest,
+      value: request.value,
+      request: requestedAddressKey(request),
+    })),
   ];
-  const services = planned.flatMap((each) => servicesFor(proxy, each));
+  const services = planned.flatMap((each) => servicesForAddress(proxy, each));
   // A duplicate request needs only one Service.
   return [...new Map(services.map((service) => [service.name, service])).values()];
 }
@@ -79,36 +83,37 @@ type PlannedAddress = {
 
 const isUdp = ({ protocol }: ProxyPort): boolean => protocol === "UDP";
 
-const splitsUdp = ({ deployment, ports }: Proxy): boolean => deployment.service?.udp !== undefined && ports.some(isUdp);
+const hasSeparateUdpService = ({ deployment, ports }: Proxy): boolean =>
+  deployment.service?.udp !== undefined && ports.some(isUdp);
 
 /**
  * The Services for one address: one, or two if `service.udp` gives the UDP ports a load balancer of their own. The UDP
  * Service keeps its name, and so its address, when TCP listeners come and go.
  */
-function servicesFor(proxy: Proxy, planned: PlannedAddress): readonly DesiredService[] {
-  const { what, type, request } = planned;
+function servicesForAddress(proxy: Proxy, planned: PlannedAddress): readonly DesiredService[] {
+  const { what: nameSuffix, type, request } = planned;
   const { annotations, udp } = proxy.deployment.service ?? {};
   const defaults = (ports: readonly ProxyPort[], changes: Partial<PlannedAddress> = {}): DesiredService => ({
-    name: what === undefined ? infraName(proxy) : suffixedInfraName(proxy, what),
+    name: nameSuffix === undefined ? infraName(proxy) : suffixedInfraName(proxy, nameSuffix),
     spec: serviceSpec(proxy, { ...planned, ...changes }, ports),
     ...(annotations && { annotations }),
     ...(request !== undefined && { request }),
   });
-  if (type !== "LoadBalancer" || !splitsUdp(proxy)) return [defaults(proxy.ports)];
+  if (type !== "LoadBalancer" || !hasSeparateUdpService(proxy)) return [defaults(proxy.ports)];
   const tcpPorts = proxy.ports.filter((port) => !isUdp(port));
   return [
     // Load balancers cost money, so there is none for TCP if the Gateway has no TCP port.
     tcpPorts.length > 0 ? defaults(tcpPorts) : defaults(proxy.ports, { type: "ClusterIP", value: "" }),
     {
       ...defaults(proxy.ports.filter(isUdp)),
-      name: suffixedInfraName(proxy, what === undefined ? "udp" : `${what}-udp`),
+      name: suffixedInfraName(proxy, nameSuffix === undefined ? "udp" : `${nameSuffix}-udp`),
       ...(udp?.annotations && { annotations: udp.annotations }),
     },
   ];
 }
 
-/** Maps the name of each Service that provides a requested address to the `requestKey` of that address. */
-export const addressServices = (proxy: Proxy, context?: ServiceContext): ReadonlyMap<string, string> =>
+/** Maps the name of each Service that provides a requested address to the `requestedAddressKey` of that address. */
+export const addressRequestsByService = (proxy: Proxy, context?: ServiceContext): ReadonlyMap<string, string> =>
   new Map(
     proxyServices(proxy, context).flatMap(({ name, request }) => (request === undefined ? [] : [[name, request]])),
   );
@@ -137,32 +142,42 @@ type MainServiceAddresses = {
 
 function planServices(proxy: Proxy, main: MainServiceAddresses): ServicePlan {
   const { addresses, deployment } = proxy;
-  const usualType = deployment.service?.type ?? "LoadBalancer";
-  const type = isExposed(proxy) ? usualType : "ClusterIP";
-  const possible = (addresses ?? []).filter(
+  const configuredType = deployment.service?.type ?? "LoadBalancer";
+  const type = isExposed(proxy) ? configuredType : "ClusterIP";
+  const validIpRequests = (addresses ?? []).filter(
     ({ type: kind, value }) => kind === "IPAddress" && (value === "" || isIP(value) !== 0),
   );
   const hasNodeAddresses = type === "NodePort" || (type === "ClusterIP" && proxyNetwork(proxy) !== "Pod");
-  const defaults = hasNodeAddresses ? [] : possible.filter(hasDefaultRoutability);
-  const internal = possible.filter((request) => !hasDefaultRoutability(request));
+  const defaults = hasNodeAddresses ? [] : validIpRequests.filter(hasDefaultRoutability);
+  const internal = validIpRequests.filter((request) => !hasDefaultRoutability(request));
   if (type !== "LoadBalancer")
     return {
       type,
-      further: planExtraServices("cluster", "ClusterIP", [...defaults, ...internal], anyOf([...defaults, ...internal])),
+      further: planExtraServices(
+        "cluster",
+        "ClusterIP",
+        [...defaults, ...internal],
+        findAnyAddressRequest([...defaults, ...internal]),
+      ),
     };
   // Chooses the request that the main Service serves. It keeps the address that it has, or else takes a request for any
   // address. If only static addresses are requested, it takes the first that it can, which saves a load balancer.
   const servable = defaults.filter(main.canServe);
   const served = defaults.find(main.isServed) ?? servable.find(({ value }) => value === "") ?? servable[0];
-  const isBalanced = served !== undefined || defaults.length === 0 || addresses?.some(isHostname);
+  const needsLoadBalancer = served !== undefined || defaults.length === 0 || addresses?.some(isHostname);
   return {
-    type: isBalanced ? type : "ClusterIP",
+    type: needsLoadBalancer ? type : "ClusterIP",
     ...(served && { served }),
     further: [
       ...planExtraServices("balancer", "LoadBalancer", defaults, served),
       // The main Service's own cluster IP satisfies one request for any internal address, unless that Service lacks the
       // UDP ports.
-      ...planExtraServices("cluster", "ClusterIP", internal, splitsUdp(proxy) ? undefined : anyOf(internal)),
+      ...planExtraServices(
+        "cluster",
+        "ClusterIP",
+        internal,
+        hasSeparateUdpService(proxy) ? undefined : findAnyAddressRequest(internal),
+      ),
     ],
   };
 }
@@ -173,15 +188,15 @@ const isHostname = ({ type }: RequestedAddress): boolean => type === "Hostname";
 
 const hasDefaultRoutability = ({ routability }: RequestedAddress): boolean => routability === "";
 
-const anyOf = (requests: readonly RequestedAddress[]) => requests.find(({ value }) => value === "");
+const findAnyAddressRequest = (requests: readonly RequestedAddress[]) => requests.find(({ value }) => value === "");
 
 /** The suffix of a Service for one address: the address, or a number if any address will do. */
-const nameSuffixFor = (what: string, value: string, count: number): string =>
-  `${what}-${value === "" ? count : value.toLowerCase().replaceAll(/[.:]/g, "-")}`.replace(/-+$/, "");
+const nameSuffixFor = (nameSuffix: string, value: string, count: number): string =>
+  `${nameSuffix}-${value === "" ? count : value.toLowerCase().replaceAll(/[.:]/g, "-")}`.replace(/-+$/, "");
 
 /** Plans a further Service for each request except `served`, which the main Service covers. */
 function planExtraServices(
-  what: string,
+  nameSuffix: string,
   type: ServiceType,
   requests: readonly RequestedAddress[],
   served: RequestedAddress | undefined,
@@ -190,7 +205,7 @@ function planExtraServices(
   return requests
     .filter((request) => request !== served)
     .map((request) => ({
-      what: nameSuffixFor(what, request.value, request.value === "" ? ++count : count),
+      what: nameSuffixFor(nameSuffix, request.value, request.value === "" ? ++count : count),
       type,
       request,
     }));
@@ -198,7 +213,7 @@ function planExtraServices(
 
 function serviceSpec(
   proxy: Proxy,
-  { what, type, value, first }: PlannedAddress,
+  { what: nameSuffix, type, value, first: primaryFamily }: PlannedAddress,
   ports: readonly ProxyPort[],
 ): ServiceSpec {
   const { service = {} } = proxy.deployment;
@@ -210,21 +225,21 @@ function serviceSpec(
     trafficDistribution,
   } = service;
   // A node port can belong to one Service only.
-  const nodePorts = what === undefined && type !== "ClusterIP" ? (service.nodePorts ?? []) : [];
-  const closesNodes = type === "LoadBalancer" && service.allocateLoadBalancerNodePorts === false;
+  const nodePorts = nameSuffix === undefined && type !== "ClusterIP" ? (service.nodePorts ?? []) : [];
+  const disablesNodePorts = type === "LoadBalancer" && service.allocateLoadBalancerNodePorts === false;
   return {
     type,
-    ...(closesNodes && { allocateLoadBalancerNodePorts: false }),
+    ...(disablesNodePorts && { allocateLoadBalancerNodePorts: false }),
     selector: selectorLabels(proxy),
     // Envoy listens on the same port as the listener.
-    ports: (ports.length === 0 ? [placeholder] : ports).map(({ port, protocol }) => {
+    ports: (ports.length === 0 ? [placeholderPort] : ports).map(({ port, protocol }) => {
       const fixed = nodePorts.find((each) => each.port === port && (each.protocol ?? "TCP") === protocol);
       const name = `${protocol.toLowerCase()}-${port}`;
       // Kubernetes keeps a node port that it has allocated, unless the port is set to 0.
-      const nodePort = fixed?.nodePort ?? (closesNodes ? 0 : undefined);
+      const nodePort = fixed?.nodePort ?? (disablesNodePorts ? 0 : undefined);
       return { name, port, targetPort: port, protocol, ...(nodePort !== undefined && { nodePort }) };
     }),
-    ...familiesOf(proxy, type, value, first),
+    ...ipFamilyFieldsOf(proxy, type, value, primaryFamily),
     ...(type === "LoadBalancer" && loadBalancerClass !== undefined && { loadBalancerClass }),
     ...(type === "LoadBalancer" && loadBalancerSourceRanges && { loadBalancerSourceRanges }),
     ...(type !== "ClusterIP" && externalTrafficPolicy !== undefined && { externalTrafficPolicy }),
@@ -240,16 +255,18 @@ function serviceSpec(
  * The IP families of a Service: by default both, if the cluster has both. A Service with a static address defaults to
  * the family of that address, because load balancers reject such an address on a dual-stack Service.
  */
-function familiesOf(
+function ipFamilyFieldsOf(
   { deployment: { service = {} } }: Proxy,
   type: ServiceType,
   value: string,
-  first?: string,
+  primaryFamily?: string,
 ): Pick<ServiceSpec, "ipFamilyPolicy" | "ipFamilies"> {
   const { ipFamilyPolicy, ipFamilies } = service;
-  const isStated = type === "LoadBalancer" && (ipFamilyPolicy !== undefined || ipFamilies !== undefined);
-  if (value !== "" && !(isStated && ipFamilies?.includes(familyOf(value)) !== false))
+  const hasConfiguredFamilies = type === "LoadBalancer" && (ipFamilyPolicy !== undefined || ipFamilies !== undefined);
+  if (value !== "" && !(hasConfiguredFamilies && ipFamilies?.includes(familyOf(value)) !== false))
     return { ipFamilyPolicy: "SingleStack", ipFamilies: [familyOf(value)] };
-  const inOrder = ipFamilies?.toSorted((left, right) => Number(right === first) - Number(left === first));
+  const inOrder = ipFamilies?.toSorted(
+    (left, right) => Number(right === primaryFamily) - Number(left === primaryFamily),
+  );
   return { ipFamilyPolicy: ipFamilyPolicy ?? "PreferDualStack", ...(inOrder && { ipFamilies: inOrder }) };
 }

@@ -1,11 +1,11 @@
-// Builds the pod for a trial: a test in which an Envoy without traffic loads a new dynamic module.
+// Builds the pod that test-loads a new dynamic module in an Envoy without traffic, before the real Envoys get it.
 import type { Container, PodSpec } from "@gatewright/crd-types/core/v1";
-import { ownFolders, type ProxyDeployment, type Toleration } from "../../core/ir/index.ts";
+import { type ProxyDeployment, reservedProxyFolders, type Toleration } from "../../core/ir/index.ts";
 import type { AgentSettings } from "./agent.ts";
 import { defaultImage } from "./pod.ts";
 import { imageUser, unprivilegedContext } from "./security.ts";
 
-export type TrialPod = {
+export type ModuleTestPodOptions = {
   /** The Secret with the bootstrap, and the certificate for the download. */
   readonly secretName: string;
   readonly sha256: string;
@@ -18,10 +18,17 @@ export type TrialPod = {
   readonly assignsUsers: boolean;
 };
 
-export const trialFiles = { module: "/module/module.so", bootstrap: "/config/envoy.json" } as const;
+export const moduleTestFiles = { module: "/module/module.so", bootstrap: "/config/envoy.json" } as const;
 
 /** The pod downloads the module, loads it in Envoy, and ends. Envoy's container has no credentials. */
-export function trialPodSpec({ secretName, sha256, architecture, operator, envoy, assignsUsers }: TrialPod): PodSpec {
+export function moduleTestPodSpec({
+  secretName,
+  sha256,
+  architecture,
+  operator,
+  envoy,
+  assignsUsers,
+}: ModuleTestPodOptions): PodSpec {
   const { image = defaultImage, imagePullSecrets = [], env = {}, tolerations = [], args } = envoy;
   const container = (name: string, mounts: Readonly<Record<string, string>>): Container => ({
     name,
@@ -29,14 +36,14 @@ export function trialPodSpec({ secretName, sha256, architecture, operator, envoy
     resources: { requests: { cpu: "100m", memory: "128Mi" } },
     volumeMounts: Object.entries(mounts).map(([volume, mountPath]) => ({ name: volume, mountPath })),
   });
-  const secret = (name: string, keys: readonly string[]) => ({
+  const secretVolume = (name: string, keys: readonly string[]) => ({
     name,
     secret: { secretName, defaultMode: 0o444, items: keys.map((key) => ({ key, path: key })) },
   });
-  const download = {
+  const downloadFlags = {
     sha256,
-    output: trialFiles.module,
-    "identity-folder": ownFolders.identity,
+    output: moduleTestFiles.module,
+    "identity-folder": reservedProxyFolders.identity,
     "ads-name": operator.adsName,
     "ads-host": operator.adsHost ?? operator.adsName,
     "ads-port": operator.adsPort,
@@ -60,9 +67,9 @@ export function trialPodSpec({ secretName, sha256, architecture, operator, envoy
     },
     initContainers: [
       {
-        ...container("download", { module: "/module", identity: ownFolders.identity, work: "/tmp" }),
+        ...container("download", { module: "/module", identity: reservedProxyFolders.identity, work: "/tmp" }),
         image: operator.image,
-        args: ["fetch-module", ...Object.entries(download).map(([name, value]) => `--${name}=${value}`)],
+        args: ["fetch-module", ...Object.entries(downloadFlags).map(([name, value]) => `--${name}=${value}`)],
       },
     ],
     containers: [
@@ -76,8 +83,8 @@ export function trialPodSpec({ secretName, sha256, architecture, operator, envoy
     volumes: [
       { name: "module", emptyDir: {} },
       { name: "work", emptyDir: {} },
-      secret("identity", ["ca.crt", "tls.crt", "tls.key"]),
-      secret("config", ["envoy.json"]),
+      secretVolume("identity", ["ca.crt", "tls.crt", "tls.key"]),
+      secretVolume("config", ["envoy.json"]),
     ],
   };
 }

@@ -22,13 +22,13 @@ export function isNamespaceTerminating({ status, body }: ApiResponse): boolean {
  * Kubernetes' Status, or the text of whatever else responded, such as a proxy.
  */
 export function apiFailure({ status, body }: ApiResponse): string {
-  const { reason, message } = describe(body);
+  const { reason, message } = parseStatusBody(body);
   const name = reason ?? STATUS_CODES[status];
   const head = name === undefined ? `${status}` : `${status} ${name}`;
   return message === "" ? head : `${head}: ${message.length > maxLength ? `${message.slice(0, maxLength)}…` : message}`;
 }
 
-function describe(body: unknown): { readonly reason?: string; readonly message: string } {
+function parseStatusBody(body: unknown): { readonly reason?: string; readonly message: string } {
   if (typeof body === "string") return { message: body.trim().replaceAll(/\s+/g, " ").slice(0, 200) };
   if (typeof body !== "object" || body === null) return { message: "" };
   const { reason, message } = body as { readonly reason?: unknown; readonly message?: unknown };

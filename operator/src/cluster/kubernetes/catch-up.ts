@@ -1,5 +1,8 @@
 // Waits until a Kubernetes watch has delivered all that was stored before the call. A watch never says that it is up to
-// date, so we compare a fresh list with what we know, or wait for our own write to a marker (a dummy object).
+// date, so there are three ways to find out:
+// - With few objects, list their metadata, and wait until we know each in that version.
+// - With many, write to a marker (a dummy object of the kind), and wait for the event of that write.
+// - Otherwise, open a second, short watch, whose closing bookmark advances our resourceVersion.
 import { type Clock, sleep, sumOf } from "../../core/lib/index.ts";
 import { apiFailure, isSuccess } from "./api-failure.ts";
 import { type ApiResponse, ApiUnreachableError } from "./api-server.ts";
@@ -57,10 +60,10 @@ export type CatchUp = {
 };
 
 /** Up to this number of objects, one list of all costs no more than a list for each scope, or a write. */
-export const fewObjects = 100;
+export const smallKindMaxObjects = 100;
 const maxScopes = 20;
 /** With more objects we wait for a bookmark, which takes a second or two, but costs the same for any number. */
-const maxCompared = 500;
+const maxComparedObjects = 500;
 /** How long a healthy watch may take to deliver what the list has shown. */
 const watchLagMs = 50;
 /** How long a healthy watch may take to deliver a write to the marker. */
@@ -72,7 +75,7 @@ const markerTimeoutMs = 500;
  */
 const secondWatchSeconds = [3, 5];
 
-type Listed = { readonly kind: "listed"; readonly page: ListPage; readonly version: string };
+type MetadataList = { readonly kind: "listed"; readonly page: ListPage; readonly version: string };
 
 export function createCatchUp(target: CatchUpTarget): CatchUp {
   const { known, position, clock, closed } = target;
@@ -81,7 +84,7 @@ export function createCatchUp(target: CatchUpTarget): CatchUp {
   let isSeparateEtcd = false;
 
   /** Waits until a condition holds, an attempt fails, or the action that `start` begins is over. */
-  function until(isDone: () => boolean, start?: (onEnd: () => void) => () => void): Promise<ReadError | undefined> {
+  function waitUntil(isDone: () => boolean, start?: (onEnd: () => void) => () => void): Promise<ReadError | undefined> {
     if (closed.aborted || isDone()) return Promise.resolve(undefined);
     return new Promise((resolve) => {
       const end = (failure?: ReadError) => {
@@ -110,7 +113,7 @@ export function createCatchUp(target: CatchUpTarget): CatchUp {
   const countIn = (scope: CatchUpScope | undefined) => (scope === undefined ? known.size : keysIn(scope).length);
 
   /** Returns a test for whether each object is known as it is listed, or in a later version. */
-  function compare(
+  function createCaughtUpTest(
     listed: ReadonlyMap<string, string>,
     version: string,
     scope: CatchUpScope | undefined,
@@ -125,16 +128,17 @@ export function createCatchUp(target: CatchUpTarget): CatchUp {
   }
 
   /** Confirms by a write to the marker. Resolves with false if we have to compare lists instead. */
-  async function confirmByMark(): Promise<boolean> {
+  async function confirmByMarkerWrite(): Promise<boolean> {
     const before = position();
-    const mark = before === undefined ? undefined : await target.mark();
-    if (mark === undefined || isOlderVersion(before, mark.version) !== true) return false;
-    const hasArrived = () => position() !== undefined && isOlderVersion(known.get(mark.key), mark.version) === false;
-    await until(hasArrived, (onEnd) => clock.after(markerTimeoutMs, onEnd));
+    const markerWrite = before === undefined ? undefined : await target.mark();
+    if (markerWrite === undefined || isOlderVersion(before, markerWrite.version) !== true) return false;
+    const hasArrived = () =>
+      position() !== undefined && isOlderVersion(known.get(markerWrite.key), markerWrite.version) === false;
+    await waitUntil(hasArrived, (onEnd) => clock.after(markerTimeoutMs, onEnd));
     return hasArrived();
   }
 
-  async function list(scope: CatchUpScope | undefined, limit: number): Promise<Listed | ReadError> {
+  async function listScope(scope: CatchUpScope | undefined, limit: number): Promise<MetadataList | ReadError> {
     const response = await target.listMetadata(scope, limit);
     if (!isSuccess(response)) return { kind: failureKindOf(response), message: apiFailure(response) };
     const listing = createPagedList(createPageSize(), false);
@@ -145,16 +149,16 @@ export function createCatchUp(target: CatchUpTarget): CatchUp {
   }
 
   /** Repeats a list while it is older than what we had seen before. */
-  async function listCurrent(
+  async function listUntilFresh(
     scope: CatchUpScope | undefined,
     limit: number,
     options: CatchUpOptions,
-  ): Promise<Listed | ReadError> {
+  ): Promise<MetadataList | ReadError> {
     const newestSeen = target.newest();
     for (let attempt = 0; ; attempt++) {
-      const listed = await list(scope, limit);
+      const listed = await listScope(scope, limit);
       if (listed.kind !== "listed") return listed;
-      const isBehind = (floor: string | undefined) => isOlderVersion(listed.version, floor);
+      const isBehind = (minVersion: string | undefined) => isOlderVersion(listed.version, minVersion);
       const delayMs = staleListDelaysMs[attempt];
       if (
         delayMs !== undefined &&
@@ -172,48 +176,55 @@ export function createCatchUp(target: CatchUpTarget): CatchUp {
     }
   }
 
-  async function confirm(scope: CatchUpScope | undefined, options: CatchUpOptions): Promise<ReadError | undefined> {
-    const isMany = countIn(scope) > maxCompared;
-    if (isMany && isOlderVersion(position(), options.enough) === false) return undefined;
-    const current = await listCurrent(scope, isMany ? 1 : maxCompared, options);
+  async function confirmByList(
+    scope: CatchUpScope | undefined,
+    options: CatchUpOptions,
+  ): Promise<ReadError | undefined> {
+    const hasTooManyToCompare = countIn(scope) > maxComparedObjects;
+    if (hasTooManyToCompare && isOlderVersion(position(), options.enough) === false) return undefined;
+    const current = await listUntilFresh(scope, hasTooManyToCompare ? 1 : maxComparedObjects, options);
     if (current.kind !== "listed") return current;
     const { page, version } = current;
     target.onListed(version);
-    const hasPassed = () => isOlderVersion(position(), version) === false;
+    const hasReachedListVersion = () => isOlderVersion(position(), version) === false;
     const listed = new Map(page.objects.map((object) => [keyOfRaw(object), object.metadata.resourceVersion]));
     // Comparing objects is stricter than comparing the position: it also fails if etcd was restored and we have not
     // noticed yet.
-    const isDone = page.isLast ? compare(listed, version, scope) : hasPassed;
-    if (page.isLast) await until(isDone, (onEnd) => clock.after(watchLagMs, onEnd));
-    return await waitForWatch(isDone, hasPassed);
+    const isDone = page.isLast ? createCaughtUpTest(listed, version, scope) : hasReachedListVersion;
+    if (page.isLast) await waitUntil(isDone, (onEnd) => clock.after(watchLagMs, onEnd));
+    return await waitForWatch(isDone, hasReachedListVersion);
   }
 
-  async function waitForWatch(isDone: () => boolean, hasPassed: () => boolean): Promise<ReadError | undefined> {
+  async function waitForWatch(
+    isDone: () => boolean,
+    hasReachedListVersion: () => boolean,
+  ): Promise<ReadError | undefined> {
     const isListed = () => isDone() || position() !== undefined;
     for (const seconds of [...secondWatchSeconds, undefined]) {
       if (closed.aborted || isDone()) return undefined;
       if (position() === undefined) target.listAgain();
-      const failure = await until(isListed);
+      const failure = await waitUntil(isListed);
       if (failure !== undefined) return failure;
       // A comparison needs only events, but the position of an idle kind advances only with a bookmark.
-      if (seconds === undefined || (isDone === hasPassed && !target.sendsBookmarks())) break;
-      await until(() => isDone() || hasPassed(), secondWatch(seconds));
+      if (seconds === undefined || (isDone === hasReachedListVersion && !target.sendsBookmarks())) break;
+      await waitUntil(() => isDone() || hasReachedListVersion(), secondWatch(seconds));
     }
     if (closed.aborted || isDone()) return undefined;
     // This list starts after the one that we compare with, so it is at least as new.
     target.listAgain();
-    return await until(isListed);
+    return await waitUntil(isListed);
   }
 
   return {
     run: async (options = {}) => {
       const { scopes } = options;
-      const isWhole = scopes === undefined || known.size <= fewObjects || scopes.length > maxScopes;
-      const parts = isWhole ? [undefined] : scopes;
+      const listsWholeKind = scopes === undefined || known.size <= smallKindMaxObjects || scopes.length > maxScopes;
+      const parts = listsWholeKind ? [undefined] : scopes;
       const compared = sumOf(parts, countIn);
-      if (compared > fewObjects && options.enough === undefined && (await confirmByMark())) return undefined;
+      if (compared > smallKindMaxObjects && options.enough === undefined && (await confirmByMarkerWrite()))
+        return undefined;
       try {
-        const failures = await Promise.all(parts.map((scope) => confirm(scope, options)));
+        const failures = await Promise.all(parts.map((scope) => confirmByList(scope, options)));
         return failures.find((failure) => failure !== undefined);
       } catch (error) {
         if (!(error instanceof ApiUnreachableError)) throw error;

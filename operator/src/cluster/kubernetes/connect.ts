@@ -38,35 +38,39 @@ export type ClusterConnection = {
 export async function connectToCluster(options: ConnectOptions): Promise<ClusterConnection> {
   const { env, logger } = options;
   const folder = options.serviceAccountFolder ?? serviceAccountFolder;
-  const files = namedFiles(options);
+  const files = explicitKubeconfigFiles(options);
   const inCluster = files === undefined && options.context === undefined ? inClusterServer(env, folder) : undefined;
   if (inCluster !== undefined) {
     const credentials = createCredentialSource(() => readServiceAccount(folder));
     const api = createHttpApiServer({ server: inCluster, credentials, logger });
-    return cluster(api, credentials, env["POD_NAMESPACE"] || (await readNamespace(folder)));
+    return toConnection(api, credentials, env["POD_NAMESPACE"] || (await readNamespace(folder)));
   }
-  const kubeconfigs = files ?? defaultFiles(env);
+  const kubeconfigs = files ?? defaultKubeconfigFiles(env);
   // client-node is imported only here, because a pod has no use for it.
   const { readKubeconfig } = await import("./kubeconfig.ts");
   const { server, namespace, access } = await readKubeconfig(kubeconfigs, options.context, env);
   const credentials = createCredentialSource(access);
   const api = createHttpApiServer({ server, credentials, logger });
-  return cluster(api, credentials, env["POD_NAMESPACE"] || namespace);
+  return toConnection(api, credentials, env["POD_NAMESPACE"] || namespace);
 }
 
-const cluster = (api: ApiServer, credentials: CredentialSource, namespace: string | undefined): ClusterConnection => ({
+const toConnection = (
+  api: ApiServer,
+  credentials: CredentialSource,
+  namespace: string | undefined,
+): ClusterConnection => ({
   api,
   credentials,
   ...(namespace !== undefined && { namespace }),
 });
 
-function namedFiles({ kubeconfig, env }: ConnectOptions): readonly string[] | undefined {
+function explicitKubeconfigFiles({ kubeconfig, env }: ConnectOptions): readonly string[] | undefined {
   if (kubeconfig !== undefined) return [kubeconfig];
   const named = (env["KUBECONFIG"] ?? "").split(delimiter).filter((file) => file !== "");
   return named.length === 0 ? undefined : named;
 }
 
-function defaultFiles(env: ConnectOptions["env"]): readonly string[] {
+function defaultKubeconfigFiles(env: ConnectOptions["env"]): readonly string[] {
   const file = join(env["HOME"] || homedir(), ".kube", "config");
   if (existsSync(file)) return [file];
   throw new ClusterError(`no cluster: this is not a pod, KUBECONFIG is not set, and ${file} does not exist`);
@@ -83,7 +87,7 @@ export async function checkApiServer(api: ApiServer): Promise<ApiServerCheck> {
     if (isSuccess(response)) return { kind: "reachable", version: versionOf(response.body) };
     return {
       kind: "refused",
-      message: `the API server at ${api.address} answered ${apiFailure(response)}${hint(response.status)}`,
+      message: `the API server at ${api.address} answered ${apiFailure(response)}${hintForStatus(response.status)}`,
     };
   } catch (error) {
     if (error instanceof ApiUnreachableError) return { kind: "unreachable", message: error.message };
@@ -96,7 +100,7 @@ function versionOf(body: unknown): string {
   return typeof gitVersion === "string" ? gitVersion : "unknown";
 }
 
-function hint(status: number): string {
+function hintForStatus(status: number): string {
   if (status === 401) return " (the token or client certificate is invalid or has expired)";
   if (status === 403) return " (the user or service account lacks the permission to do this)";
   return "";

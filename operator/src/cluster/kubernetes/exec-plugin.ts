@@ -36,26 +36,27 @@ export function createExecPlugin(
     let child: ChildProcess | undefined;
     // We start the plugin ourselves, by replacing a private function of client-node. Its own function would tell the
     // plugin nothing about the cluster, and would hide the plugin's prompts and links for signing in.
-    auth["execFn"] = () => (child = start(exec, env, { interactive, ...(exec.provideClusterInfo && { cluster }) }));
+    auth["execFn"] = () =>
+      (child = spawnPlugin(exec, env, { interactive, ...(exec.provideClusterInfo && { cluster }) }));
     const error: unknown = await auth.applyAuthentication({ name: "user", exec }, request).catch((why: unknown) => why);
     const hasFailed = child !== undefined && child.exitCode !== 0;
-    const fault = hasFailed ? undefined : outputProblem(auth["tokenCache"]["user"], apiVersion);
-    if (!hasFailed && fault === undefined) return;
+    const outputError = hasFailed ? undefined : outputProblem(auth["tokenCache"]["user"], apiVersion);
+    if (!hasFailed && outputError === undefined) return;
     // Clears client-node's cache, so that the next request runs the plugin again.
     auth.setPolicy();
-    if (!hasFailed) throw new Error(`invalid output of the plugin ${command}: ${fault}`);
-    const words = [`the plugin ${command} ${failureOf(child, error)}`, installHint.trim()];
+    if (!hasFailed) throw new Error(`invalid output of the plugin ${command}: ${outputError}`);
+    const words = [`the plugin ${command} ${describePluginFailure(child, error)}`, installHint.trim()];
     throw new Error(words.filter((text) => text !== "").join(": "));
   };
 }
 
-function start(
-  { command = "", args = [], env: own = [], apiVersion }: ExecFields,
+function spawnPlugin(
+  { command = "", args = [], env: pluginEnv = [], apiVersion }: ExecFields,
   env: PluginEnv,
   spec: { interactive: boolean },
 ) {
   const info = JSON.stringify({ apiVersion, kind: "ExecCredential", spec });
-  const variables = Object.fromEntries(own.map(({ name = "", value = "" }) => [name, value]));
+  const variables = Object.fromEntries(pluginEnv.map(({ name = "", value = "" }) => [name, value]));
   const child = spawn(command, args, {
     env: { ...env, ...variables, KUBERNETES_EXEC_INFO: info },
     stdio: [spec.interactive ? "inherit" : "ignore", "pipe", isatty(2) ? "inherit" : "pipe"],
@@ -68,7 +69,7 @@ function start(
 }
 
 /** client-node throws Node's error if the plugin did not start, and otherwise one with the plugin's stderr. */
-function failureOf(child: ChildProcess | undefined, error: unknown): string {
+function describePluginFailure(child: ChildProcess | undefined, error: unknown): string {
   const { code } = fieldsOf(error);
   if (typeof code === "string") return `${code === "ENOENT" ? "was not found" : "failed"} (${code})`;
   const stderr = messageOf(error).trim().slice(0, maxStderrLength);

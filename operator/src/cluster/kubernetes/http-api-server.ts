@@ -20,7 +20,7 @@ const defaultTimeoutMs = 30_000;
 /** How long an idle connection is kept: less than the idle timeouts of load balancers and API servers. */
 const idleMs = 30_000;
 /** How long lines of a stream may be processed before the event loop runs other work. */
-const sliceMs = 4;
+const maxBlockingMs = 4;
 
 /** A pending request. It has no AbortController, whose listeners are costly for small requests. */
 type PendingRequest = {
@@ -50,49 +50,50 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
   const protocol = url.protocol === "http:" ? http : https;
   const { hostname, port } = urlToHttpOptions(url);
   const calls = new Set<PendingRequest>();
-  const beginRequest = createReachability(logger);
+  const beginRequest = createReachabilityLogger(logger);
   let agent: http.Agent | undefined;
   let agentTls: TlsSettings | undefined;
   let isClosed = false;
 
-  function agentFor(access: RequestCredentials): http.Agent {
-    if (access.agent !== undefined) return access.agent;
+  function agentFor(requestCredentials: RequestCredentials): http.Agent {
+    if (requestCredentials.agent !== undefined) return requestCredentials.agent;
     // New TLS settings need a new agent. The old one is not destroyed: it finishes its requests, and its idle
     // connections time out.
-    if (agent === undefined || !deepEqual(agentTls, access.tls)) {
+    if (agent === undefined || !deepEqual(agentTls, requestCredentials.tls)) {
       const options = { keepAlive: true, timeout: idleMs, scheduling: "lifo" as const };
       agent =
         url.protocol === "http:"
           ? new http.Agent(options)
-          : new https.Agent({ ...options, ...withContext(access.tls) });
+          : new https.Agent({ ...options, ...withSecureContext(requestCredentials.tls) });
     }
-    agentTls = access.tls;
+    agentTls = requestCredentials.tls;
     return agent;
   }
 
   /** Runs one request; every failure rejects with `ApiUnreachableError`. */
-  async function run(
+  async function runRequest(
     request: ApiRequest,
-    missing: "no data" | "no complete response",
+    timeoutText: "no data" | "no complete response",
     consume: (response: IncomingMessage, call: PendingRequest) => Promise<ApiResponse>,
   ): Promise<ApiResponse> {
     if (isClosed) throw new ApiUnreachableError(`the connection to ${address} is closed`);
     const { signal, timeoutMs = defaultTimeoutMs } = request;
     const onTimeout = () =>
-      abort(call, toUnreachableError(address, new Error(`${missing} for ${timeoutMs / 1_000} s`)));
+      abort(call, toUnreachableError(address, new Error(`${timeoutText} for ${timeoutMs / 1_000} s`)));
     const onAbort = () => cancel(call, `a request to ${address} was cancelled`);
     const call: PendingRequest = { timer: setTimeout(onTimeout, timeoutMs) };
     if (signal?.aborted) onAbort();
     else signal?.addEventListener("abort", onAbort);
     calls.add(call);
     try {
-      const access = await credentials.current();
-      const response = await send(request, access, call);
+      const requestCredentials = await credentials.current();
+      const response = await send(request, requestCredentials, call);
       if (response.statusCode !== 401) return await consume(response, call);
       // The token may have been rotated meanwhile: try again if there is a newer one.
       const refusal = await readResponse(response, call);
-      const renewed = await credentials.current(access);
-      if (deepEqual(renewed.headers, access.headers) && deepEqual(renewed.tls, access.tls)) return refusal;
+      const renewed = await credentials.current(requestCredentials);
+      if (deepEqual(renewed.headers, requestCredentials.headers) && deepEqual(renewed.tls, requestCredentials.tls))
+        return refusal;
       return await consume(await send(request, renewed, call), call);
     } catch (error) {
       if (error instanceof ConsumerFailure) throw error.cause;
@@ -104,7 +105,11 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
     }
   }
 
-  async function send(request: ApiRequest, access: RequestCredentials, call: PendingRequest): Promise<IncomingMessage> {
+  async function send(
+    request: ApiRequest,
+    requestCredentials: RequestCredentials,
+    call: PendingRequest,
+  ): Promise<IncomingMessage> {
     const body = request.body === undefined ? undefined : JSON.stringify(request.body);
     const attempt = () =>
       new Promise<IncomingMessage>((resolve, reject) => {
@@ -114,7 +119,7 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
           port,
           method: request.method,
           path: `${prefix}${request.path}${formatQuery(request.query)}`,
-          agent: agentFor(access),
+          agent: agentFor(requestCredentials),
           headers: {
             accept: request.accept ?? "application/json",
             "user-agent": "gatewright",
@@ -122,7 +127,7 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
               "content-type": request.contentType ?? "application/json",
               "content-length": Buffer.byteLength(body),
             }),
-            ...access.headers,
+            ...requestCredentials.headers,
           },
         });
         call.sent = sent;
@@ -147,9 +152,9 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
   return {
     address,
     request: (request) =>
-      run(request, "no complete response", (response, call) => readResponse(response, call, request.parse)),
+      runRequest(request, "no complete response", (response, call) => readResponse(response, call, request.parse)),
     stream: (request, onLine, onOpen) =>
-      run(request, "no data", async (response, call) => {
+      runRequest(request, "no data", async (response, call) => {
         if (!isOk(response)) return await readResponse(response, call);
         onOpen?.();
         await readLines(response, call, onLine);
@@ -164,7 +169,7 @@ export function createHttpApiServer({ server, credentials, logger }: HttpApiServ
 }
 
 /** Without a ready secure context, the agent parses the certificates for each connection. */
-const withContext = ({ ca, cert, key, ...others }: TlsSettings): https.AgentOptions => ({
+const withSecureContext = ({ ca, cert, key, ...others }: TlsSettings): https.AgentOptions => ({
   ...others,
   secureContext: createSecureContext({ ca, cert, key }),
 });
@@ -234,7 +239,7 @@ async function readLines(
         throw new ConsumerFailure(messageOf(error), { cause: error });
       }
       busyMs += performance.now() - began;
-      if (busyMs < sliceMs) continue;
+      if (busyMs < maxBlockingMs) continue;
       // During a burst, other work runs while the rest waits in the socket.
       await setImmediate();
       busyMs = 0;
@@ -273,7 +278,7 @@ type ReachabilityProbe = { readonly responded: () => void; readonly failed: (mes
  * Logs once when the server becomes unreachable and once when it is reachable again, whatever the number of requests.
  * Returns a function to call at the start of each request.
  */
-function createReachability(logger: Logger): () => ReachabilityProbe {
+function createReachabilityLogger(logger: Logger): () => ReachabilityProbe {
   let downSince: number | undefined;
   let responses = 0;
   return () => {
@@ -295,7 +300,7 @@ function createReachability(logger: Logger): () => ReachabilityProbe {
   };
 }
 
-const explanations: Readonly<Record<string, string>> = {
+const errorCodeExplanations: Readonly<Record<string, string>> = {
   ECONNREFUSED: "connection refused",
   ECONNRESET: "connection reset",
   EPIPE: "connection reset",
@@ -321,14 +326,14 @@ const explanations: Readonly<Record<string, string>> = {
 function toUnreachableError(address: string, error: unknown): ApiUnreachableError {
   if (error instanceof ApiUnreachableError) return error;
   const code = codeOf(error);
-  const explanation = code === undefined ? undefined : explanations[code];
-  const said = explanation === undefined ? messageOf(error) : `${explanation} (${detail(code, error)})`;
-  return new ApiUnreachableError(`the API server at ${address} cannot be reached: ${said}`, { cause: error });
+  const explanation = code === undefined ? undefined : errorCodeExplanations[code];
+  const causeText = explanation === undefined ? messageOf(error) : `${explanation} (${errorDetail(code, error)})`;
+  return new ApiUnreachableError(`the API server at ${address} cannot be reached: ${causeText}`, { cause: error });
 }
 
 const codeOf = (error: unknown): string | undefined =>
   error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
 
 /** The error's code; for a certificate with other names, Node's message, which lists those names. */
-const detail = (code: string | undefined, error: unknown): string =>
+const errorDetail = (code: string | undefined, error: unknown): string =>
   code === "ERR_TLS_CERT_ALTNAME_INVALID" ? messageOf(error) : (code ?? "");

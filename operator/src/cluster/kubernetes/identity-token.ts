@@ -26,7 +26,7 @@ export function createOidcTokenSource({ name, config = {} }: NonNullable<UserFie
     if (!auth.isAuthProvider(user))
       throw new Error(`the auth-provider ${name} is no longer supported: kubectl uses a plugin (exec) instead`);
     const headers: Record<string, string> = {};
-    await auth.applyAuthentication(user, { headers }, { refresh: (latest: string) => refresh(config, latest) });
+    await auth.applyAuthentication(user, { headers }, { refresh: (latest: string) => refreshIdToken(config, latest) });
     if (headers["Authorization"] === undefined) throw new Error("the id-token has expired, and cannot be refreshed");
     return headers["Authorization"].replace("Bearer ", "");
   };
@@ -36,7 +36,7 @@ export function createOidcTokenSource({ name, config = {} }: NonNullable<UserFie
  * Gets a new ID token from the issuer. We do not use client-node's code for this, because it sends no client secret,
  * and mistakes the lifetime of a token for its time of expiry.
  */
-async function refresh(config: OidcConfig, refreshToken: string) {
+async function refreshIdToken(config: OidcConfig, refreshToken: string) {
   const issuer = config["idp-issuer-url"] ?? "";
   const data = config["idp-certificate-authority-data"];
   const file = config["idp-certificate-authority"];

@@ -8,7 +8,7 @@ export {
   type ConnectOptions,
   connectToCluster,
 } from "./connect.ts";
-export { type CatchUpOptions, fewObjects, type CatchUpScope } from "./catch-up.ts";
+export { type CatchUpOptions, type CatchUpScope, smallKindMaxObjects } from "./catch-up.ts";
 export { ClusterError } from "./cluster-error.ts";
 export {
   createListWatch,
@@ -31,6 +31,6 @@ export { type ServedKind, type ServedKinds } from "./served-kind.ts";
 export { createBackoff, type Backoff, type BackoffOptions } from "../../core/lib/index.ts";
 export { serviceAccountFolder } from "./service-account.ts";
 export { isOlderVersion, newestVersionOf } from "./versions.ts";
-export { stayAlive } from "./stay.ts";
+export { keepProcessAlive } from "./stay.ts";
 export { parseSkippingManagedFields } from "./managed-fields.ts";
 export { retryWhenBusy } from "./retry-when-busy.ts";

@@ -35,32 +35,32 @@ export function createKubeconfigCredentials(
   env: KubeconfigEnv,
 ): () => Promise<RequestCredentials> {
   const server = new URL(cluster.server);
-  const isPlain = server.protocol === "http:";
+  const isPlainHttp = server.protocol === "http:";
   const proxyUrl = cluster.proxyUrl || proxyFor(server, env);
   const authenticate = createAuthentication(user, env);
   let last: RequestCredentials | undefined;
   return async () => {
     const config = new KubeConfig();
     const { caFile, caData, ...rest } = cluster;
-    const current = { ...rest, caData: isPlain ? "" : await readPem(caFile, caData) };
+    const current = { ...rest, caData: isPlainHttp ? "" : await readPem(caFile, caData) };
     // Like kubectl, send no credentials without TLS, and run no plugin. client-node allows HTTP only with `skipTLSVerify`.
-    const staticUser = isPlain ? { name: user.name } : await readStaticUser(user);
+    const staticUser = isPlainHttp ? { name: user.name } : await readStaticUser(user);
     config.loadFromClusterAndUser(
-      { ...current, skipTLSVerify: isPlain || cluster.skipTLSVerify, ...(proxyUrl && { proxyUrl }) },
+      { ...current, skipTLSVerify: isPlainHttp || cluster.skipTLSVerify, ...(proxyUrl && { proxyUrl }) },
       staticUser,
     );
     config.addAuthenticator({
       // A user's own credentials win over those of plugins.
-      isAuthProvider: () => !isPlain && !(staticUser.token || staticUser.username || staticUser.certData),
+      isAuthProvider: () => !isPlainHttp && !(staticUser.token || staticUser.username || staticUser.certData),
       applyAuthentication: (_, request: RequestOptions) => authenticate(request, current),
     });
     const request: RequestOptions = { timeout: idleMs };
     await config.applyToHTTPSOptions(request);
-    const tls = isPlain ? {} : tlsOf(request);
+    const tls = isPlainHttp ? {} : tlsOf(request);
     // Connections through a proxy are kept while the TLS settings stay the same.
     const agent = last !== undefined && deepEqual(last.tls, tls) ? last.agent : request.agent;
     last = {
-      headers: { ...impersonation(user), ...authorizationOf(request) },
+      headers: { ...impersonationHeaders(user), ...authorizationOf(request) },
       tls,
       ...(proxyUrl && agent instanceof Agent && { agent: Object.assign(agent, { keepAlive: true }) }),
     };
@@ -152,17 +152,22 @@ function authorizationOf({ headers = {}, auth }: RequestOptions): RequestCredent
 }
 
 /** The headers for impersonation. We build them ourselves, because client-node sends only the user's name. */
-function impersonation({ as, "as-uid": uid, "as-groups": groups = [], "as-user-extra": extra = {} }: UserFields) {
-  const more = Object.entries(extra).map(
-    ([name, values]) => [`impersonate-extra-${encodeURIComponent(name)}`, values.map(onWire)] as const,
+function impersonationHeaders({
+  as,
+  "as-uid": uid,
+  "as-groups": groups = [],
+  "as-user-extra": extra = {},
+}: UserFields) {
+  const extraHeaders = Object.entries(extra).map(
+    ([name, values]) => [`impersonate-extra-${encodeURIComponent(name)}`, values.map(encodeHeaderValue)] as const,
   );
   return {
-    ...(as && { "impersonate-user": onWire(as) }),
-    ...(uid && { "impersonate-uid": onWire(uid) }),
-    ...(groups.length > 0 && { "impersonate-group": groups.map(onWire) }),
-    ...Object.fromEntries(more),
+    ...(as && { "impersonate-user": encodeHeaderValue(as) }),
+    ...(uid && { "impersonate-uid": encodeHeaderValue(uid) }),
+    ...(groups.length > 0 && { "impersonate-group": groups.map(encodeHeaderValue) }),
+    ...Object.fromEntries(extraHeaders),
   };
 }
 
 /** Encodes a header's value as UTF-8, which API servers read. Node writes one byte for each character. */
-const onWire = (text: string): string => Buffer.from(text).toString("latin1");
+const encodeHeaderValue = (text: string): string => Buffer.from(text).toString("latin1");

@@ -18,14 +18,14 @@ import {
   text as string,
 } from "./shape.ts";
 
-const only =
-  (wanted: string): FieldParser<string> =>
+const exactString =
+  (expected: string): FieldParser<string> =>
   (value, path, folder) => {
-    if (["", wanted].includes(string(value, path, folder))) return wanted;
-    throw new InvalidFieldError(path, `must be ${wanted}`);
+    if (["", expected].includes(string(value, path, folder))) return expected;
+    throw new InvalidFieldError(path, `must be ${expected}`);
   };
 
-const uniquelyNamed =
+const listWithUniqueNames =
   <T extends { readonly name?: string }>(entry: FieldParser<T>): FieldParser<readonly T[]> =>
   (value, path, folder) => {
     const entries = listOf(entry)(value, path, folder);
@@ -37,7 +37,7 @@ const uniquelyNamed =
     return entries;
   };
 
-const cluster = struct({
+const parseCluster = struct({
   server: string,
   "tls-server-name": string,
   "insecure-skip-tls-verify": flag,
@@ -47,7 +47,7 @@ const cluster = struct({
   extensions: listOf(struct({ name: string, extension: (value) => value })),
 });
 
-const exec = struct({
+const parseExec = struct({
   // A command without a slash is searched on the PATH.
   command: (value, ...at) => (string(value, ...at).includes("/") ? filePath : string)(value, ...at),
   args: listOf(string),
@@ -58,7 +58,7 @@ const exec = struct({
   interactiveMode: string,
 });
 
-const user = struct({
+const parseUser = struct({
   "client-certificate": filePath,
   "client-certificate-data": base64,
   "client-key": filePath,
@@ -72,26 +72,26 @@ const user = struct({
   "as-groups": listOf(string),
   "as-user-extra": mapOf(() => listOf(string)),
   "auth-provider": struct({ name: string, config: mapOf(() => string) }),
-  exec,
+  exec: parseExec,
 });
 
 /** https://kubernetes.io/docs/reference/config-api/kubeconfig.v1/ */
-const kubeconfig = struct({
-  kind: only("Config"),
-  apiVersion: only("v1"),
+const parseKubeconfigFields = struct({
+  kind: exactString("Config"),
+  apiVersion: exactString("v1"),
   "current-context": string,
-  contexts: uniquelyNamed(
+  contexts: listWithUniqueNames(
     struct({ name: string, context: struct({ cluster: string, user: string, namespace: string }) }),
   ),
-  clusters: uniquelyNamed(struct({ name: string, cluster })),
-  users: uniquelyNamed(struct({ name: string, user })),
+  clusters: listWithUniqueNames(struct({ name: string, cluster: parseCluster })),
+  users: listWithUniqueNames(struct({ name: string, user: parseUser })),
 });
 
 /** The content of a kubeconfig, with absolute file paths. */
-export type Kubeconfig = ReturnType<typeof kubeconfig>;
-export type ClusterFields = ReturnType<typeof cluster>;
-export type UserFields = ReturnType<typeof user>;
-export type ExecFields = ReturnType<typeof exec>;
+export type Kubeconfig = ReturnType<typeof parseKubeconfigFields>;
+export type ClusterFields = ReturnType<typeof parseCluster>;
+export type UserFields = ReturnType<typeof parseUser>;
+export type ExecFields = ReturnType<typeof parseExec>;
 
 /** Reads a kubeconfig; undefined if the file does not exist. */
 export async function readKubeconfigFile(file: string): Promise<Kubeconfig | undefined> {
@@ -108,16 +108,18 @@ export async function readKubeconfigFile(file: string): Promise<Kubeconfig | und
 /** Parses a kubeconfig as kubectl does. Errors never quote its content, which may be secret. */
 export function parseKubeconfig(bytes: Uint8Array, file: string): Kubeconfig {
   const text = decode(bytes);
-  const refuse = (message: string, line?: number) =>
+  const invalidError = (message: string, line?: number) =>
     new ClusterError(`kubeconfig ${file} is not valid: ${line === undefined ? "" : `line ${line}: `}${message}`);
-  if (typeof text !== "string") throw refuse(text.message, text.line);
+  if (typeof text !== "string") throw invalidError(text.message, text.line);
   const lineAt = (offset: number) => text.slice(0, offset).split("\n").length;
   const read = readYaml(text, { isTraced: true });
-  if (read.kind === "problem") throw refuse(withoutQuotes(read.message), lineAt(read.offset));
+  if (read.kind === "problem") throw invalidError(withoutQuotedContent(read.message), lineAt(read.offset));
   try {
-    return kubeconfig(read.value, [], dirname(resolve(file)));
+    return parseKubeconfigFields(read.value, [], dirname(resolve(file)));
   } catch (error) {
-    throw error instanceof InvalidFieldError ? refuse(error.message, lineAt(offsetOf(read.spot, error.path))) : error;
+    throw error instanceof InvalidFieldError
+      ? invalidError(error.message, lineAt(offsetOf(read.spot, error.path)))
+      : error;
   }
 }
 
@@ -125,7 +127,7 @@ export function parseKubeconfig(bytes: Uint8Array, file: string): Kubeconfig {
  * Cuts a parser's message off where it begins to quote the file. What the parser takes for an alias, tag or key may be
  * a secret that was written without quotation marks.
  */
-const withoutQuotes = (message: string): string => message.replace(/\s*(?:["&]|!<|: ).*$/s, "");
+const withoutQuotedContent = (message: string): string => message.replace(/\s*(?:["&]|!<|: ).*$/s, "");
 
 function offsetOf(root: YamlPosition | undefined, path: InvalidFieldError["path"]): number {
   let spot = root;

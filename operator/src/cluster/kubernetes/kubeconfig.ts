@@ -36,12 +36,12 @@ export async function readKubeconfig(
   };
 }
 
-async function selectContext(files: readonly string[], asked: string | undefined) {
+async function selectContext(files: readonly string[], requestedContext: string | undefined) {
   const all = (await Promise.all(files.map(readKubeconfigFile))).filter((each) => each !== undefined);
   const from = files.join(", ");
   if (all.length === 0)
     throw new ClusterError(`no kubeconfig: ${from} ${files.length === 1 ? "does" : "do"} not exist`);
-  const refuse = (message: string) => new ClusterError(`kubeconfig ${from}${message}`);
+  const kubeconfigError = (message: string) => new ClusterError(`kubeconfig ${from}${message}`);
   // We merge by joining the lists: client-node uses the first entry with a name, so the first file wins. Its own merge
   // function would reject a repeated name.
   const merged = {
@@ -53,34 +53,39 @@ async function selectContext(files: readonly string[], asked: string | undefined
   // As for kubectl, an incomplete entry matters only if it is used.
   config.loadFromString(JSON.stringify(merged), { onInvalidEntry: "filter" });
 
-  const name = asked ?? all.map((each) => each["current-context"]).find(Boolean);
+  const name = requestedContext ?? all.map((each) => each["current-context"]).find(Boolean);
   const context = findContext(config, merged.contexts, name);
-  if (typeof context === "string") throw refuse(context);
+  if (typeof context === "string") throw kubeconfigError(context);
 
   const clusterFields = merged.clusters.find((each) => each.name === context.cluster)?.cluster;
   if (clusterFields !== undefined && !clusterFields.server)
-    throw refuse(`: cluster "${context.cluster}" has no server`);
+    throw kubeconfigError(`: cluster "${context.cluster}" has no server`);
   const found = config.getCluster(context.cluster);
-  if (found === null) throw refuse(`: context "${name}" names a cluster "${context.cluster}", which is missing`);
+  if (found === null)
+    throw kubeconfigError(`: context "${name}" names a cluster "${context.cluster}", which is missing`);
   const cluster = { ...found, server: serverOf(found), extensions: clusterFields?.extensions ?? [] };
   const clusterFault = clusterProblem(cluster);
-  if (clusterFault !== undefined) throw refuse(`: ${clusterFault}`);
+  if (clusterFault !== undefined) throw kubeconfigError(`: ${clusterFault}`);
 
   const account = context.user ? config.getUser(context.user) : { name: "" };
-  if (account === null) throw refuse(`: context "${name}" names a user "${context.user}", which is missing`);
+  if (account === null) throw kubeconfigError(`: context "${name}" names a user "${context.user}", which is missing`);
   const user = { ...account, ...merged.users.find((each) => each.name === account.name)?.user };
   const userFault = userProblem(user);
-  if (userFault !== undefined) throw refuse(`: user "${context.user}" ${userFault}`);
+  if (userFault !== undefined) throw kubeconfigError(`: user "${context.user}" ${userFault}`);
   return { namespace: context.namespace, cluster, user };
 }
 
 /** The context, or why there is none. */
-function findContext(config: KubeConfig, written: Required<Kubeconfig>["contexts"], name = ""): Context | string {
-  const names = new Set(written.map((each) => each.name));
+function findContext(
+  config: KubeConfig,
+  declaredContexts: Required<Kubeconfig>["contexts"],
+  name = "",
+): Context | string {
+  const names = new Set(declaredContexts.map((each) => each.name));
   const known = names.size === 0 ? "it has none" : `it has ${[...names].join(", ")}`;
   if (name === "") return ` has no current context, and none was requested: ${known}`;
   if (!names.has(name)) return ` has no context "${name}": ${known}`;
-  const isComplete = written.find((each) => each.name === name)?.context?.cluster;
+  const isComplete = declaredContexts.find((each) => each.name === name)?.context?.cluster;
   return (isComplete && config.getContextObject(name)) || `: context "${name}" names no cluster`;
 }
 

@@ -7,18 +7,18 @@ import { setImmediate } from "node:timers/promises";
 import { createBackoff, systemClock } from "../../core/lib/index.ts";
 import { apiFailure, isSuccess } from "./api-failure.ts";
 import type { ApiRequest, ApiResponse } from "./api-server.ts";
-import { createCatchUp, fewObjects, type CatchUpScope } from "./catch-up.ts";
+import { type CatchUpScope, createCatchUp, smallKindMaxObjects } from "./catch-up.ts";
 import type { ListWatch, ListWatchOptions, ObjectEvent } from "./list-watch-types.ts";
 import { createPagedList, createPageSize, type PagedList } from "./listing.ts";
 import { createMarkerWriter } from "./marker.ts";
 import { type AttemptOutcome, outcomeOfError, outcomeOfResponse, WatchInterruption } from "./attempt-outcome.ts";
 import { keyOfRaw, type RawObject } from "./raw-object.ts";
-import { createReadFailures, failureKindOf, quietLogger } from "./read-failure.ts";
+import { createReadFailureTracker, failureKindOf, quietLogger } from "./read-failure.ts";
 import { namespacedPath } from "./resource-path.ts";
-import { stayAlive } from "./stay.ts";
+import { keepProcessAlive } from "./stay.ts";
 import { isOlderVersion, newestVersionOf, staleListDelaysMs } from "./versions.ts";
 import { parseWatchEvent, type WatchEvent } from "./watch-event.ts";
-import { bookmarkSeconds, createWatchTimeouts } from "./watch-times.ts";
+import { bookmarkIntervalSeconds, createWatchTimeouts } from "./watch-times.ts";
 
 export type { ListWatch, ListWatchOptions, ListWatchState, ObjectEvent } from "./list-watch-types.ts";
 
@@ -27,10 +27,10 @@ const batchSize = 50;
 const sliceMs = 4;
 const listTimeoutMs = 60_000;
 /** A watch that ends within this time without any event counts as a failure. */
-const shortMs = 5_000;
+const minHealthyWatchMs = 5_000;
 const catchUpTimeoutMs = 10_000;
 /** How long after its timeout a watch may still send events or end. */
-const overtimeMs = 5_000;
+const timeoutSlackMs = 5_000;
 /**
  * After this many failures to get a page, the list starts again: a server may reject the continue token of another
  * server forever.
@@ -40,7 +40,7 @@ const maxPageFailures = 3;
  * The API server returns 429 while it fills its cache, as after each change of a CRD. So this many 429s in a row are
  * not reported as a failure.
  */
-const maxQuietDeferrals = 3;
+const maxQuietThrottles = 3;
 const minDelayMs = 100;
 const maxRetryAfterMs = 60_000;
 
@@ -56,72 +56,74 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   const { parse = JSON.parse } = options;
   const now = clock.now ?? (() => performance.now());
   /** The last reported resourceVersion of each object. */
-  const known = new Map<string, string>();
+  const knownVersions = new Map<string, string>();
   const pageSize = createPageSize();
   const backoff = createBackoff({ firstMs: 200, maxMs: 10_000, random });
   /** The slower backoff for failures that last until somebody fixes them, such as missing permissions. */
   const slowBackoff = createBackoff({ firstMs: 500, maxMs: 30_000, random });
-  const failures = createReadFailures(name, options.isOptional ? quietLogger(logger) : logger, () =>
+  const failures = createReadFailureTracker(name, options.isOptional ? quietLogger(logger) : logger, () =>
     options.onState?.(),
   );
-  const times = createWatchTimeouts(now);
-  const mark = createMarkerWriter(api, options.marker, now);
+  const watchTimeouts = createWatchTimeouts(now);
+  const writeMarker = createMarkerWriter(api, options.marker, now);
   let path = options.path;
   /** The list that is being read. It is kept when a page fails, so that only this page is repeated. */
-  let listing: PagedList | undefined;
+  let pagedList: PagedList | undefined;
   /** The resourceVersion from which to watch; undefined: read the list first. */
-  let position: string | undefined;
+  let watchFromVersion: string | undefined;
   /** The newest resourceVersion of any list or event. A later list must not be older. */
-  let newest: string | undefined;
+  let newestSeenVersion: string | undefined;
   /** Consecutive lists that were older. */
-  let lateLists = 0;
+  let staleListCount = 0;
   /** Whether a second watch can expect a bookmark. Kubernetes promises none. */
   let sendsBookmarks = true;
   /** The position that a second watch has reached. The first watch must not repeat the events up to there. */
-  let ahead: string | undefined;
+  let secondWatchVersion: string | undefined;
   let listedVersion: string | undefined;
   let lastLineMs = Number.NEGATIVE_INFINITY;
   let lastPageMs = Number.NEGATIVE_INFINITY;
   /** Consecutive lists that could not be completed. */
-  let brokenLists = 0;
+  let incompleteListCount = 0;
   let pageFailures = 0;
-  let deferrals = 0;
+  let throttledCount = 0;
   /** Whether this attempt received anything. */
   let sawActivity = false;
   let lists = 0;
   let watches = 0;
-  let lastSign: number | undefined;
+  let lastEventAtMs: number | undefined;
   let attempt = new AbortController();
-  let wake: (() => void) | undefined;
+  let endBackoff: (() => void) | undefined;
   const closing = new AbortController();
   const catchUp = createCatchUp({
-    known,
+    known: knownVersions,
     clock,
     closed: closing.signal,
-    position: () => position,
-    newest: () => newest,
+    position: () => watchFromVersion,
+    newest: () => newestSeenVersion,
     onListed: noteVersion,
     listMetadata,
-    mark: () => mark(path),
+    mark: () => writeMarker(path),
     sendsBookmarks: () => sendsBookmarks,
     openSecondWatch,
-    listAgain: () => (position === undefined ? wake?.() : startOver()),
+    listAgain: () => (watchFromVersion === undefined ? endBackoff?.() : abortAndRelist()),
     onRewind: () => {
-      lateLists = staleListDelaysMs.length;
+      staleListCount = staleListDelaysMs.length;
       invalidateVersions();
-      startOver();
+      abortAndRelist();
       options.onRewind?.();
     },
   });
 
-  async function run(): Promise<void> {
+  async function runListWatchLoop(): Promise<void> {
     while (!closing.signal.aborted) {
       attempt = new AbortController();
       sawActivity = false;
       const { signal } = attempt;
       const started = now();
-      const outcome = await (position === undefined ? list(signal) : watch(position, signal)).catch(outcomeOfError);
-      // `startOver` or `close` ended the attempt.
+      const outcome = await (watchFromVersion === undefined ? list(signal) : watch(watchFromVersion, signal)).catch(
+        outcomeOfError,
+      );
+      // `abortAndRelist` or `close` ended the attempt.
       if (signal.aborted) continue;
       const delayMs = handleOutcome(outcome, now() - started);
       catchUp.notify(outcome.kind === "listed" ? undefined : failures.current());
@@ -130,14 +132,14 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   }
 
   async function list(signal: AbortSignal): Promise<AttemptOutcome> {
-    if (listing === undefined) {
+    if (pagedList === undefined) {
       lists++;
       // If two lists in a row could not be completed, read the next one without pages.
-      listing = createPagedList(pageSize, brokenLists > 1);
+      pagedList = createPagedList(pageSize, incompleteListCount > 1);
     }
-    const { query, read, seen, resourceVersion } = listing;
+    const { query, read, seen, resourceVersion } = pagedList;
     /** What the first page must not be older than. */
-    let floor = resourceVersion() === undefined ? newest : undefined;
+    let minVersion = resourceVersion() === undefined ? newestSeenVersion : undefined;
     const nextPage = () => api.request({ ...requestOf(query(), signal, "List"), parse, timeoutMs: listTimeoutMs });
     for (let response: ApiResponse | undefined = await nextPage(); response !== undefined; ) {
       signal.throwIfAborted();
@@ -147,18 +149,18 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       failures.settled();
       pageFailures = 0;
       lastPageMs = now();
-      if (isOlderVersion(resourceVersion(), floor)) {
+      if (isOlderVersion(resourceVersion(), minVersion)) {
         // Do this even if the next list is new enough: a restored etcd may have passed our version by then.
         invalidateVersions();
-        const waitMs = staleListDelaysMs[lateLists++];
+        const waitMs = staleListDelaysMs[staleListCount++];
         if (waitMs !== undefined) return { kind: "late", delayMs: waitMs };
         logger.info(
           {},
           `${name}: the API server has gone back to an earlier state, as after a restore of etcd; listing again`,
         );
-        newest = undefined;
+        newestSeenVersion = undefined;
       }
-      [floor, lateLists] = [undefined, 0];
+      [minVersion, staleListCount] = [undefined, 0];
       noteVersion(resourceVersion());
       // Request the next page now, so that the server prepares it while we process this one. A failure of that request
       // is thrown only after this page is finished.
@@ -168,9 +170,9 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
       response = await next;
     }
     signal.throwIfAborted();
-    emit([...known.keys()].filter((key) => !seen.has(key)).map((key) => ({ kind: "gone", key })));
+    emit([...knownVersions.keys()].filter((key) => !seen.has(key)).map((key) => ({ kind: "gone", key })));
     signal.throwIfAborted();
-    position = resourceVersion();
+    watchFromVersion = resourceVersion();
     return { kind: "listed" };
   }
 
@@ -187,21 +189,21 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
 
   async function watch(from: string, signal: AbortSignal): Promise<AttemptOutcome> {
     watches++;
-    const seconds = times.nextSeconds(known.size <= fewObjects);
+    const seconds = watchTimeouts.nextSeconds(knownVersions.size <= smallKindMaxObjects);
     let hadBookmark = false;
     const endMs = now() + seconds * 1_000;
     const onLine = (line: string) => {
       if (signal.aborted) return;
-      if (now() > endMs + overtimeMs) throw new WatchInterruption({ kind: "untimely" });
+      if (now() > endMs + timeoutSlackMs) throw new WatchInterruption({ kind: "untimely" });
       lastLineMs = now();
       const event = parseWatchEvent(line, parse);
-      hadBookmark ||= event.kind === "bookmark" && event.resourceVersion !== position;
-      handleEvent(event, ahead);
+      hadBookmark ||= event.kind === "bookmark" && event.resourceVersion !== watchFromVersion;
+      handleEvent(event, secondWatchVersion);
     };
     const response = await api.stream(watchRequest(from, seconds, signal), onLine, failures.settled);
     if (!isSuccess(response)) return outcomeOfResponse(response);
-    if (now() < endMs - 1_000 || now() > endMs + overtimeMs) return { kind: "untimely" };
-    times.ended(hadBookmark);
+    if (now() < endMs - 1_000 || now() > endMs + timeoutSlackMs) return { kind: "untimely" };
+    watchTimeouts.ended(hadBookmark);
     return { kind: "ended" };
   }
 
@@ -213,24 +215,24 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     const listsBefore = lists;
     let hadBookmark = false;
     const onLine = (line: string) => {
-      if (signal.aborted || position === undefined || lists !== listsBefore)
+      if (signal.aborted || watchFromVersion === undefined || lists !== listsBefore)
         throw new WatchInterruption({ kind: "ended" });
       const event = parseWatchEvent(line, parse);
       hadBookmark ||= event.kind === "bookmark";
-      handleEvent(event, position);
-      ahead = position;
+      handleEvent(event, watchFromVersion);
+      secondWatchVersion = watchFromVersion;
     };
-    if (position === undefined) return;
+    if (watchFromVersion === undefined) return;
     const outcome = await api
-      .stream(watchRequest(position, seconds, signal), onLine)
+      .stream(watchRequest(watchFromVersion, seconds, signal), onLine)
       .then(outcomeOfResponse, outcomeOfError);
     if (outcome.kind === "response") sendsBookmarks = hadBookmark;
-    if (outcome.kind === "failed" && !signal.aborted) startOver();
+    if (outcome.kind === "failed" && !signal.aborted) abortAndRelist();
   }
 
   function watchRequest(resourceVersion: string, timeoutSeconds: number, signal: AbortSignal): ApiRequest {
     const query = { watch: true, allowWatchBookmarks: true, resourceVersion, timeoutSeconds };
-    const { silenceMs = Math.min(timeoutSeconds, bookmarkSeconds) * 1_000 + overtimeMs } = options;
+    const { silenceMs = Math.min(timeoutSeconds, bookmarkIntervalSeconds) * 1_000 + timeoutSlackMs } = options;
     return { ...requestOf(query, signal, ""), timeoutMs: silenceMs };
   }
 
@@ -244,52 +246,57 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     });
   }
 
-  /** Processes an event of a watch, unless the other watch has already `reached` that version and delivered it. */
-  function handleEvent(event: WatchEvent, reached: string | undefined): void {
+  /**
+   * Processes an event of a watch, unless the other watch has already delivered it, that is, up to `deliveredVersion`.
+   */
+  function handleEvent(event: WatchEvent, deliveredVersion: string | undefined): void {
     if (event.kind === "unreadable") throw new WatchInterruption(event);
     if (event.kind === "error") throw new WatchInterruption(outcomeOfResponse(event.response));
-    lastSign = Date.now();
+    lastEventAtMs = Date.now();
     sawActivity = true;
     const version = event.kind === "bookmark" ? event.resourceVersion : event.object.metadata.resourceVersion;
     sendsBookmarks ||= event.kind === "bookmark";
-    if (isOlderVersion(reached, version) === false) return;
+    if (isOlderVersion(deliveredVersion, version) === false) return;
     noteVersion(version);
     if (event.kind !== "bookmark")
       emit(event.kind === "present" ? presentEvent(event.object) : goneEvent(keyOfRaw(event.object)), "watch");
     // The consumer may have asked for a new list.
-    if (position !== undefined) position = version;
+    if (watchFromVersion !== undefined) watchFromVersion = version;
     catchUp.notify();
   }
 
   function noteVersion(version: string | undefined): void {
-    newest = newestVersionOf([newest, version]);
+    newestSeenVersion = newestVersionOf([newestSeenVersion, version]);
   }
 
-  /** After a restore of etcd, a resourceVersion may stand for other content, so the next list reports every object. */
+  /**
+   * After a restore of etcd, a resourceVersion may stand for other content, so the known versions are blanked, and the
+   * next list reports every object.
+   */
   function invalidateVersions(): void {
-    for (const key of known.keys()) known.set(key, "");
+    for (const key of knownVersions.keys()) knownVersions.set(key, "");
   }
 
   function presentEvent(object: RawObject): readonly ObjectEvent[] {
     const key = keyOfRaw(object);
-    return known.get(key) === object.metadata.resourceVersion ? [] : [{ kind: "present", key, object }];
+    return knownVersions.get(key) === object.metadata.resourceVersion ? [] : [{ kind: "present", key, object }];
   }
 
-  const goneEvent = (key: string): readonly ObjectEvent[] => (known.has(key) ? [{ kind: "gone", key }] : []);
+  const goneEvent = (key: string): readonly ObjectEvent[] => (knownVersions.has(key) ? [{ kind: "gone", key }] : []);
 
   function emit(events: readonly ObjectEvent[], origin?: "watch"): void {
     if (events.length === 0) return;
-    lastSign = Date.now();
+    lastEventAtMs = Date.now();
     // Record the versions first, because `onEvents` may change the objects.
     for (const event of events) {
-      if (event.kind === "gone") known.delete(event.key);
-      else known.set(event.key, event.object.metadata.resourceVersion);
+      if (event.kind === "gone") knownVersions.delete(event.key);
+      else knownVersions.set(event.key, event.object.metadata.resourceVersion);
     }
     try {
       options.onEvents(events, origin);
     } catch (error) {
       // The callback may have processed part of the events, so everything is reported again, deletions included.
-      for (const { key } of events) known.set(key, "");
+      for (const { key } of events) knownVersions.set(key, "");
       invalidateVersions();
       throw new WatchInterruption({ kind: "failed", error });
     }
@@ -299,25 +306,25 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
   function handleOutcome(outcome: AttemptOutcome, tookMs: number): number {
     // Reset the backoff only after a watch has received something or lasted a while: lists may succeed while watches
     // fail.
-    if (sawActivity || (position !== undefined && tookMs >= shortMs)) {
+    if (sawActivity || (watchFromVersion !== undefined && tookMs >= minHealthyWatchMs)) {
       backoff.reset();
       slowBackoff.reset();
-      deferrals = 0;
+      throttledCount = 0;
     }
-    if (outcome.kind === "untimely" || outcome.kind === "unreachable") recordCutOff(tookMs);
+    if (outcome.kind === "untimely" || outcome.kind === "unreachable") recordDisconnect(tookMs);
     switch (outcome.kind) {
       case "listed":
-        return handleList();
+        return handleListDone();
       case "late":
-        restart();
+        resetForRelist();
         return outcome.delayMs;
       case "ended":
         return delayAfter(tookMs);
       case "untimely":
       case "expired":
         logger.debug({}, `${name}: the watch cannot continue, listing again`);
-        if (position === undefined) brokenLists++;
-        restart();
+        if (watchFromVersion === undefined) incompleteListCount++;
+        resetForRelist();
         return delayAfter(tookMs);
       case "response":
         return handleResponse(outcome.response);
@@ -327,16 +334,16 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
         failures.note(outcome.kind === "unreadable" ? "refused" : "unreachable", outcome.message);
         return backoff.next();
       case "failed":
-        restart();
+        resetForRelist();
         logger.error({ err: outcome.error }, `${name}: failed to process objects; this is a bug; listing again`);
         failures.note("failed", String(outcome.error));
         return slowBackoff.next();
     }
   }
 
-  function recordCutOff(ageMs: number): void {
-    if (position === undefined) return times.excuse();
-    const limitMs = times.cut(ageMs, Math.min(ageMs, now() - lastLineMs));
+  function recordDisconnect(ageMs: number): void {
+    if (watchFromVersion === undefined) return watchTimeouts.excuse();
+    const limitMs = watchTimeouts.cut(ageMs, Math.min(ageMs, now() - lastLineMs));
     if (limitMs !== undefined)
       logger.info({}, `${name}: watches break after ${Math.round(limitMs / 1_000)} s, so their timeout is now shorter`);
   }
@@ -346,51 +353,51 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
    * attempt, whatever the response was.
    */
   function delayAfter(tookMs: number): number {
-    if (tookMs >= shortMs) return 0;
+    if (tookMs >= minHealthyWatchMs) return 0;
     return sawActivity ? minDelayMs : backoff.next();
   }
 
-  function handleList(): number {
-    listing = undefined;
-    brokenLists = 0;
+  function handleListDone(): number {
+    pagedList = undefined;
+    incompleteListCount = 0;
     const isFirst = listedVersion === undefined;
-    listedVersion = position;
+    listedVersion = watchFromVersion;
     if (isFirst) options.onState?.();
     return 0;
   }
 
   function handleResponse(response: ApiResponse): number {
     const { status, retryAfterMs = 0 } = response;
-    const isDeferred = status === 429 && ++deferrals <= maxQuietDeferrals;
-    if (isDeferred) logger.debug({}, `${name}: ${apiFailure(response)}`);
+    const isThrottled = status === 429 && ++throttledCount <= maxQuietThrottles;
+    if (isThrottled) logger.debug({}, `${name}: ${apiFailure(response)}`);
     else failures.note(failureKindOf(response), apiFailure(response));
     // A missing kind is listed anew, because it may return with other objects, and a watch would miss the deletions.
-    if (status === 404) restart();
-    else if (!isDeferred || position === undefined) countFailure();
+    if (status === 404) resetForRelist();
+    else if (!isThrottled || watchFromVersion === undefined) countFailure();
     const delayMs = status >= 401 && status <= 404 ? slowBackoff.next() : backoff.next();
     return Math.max(delayMs, Math.min(retryAfterMs, maxRetryAfterMs));
   }
 
   /** A failed watch needs a new list. So do too many failures of a page after the first, or of a list without pages. */
   function countFailure(): void {
-    if (position !== undefined) return restart();
-    if (listing === undefined || (!listing.isWhole && listing.resourceVersion() === undefined)) return;
+    if (watchFromVersion !== undefined) return resetForRelist();
+    if (pagedList === undefined || (!pagedList.isWhole && pagedList.resourceVersion() === undefined)) return;
     if (++pageFailures < maxPageFailures) return;
     logger.debug({}, `${name}: the list's continue token has expired, listing again`);
     // If reading without pages fails, try pages again.
-    brokenLists = listing.isWhole ? 0 : brokenLists + 1;
-    restart();
+    incompleteListCount = pagedList.isWhole ? 0 : incompleteListCount + 1;
+    resetForRelist();
   }
 
-  function restart(): void {
-    [listing, position, ahead] = [undefined, undefined, undefined];
+  function resetForRelist(): void {
+    [pagedList, watchFromVersion, secondWatchVersion] = [undefined, undefined, undefined];
     pageFailures = 0;
   }
 
-  function startOver(): void {
-    restart();
+  function abortAndRelist(): void {
+    resetForRelist();
     attempt.abort();
-    wake?.();
+    endBackoff?.();
   }
 
   function requestOf(
@@ -408,47 +415,50 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     return new Promise((resolve) => {
       const end = () => {
         cancel();
-        wake = undefined;
+        endBackoff = undefined;
         resolve();
       };
       const cancel = clock.after(ms, end);
-      wake = end;
+      endBackoff = end;
     });
   }
 
-  const release = stayAlive();
-  void run();
+  const releaseKeepAlive = keepProcessAlive();
+  void runListWatchLoop();
   return {
     state: () => {
       const trouble = failures.current();
       return {
         isListed: listedVersion !== undefined,
-        ...(listedVersion !== undefined && { listedVersion, ...(position === undefined && { isListingAgain: true }) }),
+        ...(listedVersion !== undefined && {
+          listedVersion,
+          ...(watchFromVersion === undefined && { isListingAgain: true }),
+        }),
         // While we cannot list, we would not notice a restore of etcd, so we report no version.
-        newestVersion: trouble?.kind === "forbidden" || trouble?.kind === "missing" ? undefined : newest,
-        objects: known.size,
+        newestVersion: trouble?.kind === "forbidden" || trouble?.kind === "missing" ? undefined : newestSeenVersion,
+        objects: knownVersions.size,
         lists,
         watches,
-        ...(lastSign !== undefined && { lastSign }),
+        ...(lastEventAtMs !== undefined && { lastSign: lastEventAtMs }),
         ...(trouble !== undefined && { trouble }),
       };
     },
-    keys: () => known.keys(),
-    doubt: (key) => void known.set(key, ""),
+    keys: () => knownVersions.keys(),
+    doubt: (key) => void knownVersions.set(key, ""),
     moveTo: (to) => {
       if (to === path) return;
       path = to;
-      startOver();
+      abortAndRelist();
     },
     catchUp: catchUp.run,
-    refresh: (withinMs) => (now() - lastPageMs < withinMs ? wake?.() : startOver()),
-    retry: () => wake?.(),
+    refresh: (withinMs) => (now() - lastPageMs < withinMs ? endBackoff?.() : abortAndRelist()),
+    retry: () => endBackoff?.(),
     close: () => {
-      release();
+      releaseKeepAlive();
       closing.abort();
       catchUp.notify();
       attempt.abort();
-      wake?.();
+      endBackoff?.();
     },
   };
 }

@@ -4,24 +4,25 @@ import type { ApiRequest, ApiResponse } from "./api-server.ts";
 import { isRawObject, keyOfRaw, type RawObject, resourceVersionOf } from "./raw-object.ts";
 
 /** The size that a page should have. Parsing it blocks the event loop for a few milliseconds. */
-const pageBytes = 500_000;
-const maxPage = 500;
-const minPage = 10;
+const targetPageBytes = 500_000;
+const maxPageSize = 500;
+const minPageSize = 10;
 /**
  * The number of objects on the first page. It is small, since their size is not known yet: a ConfigMap can have a
  * megabyte.
  */
-const firstPage = 50;
+const firstPageSize = 50;
 
 /** Adapts the number of objects on a page to their size. */
 export type PageSize = { readonly limit: () => number; readonly note: (bytes: number, objects: number) => void };
 
 export function createPageSize(): PageSize {
-  let limit = firstPage;
+  let limit = firstPageSize;
   return {
     limit: () => limit,
     note: (bytes, objects) => {
-      if (objects > 0) limit = Math.max(minPage, Math.min(maxPage, Math.floor((pageBytes * objects) / bytes)));
+      if (objects > 0)
+        limit = Math.max(minPageSize, Math.min(maxPageSize, Math.floor((targetPageBytes * objects) / bytes)));
     },
   };
 }
@@ -41,15 +42,15 @@ export type PagedList = {
 export type ListPage = { readonly objects: readonly RawObject[]; readonly isLast: boolean };
 
 /**
- * Tracks one list of a kind through its pages. With `whole`, it reads everything at once, since a continue token can
- * expire.
+ * Tracks one list of a kind through its pages. With `isUnpaged`, it reads everything at once, since a continue token
+ * can expire.
  */
-export function createPagedList(pageSize: PageSize, whole: boolean): PagedList {
+export function createPagedList(pageSize: PageSize, isUnpaged: boolean): PagedList {
   const seen = new Set<string>();
   let resourceVersion: string | undefined;
   let continueToken: string | undefined;
   return {
-    query: () => (whole ? {} : { limit: pageSize.limit(), continue: continueToken }),
+    query: () => (isUnpaged ? {} : { limit: pageSize.limit(), continue: continueToken }),
     read: ({ body, bytes = 0 }) => {
       const version = resourceVersionOf(body);
       if (version === undefined || !isFields(body)) return undefined;
@@ -65,7 +66,7 @@ export function createPagedList(pageSize: PageSize, whole: boolean): PagedList {
     },
     seen,
     resourceVersion: () => resourceVersion,
-    isWhole: whole,
+    isWhole: isUnpaged,
   };
 }
 

@@ -1,25 +1,25 @@
 import { isFields } from "../../core/lib/index.ts";
 
 /**
- * Matches `managedFields` in JSON text. It cannot match inside a string, where quotes are escaped. The entries contain
- * no lists, so the first `]` ends the field.
+ * Matches `managedFieldsPattern` in JSON text. It cannot match inside a string, where quotes are escaped. The entries
+ * contain no lists, so the first `]` ends the field.
  */
-const managedFields = /"managedFields":\[\{[^[\]]*\}\]/g;
+const managedFieldsPattern = /"managedFields":\[\{[^[\]]*\}\]/g;
 
 /**
- * Parses an object, a list or a watch event for a reader that ignores `metadata.managedFields`: they are often half of
- * the text, and are read as empty where they can be skipped.
+ * Parses an object, a list or a watch event for a reader that ignores `metadata.managedFieldsPattern`: they are often
+ * half of the text, and are read as empty where they can be skipped.
  */
 export function parseSkippingManagedFields(text: string): unknown {
   let skipped = 0;
-  const shorter = text.replace(managedFields, () => {
+  const strippedText = text.replace(managedFieldsPattern, () => {
     skipped++;
     return '"managedFields":[]';
   });
   try {
-    const parsed: unknown = JSON.parse(shorter);
-    // Each cut must have emptied an object's `metadata.managedFields`. Otherwise we have also cut a field of that name
-    // elsewhere, such as in a spec, and must parse the original text.
+    const parsed: unknown = JSON.parse(strippedText);
+    // Each cut must have emptied an object's `metadata.managedFieldsPattern`. Otherwise we have also cut a field of
+    // that name elsewhere, such as in a spec, and must parse the original text.
     if (skipped === 0 || objectsIn(parsed).filter(wasSkipped).length === skipped) return parsed;
   } catch {
     // A bracket in a string has ended a match too early, so parse the original text.
@@ -33,7 +33,8 @@ function objectsIn(parsed: unknown): readonly unknown[] {
 }
 
 /**
- * Whether an object's `managedFields` were skipped. An empty list shows that, because the API server never sends one.
+ * Whether an object's `managedFieldsPattern` were skipped. An empty list shows that, because the API server never sends
+ * one.
  */
 function wasSkipped(object: unknown): boolean {
   const list = isFields(object) && isFields(object["metadata"]) && object["metadata"]["managedFields"];

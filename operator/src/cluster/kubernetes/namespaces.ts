@@ -72,21 +72,21 @@ type NamespaceState = { phase: "listing" | "forbidden" | "watched"; cancelGrace?
 export function createSelectedNamespaces(options: SelectedNamespacesOptions): WatchedNamespaces {
   const { api, logger, own: ownNamespace, names, label, clock = systemClock } = options;
   const kinds = new Set<KindWatches>();
-  const members = new Map<string, NamespaceState>();
-  const lingering = new Map<string, () => void>();
+  const namespaceStates = new Map<string, NamespaceState>();
+  const lingerTimers = new Map<string, () => void>();
   const listeners = new Set<(namespace: string) => void>();
-  const has = (namespace: string) => members.get(namespace)?.phase === "watched";
+  const has = (namespace: string) => namespaceStates.get(namespace)?.phase === "watched";
 
   const isChosen = (name: string, { metadata }: RawObject): boolean =>
     name === ownNamespace ||
     names.includes(name) ||
     (label !== undefined && fieldOf(fieldOf(metadata, "labels"), label.name) === label.value);
 
-  function join(namespace: string): void {
-    if (members.has(namespace)) return;
-    members.set(namespace, { phase: "listing" });
-    lingering.get(namespace)?.();
-    lingering.delete(namespace);
+  function addNamespace(namespace: string): void {
+    if (namespaceStates.has(namespace)) return;
+    namespaceStates.set(namespace, { phase: "listing" });
+    lingerTimers.get(namespace)?.();
+    lingerTimers.delete(namespace);
     for (const kind of kinds) startWatch(kind, namespace);
   }
 
@@ -118,20 +118,21 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
 
   /** Decides whether a namespace counts as watched, after the state of one of its watches has changed. */
   function updatePhase(namespace: string, changed: ListWatch): void {
-    const member = members.get(namespace);
+    const member = namespaceStates.get(namespace);
     if (member === undefined || member.phase === "watched") return;
-    const unread = [...kinds].flatMap(({ watches, options: { isDispensable = false } }) => {
+    const unlistedWatches = [...kinds].flatMap(({ watches, options: { isDispensable = false } }) => {
       const watch = watches.get(namespace);
       return watch === undefined || isInitialListDone(watch.state(), isDispensable) ? [] : [watch];
     });
-    if (unread.length === 0) {
+    if (unlistedWatches.length === 0) {
       member.cancelGrace?.();
       logger.info({ namespace }, "watching a namespace");
       return setPhase(namespace, member, "watched");
     }
     // One kind could be listed. A RoleBinding grants the rights for all kinds at once, so the others retry now.
-    if (changed.state().isListed) for (const watch of unread) watch.retry();
-    const failure = () => unread.map((watch) => watch.state().trouble).find((each) => each?.kind === "forbidden");
+    if (changed.state().isListed) for (const watch of unlistedWatches) watch.retry();
+    const failure = () =>
+      unlistedWatches.map((watch) => watch.state().trouble).find((each) => each?.kind === "forbidden");
     if (namespace === ownNamespace || failure() === undefined) return;
     member.cancelGrace ??= clock.after(forbiddenGraceMs, () => {
       logger.warn(
@@ -148,16 +149,16 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
     for (const kind of kinds) notifyState(kind);
   }
 
-  function leave(namespace: string): void {
+  function removeNamespace(namespace: string): void {
     const wasWatched = has(namespace);
-    members.get(namespace)?.cancelGrace?.();
-    if (!members.delete(namespace)) return;
+    namespaceStates.get(namespace)?.cancelGrace?.();
+    if (!namespaceStates.delete(namespace)) return;
     for (const kind of kinds) if (!kind.options.lingers) stopWatch(kind, namespace);
     const cancel = clock.after(lingerMs, () => {
-      lingering.delete(namespace);
+      lingerTimers.delete(namespace);
       for (const kind of kinds) stopWatch(kind, namespace);
     });
-    lingering.set(namespace, cancel);
+    lingerTimers.set(namespace, cancel);
     if (!wasWatched) return;
     logger.info({ namespace }, "no longer watching a namespace");
     for (const listener of listeners) listener(namespace);
@@ -171,16 +172,18 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
   }
 
   function stateOf(kind: KindWatches): ListWatchState {
-    const chosen = namespaceWatch.state();
-    const counted = [...members].filter(([, { phase }]) => phase !== "forbidden");
-    const states = counted.flatMap(([namespace]) => kind.watches.get(namespace)?.state() ?? []);
+    const namespaceListState = namespaceWatch.state();
+    const readableNamespaces = [...namespaceStates].filter(([, { phase }]) => phase !== "forbidden");
+    const states = readableNamespaces.flatMap(([namespace]) => kind.watches.get(namespace)?.state() ?? []);
     kind.isListed ||=
-      chosen.isListed && counted.every(([namespace]) => has(namespace)) && states.every(({ isListed }) => isListed);
-    const trouble = chosen.trouble ?? states.find((state) => state.trouble !== undefined)?.trouble;
+      namespaceListState.isListed &&
+      readableNamespaces.every(([namespace]) => has(namespace)) &&
+      states.every(({ isListed }) => isListed);
+    const trouble = namespaceListState.trouble ?? states.find((state) => state.trouble !== undefined)?.trouble;
     const sum = (field: "objects" | "lists" | "watches") => states.reduce((all, state) => all + state[field], 0);
     return {
       isListed: kind.isListed,
-      ...([chosen, ...states].some((state) => state.isListingAgain) && { isListingAgain: true }),
+      ...([namespaceListState, ...states].some((state) => state.isListingAgain) && { isListingAgain: true }),
       newestVersion: newestVersionOf(states.map(({ newestVersion }) => newestVersion)),
       objects: sum("objects"),
       lists: sum("lists"),
@@ -190,11 +193,14 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
   }
 
   /** A namespace that has revoked our permissions must not hold up the others. We cannot read its routes either. */
-  async function catchUp({ watches }: KindWatches, wanted: CatchUpOptions = {}): Promise<ReadError | undefined> {
+  async function catchUp(
+    { watches }: KindWatches,
+    catchUpOptions: CatchUpOptions = {},
+  ): Promise<ReadError | undefined> {
     const failures = [...watches].map(async ([namespace, watch]) => {
-      const within = wanted.scopes?.filter((scope) => scope.namespace === namespace);
-      if (!has(namespace) || within?.length === 0) return undefined;
-      const failure = await watch.catchUp({ ...wanted, scopes: within });
+      const namespaceScopes = catchUpOptions.scopes?.filter((scope) => scope.namespace === namespace);
+      if (!has(namespace) || namespaceScopes?.length === 0) return undefined;
+      const failure = await watch.catchUp({ ...catchUpOptions, scopes: namespaceScopes });
       return failure?.kind === "forbidden" && namespace !== ownNamespace ? undefined : failure;
     });
     return (await Promise.all(failures)).find((failure) => failure !== undefined);
@@ -202,9 +208,9 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
 
   function notifyState(kind: KindWatches): void {
     const { isListed, trouble } = stateOf(kind);
-    const now = `${isListed} ${trouble?.kind}`;
-    if (now === kind.lastReported) return;
-    kind.lastReported = now;
+    const stateKey = `${isListed} ${trouble?.kind}`;
+    if (stateKey === kind.lastReported) return;
+    kind.lastReported = stateKey;
     kind.options.onState?.();
   }
 
@@ -217,8 +223,8 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
     metadataOnly: true,
     onEvents: (events) => {
       for (const event of events)
-        if (event.kind === "present" && isChosen(event.key, event.object)) join(event.key);
-        else leave(event.key);
+        if (event.kind === "present" && isChosen(event.key, event.object)) addNamespace(event.key);
+        else removeNamespace(event.key);
       for (const kind of kinds) notifyState(kind);
     },
     onState: () => {
@@ -228,11 +234,11 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
 
   return {
     has,
-    list: () => [...members.keys()].filter(has).toSorted(),
-    watch: (given) => {
-      const kind: KindWatches = { options: given, watches: new Map(), isListed: false, lastReported: "" };
+    list: () => [...namespaceStates.keys()].filter(has).toSorted(),
+    watch: (watchOptions) => {
+      const kind: KindWatches = { options: watchOptions, watches: new Map(), isListed: false, lastReported: "" };
       kinds.add(kind);
-      for (const namespace of members.keys()) startWatch(kind, namespace);
+      for (const namespace of namespaceStates.keys()) startWatch(kind, namespace);
       return {
         state: () => stateOf(kind),
         keys: () => kind.watches.values().flatMap((watch) => [...watch.keys()]),
@@ -244,7 +250,7 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
         retry: () => {
           for (const watch of kind.watches.values()) watch.retry();
         },
-        catchUp: (wanted) => catchUp(kind, wanted),
+        catchUp: (catchUpOptions) => catchUp(kind, catchUpOptions),
         refresh: (withinMs) => {
           for (const watch of [namespaceWatch, ...kind.watches.values()]) watch.refresh(withinMs);
         },
@@ -257,8 +263,8 @@ export function createSelectedNamespaces(options: SelectedNamespacesOptions): Wa
     onChange: (listener) => void listeners.add(listener),
     close: () => {
       namespaceWatch.close();
-      for (const { cancelGrace } of members.values()) cancelGrace?.();
-      for (const cancel of lingering.values()) cancel();
+      for (const { cancelGrace } of namespaceStates.values()) cancelGrace?.();
+      for (const cancel of lingerTimers.values()) cancel();
     },
   };
 }

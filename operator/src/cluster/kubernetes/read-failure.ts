@@ -27,7 +27,7 @@ export const quietLogger = (logger: Logger): Logger => ({
   warn: (fields, message) => logger.debug(fields, message),
 });
 
-export type ReadFailures = {
+export type ReadFailureTracker = {
   readonly current: () => ReadFailure | undefined;
   readonly note: (kind: ReadFailure["kind"], message: string) => void;
   /** Call it when reading works again. */
@@ -37,7 +37,7 @@ export type ReadFailures = {
 const consequence = "the last known objects stay in effect; retrying";
 
 /** Logs a failure once when it begins and once when it is over. */
-export function createReadFailures(name: string, logger: Logger, onChange: () => void): ReadFailures {
+export function createReadFailureTracker(name: string, logger: Logger, onChange: () => void): ReadFailureTracker {
   let current: ReadFailure | undefined;
   return {
     current: () => current,

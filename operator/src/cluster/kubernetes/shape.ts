@@ -50,29 +50,29 @@ export const listOf =
     return value.map((each, index) => item(each, [...path, index], folder));
   };
 
-/** A mapping, with the fields for which `shapeOf` has a shape. */
+/** Returns a parser for a mapping. It keeps the fields for which `parserFor` returns a parser. */
 export const mapOf =
-  <T>(shapeOf: (name: string) => FieldParser<T> | undefined): FieldParser<Readonly<Record<string, T>>> =>
+  <T>(parserFor: (name: string) => FieldParser<T> | undefined): FieldParser<Readonly<Record<string, T>>> =>
   (value, path, folder) => {
-    const given = value ?? {};
-    if (!isFields(given)) throw wrongType(path, "a mapping", value);
+    const mapping = value ?? {};
+    if (!isFields(mapping)) throw wrongType(path, "a mapping", value);
     return Object.fromEntries(
-      Object.entries(given).flatMap(([name, each]) => {
-        const shape = shapeOf(name);
-        return shape === undefined || each === null ? [] : [[name, shape(each, [...path, name], folder)]];
+      Object.entries(mapping).flatMap(([name, each]) => {
+        const parser = parserFor(name);
+        return parser === undefined || each === null ? [] : [[name, parser(each, [...path, name], folder)]];
       }),
     );
   };
 
 export const struct = <T>(fields: { readonly [Name in keyof T]: FieldParser<T[Name]> }) => {
-  const shapes = new Map<string, FieldParser<unknown>>(Object.entries(fields));
+  const parsers = new Map<string, FieldParser<unknown>>(Object.entries(fields));
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- each field has passed its shape
-  return mapOf((name) => shapes.get(name)) as FieldParser<Readonly<Partial<T>>>;
+  return mapOf((name) => parsers.get(name)) as FieldParser<Readonly<Partial<T>>>;
 };
 
-function wrongType(path: FieldPath, wanted: string, value: unknown): InvalidFieldError {
+function wrongType(path: FieldPath, expected: string, value: unknown): InvalidFieldError {
   const type = Array.isArray(value) ? "list" : typeof value === "object" ? "mapping" : typeof value;
   const found = type === "string" ? "text" : `a ${type}`;
-  const hint = wanted === "text" && typeof value !== "object" ? ": write it in quotes" : "";
-  return new InvalidFieldError(path, `must be ${wanted}, not ${found}${hint}`);
+  const hint = expected === "text" && typeof value !== "object" ? ": write it in quotes" : "";
+  return new InvalidFieldError(path, `must be ${expected}, not ${found}${hint}`);
 }

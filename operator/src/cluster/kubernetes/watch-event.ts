@@ -18,21 +18,24 @@ export function parseWatchEvent(line: string, parse: (text: string) => unknown =
   switch (type) {
     case "ADDED":
     case "MODIFIED":
-      return isRawObject(object) ? { kind: "present", object } : unnamed;
+      return isRawObject(object) ? { kind: "present", object } : missingMetadataEvent;
     case "DELETED":
-      return isRawObject(object) ? { kind: "gone", object } : unnamed;
+      return isRawObject(object) ? { kind: "gone", object } : missingMetadataEvent;
     case "BOOKMARK": {
       const resourceVersion = resourceVersionOf(object);
-      return resourceVersion === undefined ? unnamed : { kind: "bookmark", resourceVersion };
+      return resourceVersion === undefined ? missingMetadataEvent : { kind: "bookmark", resourceVersion };
     }
     case "ERROR":
-      return { kind: "error", response: responseOf(object) };
+      return { kind: "error", response: statusToResponse(object) };
     default:
       return { kind: "unreadable", message: `a line of the watch has the unknown type ${JSON.stringify(type)}` };
   }
 }
 
-const unnamed: WatchEvent = { kind: "unreadable", message: "an object of the watch has no name or no resourceVersion" };
+const missingMetadataEvent: WatchEvent = {
+  kind: "unreadable",
+  message: "an object of the watch has no name or no resourceVersion",
+};
 
 function tryParse(text: string, parse: (text: string) => unknown): unknown {
   try {
@@ -42,7 +45,7 @@ function tryParse(text: string, parse: (text: string) => unknown): unknown {
   }
 }
 
-function responseOf(status: unknown): ApiResponse {
+function statusToResponse(status: unknown): ApiResponse {
   const fields = isFields(status) ? status : {};
   const code = typeof fields["code"] === "number" ? fields["code"] : 500;
   const details = isFields(fields["details"]) ? fields["details"] : {};

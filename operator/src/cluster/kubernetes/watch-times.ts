@@ -11,8 +11,8 @@ export type WatchTimeouts = {
   /** Call it when a watch has ended at its timeout, and say whether a bookmark has advanced it. */
   readonly ended: (hadBookmark: boolean) => void;
   /**
-   * Call it when a watch has been cut off. Returns how long it was allowed to last, if the previous one was cut off
-   * after the same time.
+   * Call it when a watch has been cut off, with its age and the time since its last line. If the previous one was cut
+   * off after the same time, that is a proxy's timeout, which is returned.
    */
   readonly cut: (ageMs: number, idleMs: number) => number | undefined;
   /** Call it when the API server is unavailable, which explains why the last watch was cut off. */
@@ -20,15 +20,15 @@ export type WatchTimeouts = {
 };
 
 /** Many configurations of HAProxy close a connection that is idle for 50 s. */
-export const shortSeconds = 48;
-export const longSeconds = 240;
+export const shortWatchSeconds = 48;
+export const longWatchSeconds = 240;
 /** How often the API server sends a bookmark, if it does. */
-export const bookmarkSeconds = 60;
+export const bookmarkIntervalSeconds = 60;
 /** This many watches in a row must have received a bookmark. */
-export const bookmarksNeeded = 2;
+export const bookmarksForLongWatch = 2;
 /** A watch that is cut off sooner than this was hit by an accident, and not by a proxy's timeout. */
-const minLimitMs = 7_000;
-const sameLimitMs = 1_000;
+const minProxyTimeoutMs = 7_000;
+const sameTimeoutToleranceMs = 1_000;
 /**
  * How long we remember that a watch was cut off. After that, a longer watch may be cut off again, which costs a list.
  */
@@ -36,26 +36,26 @@ const rememberMs = { once: 10 * 60_000, repeated: 24 * 3_600_000 };
 
 /** After a proxy has cut a watch off, later ones end before it could do so again. */
 export function createWatchTimeouts(now: () => number): WatchTimeouts {
-  let last: { readonly limitMs: number; readonly untilMs: number; readonly isRepeated: boolean } | undefined;
-  let withBookmarks = 0;
+  let lastCutOff: { readonly limitMs: number; readonly untilMs: number; readonly isRepeated: boolean } | undefined;
+  let consecutiveBookmarkedWatches = 0;
   return {
     nextSeconds: (isSmall) => {
-      if (last !== undefined && now() < last.untilMs)
-        return Math.min(shortSeconds, Math.floor((0.75 * last.limitMs) / 1_000));
-      return isSmall && withBookmarks >= bookmarksNeeded ? longSeconds : shortSeconds;
+      if (lastCutOff !== undefined && now() < lastCutOff.untilMs)
+        return Math.min(shortWatchSeconds, Math.floor((0.75 * lastCutOff.limitMs) / 1_000));
+      return isSmall && consecutiveBookmarkedWatches >= bookmarksForLongWatch ? longWatchSeconds : shortWatchSeconds;
     },
-    ended: (hadBookmark) => void (withBookmarks = hadBookmark ? withBookmarks + 1 : 0),
+    ended: (hadBookmark) => void (consecutiveBookmarkedWatches = hadBookmark ? consecutiveBookmarkedWatches + 1 : 0),
     cut: (ageMs, idleMs) => {
-      withBookmarks = 0;
+      consecutiveBookmarkedWatches = 0;
       // A proxy limits how long a connection is idle, or how long a response takes.
-      const limitMs = idleMs >= minLimitMs ? idleMs : ageMs;
-      if (limitMs < minLimitMs) return undefined;
-      const isRepeated = last !== undefined && Math.abs(last.limitMs - limitMs) < sameLimitMs;
-      last = { limitMs, untilMs: now() + (isRepeated ? rememberMs.repeated : rememberMs.once), isRepeated };
+      const limitMs = idleMs >= minProxyTimeoutMs ? idleMs : ageMs;
+      if (limitMs < minProxyTimeoutMs) return undefined;
+      const isRepeated = lastCutOff !== undefined && Math.abs(lastCutOff.limitMs - limitMs) < sameTimeoutToleranceMs;
+      lastCutOff = { limitMs, untilMs: now() + (isRepeated ? rememberMs.repeated : rememberMs.once), isRepeated };
       return isRepeated ? limitMs : undefined;
     },
     excuse: () => {
-      if (!last?.isRepeated) last = undefined;
+      if (!lastCutOff?.isRepeated) lastCutOff = undefined;
     },
   };
 }

@@ -10,7 +10,7 @@ import {
   resourcePath,
 } from "../kubernetes/index.ts";
 import type { Clock, Logger } from "../../core/lib/index.ts";
-import { hashedLeaseName, isLeaseOfAnother, isOlderLease, withOwnerAnnotations } from "./lease-owner.ts";
+import { hashedLeaseName, isLeaseOfOtherController, isOlderLease, withOwnerAnnotations } from "./lease-owner.ts";
 import { acquiredLeaseSpec, leaseHolder, releasedLeaseSpec } from "./lease-spec.ts";
 import type { OtherOperators } from "./other-operators.ts";
 
@@ -58,7 +58,7 @@ export type LeaderElection = {
   /** Returns a function that unsubscribes. */
   readonly onChange: (listener: (leads: boolean) => void) => () => void;
   /** While this is set, the replica gives up the Lease and does not ask for it. */
-  readonly standAside: (isAside: boolean) => void;
+  readonly standAside: (isAbstaining: boolean) => void;
   readonly stats: () => LeaderElectionStats;
   /** Stops leading at once. Resolves when the Lease is released, or could not be. */
   readonly stop: () => Promise<void>;
@@ -90,7 +90,7 @@ type LeaseAttempt =
 const jitterFactor = 1.2;
 
 export function createLeaderElection(options: LeaderElectionOptions): LeaderElection {
-  const { api, namespace, identity, clock, controllerName, others } = options;
+  const { api, namespace, identity, clock, controllerName, others: otherOperators } = options;
   const { leaseDurationMs = 15_000, renewDeadlineMs = 10_000, retryPeriodMs = 2_000, random = Math.random } = options;
   const monotonicMs = options.monotonicMs ?? (() => performance.now());
   if (identity === "" || leaseDurationMs <= renewDeadlineMs || renewDeadlineMs <= retryPeriodMs * jitterFactor)
@@ -102,7 +102,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
   let log = options.logger.child({ lease: `${namespace}/${name}` });
   const listeners = new Set<(leads: boolean) => void>();
   /** The Lease in the last response. */
-  let known: Lease | undefined;
+  let lastLease: Lease | undefined;
   /** The last content of the Lease, and when this replica first saw it. */
   let observed = { text: "", atMs: 0 };
   let leadsUntilMs = -Infinity;
@@ -112,18 +112,18 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
   let acquired = 0;
   let failures = 0;
   let isStopped = false;
-  let isAside = false;
+  let isAbstaining = false;
   let attempt: Promise<void> | undefined;
   let cancelRetry: (() => void) | undefined;
   let cancelDeadline: (() => void) | undefined;
 
   const isLeader = (): boolean => monotonicMs() < leadsUntilMs;
 
-  function run(): void {
+  function runAttempt(): void {
     if (isStopped) return;
     const startedMs = monotonicMs();
     attempt = tryToLead()
-      .catch(unreachable)
+      .catch(attemptFromError)
       .then(handleAttempt)
       .catch((error: unknown) => log.error({ err: error }, "leader election failed; this is a bug"))
       .finally(() => {
@@ -132,7 +132,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
         // A slow response has used up part of the time until the deadline, so it shortens the delay.
         const leaderMs = Math.max(0, Math.ceil(startedMs + retryPeriodMs - monotonicMs()));
         const delayMs = isLeader() ? leaderMs : retryPeriodMs * (1 + random() * jitterFactor);
-        cancelRetry = clock.after(delayMs, run);
+        cancelRetry = clock.after(delayMs, runAttempt);
       });
   }
 
@@ -182,7 +182,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     if (leads) acquired++;
     if (leads) log.info({ identity }, "this replica is the leader and writes from now on");
     else if (isStopped) log.info({ identity }, "this replica is no longer the leader: it is shutting down");
-    else if (isAside) log.info({ identity }, "this replica is no longer the leader: it may miss changes");
+    else if (isAbstaining) log.info({ identity }, "this replica is no longer the leader: it may miss changes");
     else log.warn({ identity }, "this replica is no longer the leader: its Lease was not renewed in time or was taken");
     for (const listener of listeners) {
       try {
@@ -194,45 +194,47 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
   }
 
   async function tryToLead(): Promise<LeaseAttempt> {
-    if (isAside) {
+    if (isAbstaining) {
       leadsUntilMs = -Infinity;
-      await release();
+      await releaseLease();
       return { kind: "missed" };
     }
-    if (others?.isKnown() === false && !isLeader()) return { kind: "missed" };
-    const competitor = others?.namesake();
+    if (otherOperators?.isKnown() === false && !isLeader()) return { kind: "missed" };
+    const competitor = otherOperators?.namesake();
     // Yield to another operator that leads for the same controller name. If both lead, the older Lease wins.
-    if (competitor === undefined || (isLeader() && known !== undefined && isOlderLease(known, competitor)))
+    if (competitor === undefined || (isLeader() && lastLease !== undefined && isOlderLease(lastLease, competitor)))
       return await takeOrRenew();
     leadsUntilMs = -Infinity;
-    await release();
+    await releaseLease();
     return { kind: "yielded", to: competitor };
   }
 
   async function takeOrRenew(): Promise<LeaseAttempt> {
     // The leader renews without reading first. If the Lease has changed, it is read below.
-    if (known !== undefined && isLeader()) {
-      const renewed = await updateLease(known, acquiredLeaseSpec(known.spec, claim()));
+    if (lastLease !== undefined && isLeader()) {
+      const renewed = await updateLease(lastLease, acquiredLeaseSpec(lastLease.spec, leaseClaim()));
       if (renewed.kind !== "missed") return renewed;
     }
     const response = await send({ method: "GET", path: leasePath() });
-    if (response.status === 404) return await create();
-    if (!isSuccess(response)) return refusal("get", response);
+    if (response.status === 404) return await createLease();
+    if (!isSuccess(response)) return failedAttempt("get", response);
     const lease = observeLease(response);
-    if (name === options.name && isLeaseOfAnother(lease, controllerName)) {
+    if (name === options.name && isLeaseOfOtherController(lease, controllerName)) {
       name = hashedLeaseName(name, controllerName);
       log = options.logger.child({ lease: `${namespace}/${name}` });
-      known = undefined;
+      lastLease = undefined;
       return await takeOrRenew();
     }
     const holder = leaseHolder(lease);
-    const lastsMs = (lease.spec?.leaseDurationSeconds ?? leaseDurationMs / 1_000) * 1_000;
-    const isHeld = holder !== "" && holder !== identity && monotonicMs() < observed.atMs + lastsMs;
-    return isHeld ? { kind: "taken", holder } : await updateLease(lease, acquiredLeaseSpec(lease.spec ?? {}, claim()));
+    const holderDurationMs = (lease.spec?.leaseDurationSeconds ?? leaseDurationMs / 1_000) * 1_000;
+    const isHeld = holder !== "" && holder !== identity && monotonicMs() < observed.atMs + holderDurationMs;
+    return isHeld
+      ? { kind: "taken", holder }
+      : await updateLease(lease, acquiredLeaseSpec(lease.spec ?? {}, leaseClaim()));
   }
 
-  async function create(): Promise<LeaseAttempt> {
-    const spec = acquiredLeaseSpec(undefined, claim());
+  async function createLease(): Promise<LeaseAttempt> {
+    const spec = acquiredLeaseSpec(undefined, leaseClaim());
     const body: Lease = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata: { name, namespace }, spec };
     const sentMs = monotonicMs();
     const response = await send({
@@ -243,7 +245,7 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     if (response.status === 409) return { kind: "missed" };
     if (response.status === 404)
       return { kind: "failed", scope: "namespace", message: `the namespace ${namespace} of the lease does not exist` };
-    if (!isSuccess(response)) return refusal("create", response);
+    if (!isSuccess(response)) return failedAttempt("create", response);
     observeLease(response);
     return { kind: "held", sentMs };
   }
@@ -256,14 +258,14 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
       body: { ...withOwnerAnnotations(lease, controllerName, options.watched?.()), spec },
     });
     if (response.status === 409 || response.status === 404) return { kind: "missed" };
-    if (!isSuccess(response)) return refusal("update", response);
+    if (!isSuccess(response)) return failedAttempt("update", response);
     observeLease(response);
     return { kind: "held", sentMs };
   }
 
   const leasePath = () => resourcePath({ ...path, name });
 
-  const claim = () => ({ identity, leaseDurationMs, now: options.now() });
+  const leaseClaim = () => ({ identity, leaseDurationMs, now: options.now() });
 
   /** Sends a request. Its timeout is half of `renewDeadlineMs`, which leaves time for two requests. */
   const send = (request: ApiRequest): Promise<ApiResponse> =>
@@ -274,11 +276,11 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     const lease = asLease(body);
     const text = JSON.stringify(lease.spec ?? {});
     if (text !== observed.text) observed = { text, atMs: monotonicMs() };
-    known = lease;
+    lastLease = lease;
     return lease;
   }
 
-  function refusal(verb: "get" | "create" | "update", response: ApiResponse): LeaseAttempt {
+  function failedAttempt(verb: "get" | "create" | "update", response: ApiResponse): LeaseAttempt {
     const message = apiFailure(response);
     const hint =
       response.status === 403
@@ -287,9 +289,11 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
     return { kind: "failed", scope: `${verb} ${response.status}`, message: `${verb}: ${message}${hint}` };
   }
 
-  async function release(): Promise<void> {
-    for (let tries = 0; tries < 2 && known !== undefined && leaseHolder(known) === identity; tries++) {
-      const result = await updateLease(known, releasedLeaseSpec(known.spec, options.now())).catch(unreachable);
+  async function releaseLease(): Promise<void> {
+    for (let tries = 0; tries < 2 && lastLease !== undefined && leaseHolder(lastLease) === identity; tries++) {
+      const result = await updateLease(lastLease, releasedLeaseSpec(lastLease.spec, options.now())).catch(
+        attemptFromError,
+      );
       if (result.kind === "failed")
         log.warn({ err: result.message }, "the Lease could not be released: other replicas wait until it expires");
       if (result.kind !== "missed") return;
@@ -301,17 +305,17 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
   }
 
   return {
-    start: run,
+    start: runAttempt,
     isLeader,
     onChange: (listener) => {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    standAside: (is) => void (isAside = is),
+    standAside: (shouldAbstain) => void (isAbstaining = shouldAbstain),
     stats: () => ({
       leads: isLeader(),
-      holder: leaseHolder(known),
-      leaseTransitions: known?.spec?.leaseTransitions ?? 0,
+      holder: leaseHolder(lastLease),
+      leaseTransitions: lastLease?.spec?.leaseTransitions ?? 0,
       acquired,
       failures,
     }),
@@ -321,12 +325,12 @@ export function createLeaderElection(options: LeaderElectionOptions): LeaderElec
       leadsUntilMs = -Infinity;
       notifyLeadership();
       await attempt;
-      await release();
+      await releaseLease();
     },
   };
 }
 
-function unreachable(error: unknown): LeaseAttempt {
+function attemptFromError(error: unknown): LeaseAttempt {
   if (!(error instanceof ApiUnreachableError)) throw error;
   return { kind: "failed", scope: "unreachable", message: error.message };
 }

@@ -35,7 +35,7 @@ export const isLeaseOf = ({ metadata }: Lease, controllerName: string): boolean 
   metadata.annotations?.[controllerAnnotation] === controllerName;
 
 /** A Lease without the annotation is from release 0.1, and belongs to the operator in its namespace. */
-export const isLeaseOfAnother = (lease: Lease, controllerName: string): boolean =>
+export const isLeaseOfOtherController = (lease: Lease, controllerName: string): boolean =>
   lease.metadata.annotations?.[controllerAnnotation] !== undefined && !isLeaseOf(lease, controllerName);
 
 /** The Lease's name if another controller in the namespace already uses the default one. */

@@ -42,7 +42,7 @@ export type OtherOperators = {
    * watches all. Only the oldest writes the status of objects that several operators read.
    */
   readonly isFirst: (namespace?: string) => boolean;
-  /** Calls the listener when the result of `isHome` or `isFirst` may have changed. */
+  /** Calls the listener when the result of `isHome` or `isOldestWatcher` may have changed. */
   readonly onChange: (listener: () => void) => void;
   readonly close: () => void;
 };
@@ -50,12 +50,12 @@ export type OtherOperators = {
 type ObservedLease = { readonly lease: Lease; readonly text: string; readonly atMs: number };
 
 /** A running operator renews its Lease every two seconds; this long without a change means that it is gone. */
-const absenceMs = 60_000;
+const operatorGoneAfterMs = 60_000;
 
 export function createOtherOperators(options: OtherOperatorsOptions): OtherOperators {
   const { api, namespace, controllerName, logger, clock, watch = createListWatch } = options;
   const monotonicMs = options.monotonicMs ?? (() => performance.now());
-  const others = new Map<string, ObservedLease>();
+  const otherLeases = new Map<string, ObservedLease>();
   const listeners = new Set<() => void>();
   let ownLease: Lease | undefined;
   let lastNotified = "";
@@ -69,38 +69,38 @@ export function createOtherOperators(options: OtherOperatorsOptions): OtherOpera
       return;
     }
     const text = JSON.stringify(object.spec ?? {});
-    if (others.get(key)?.text !== text) others.set(key, { lease: object, text, atMs: monotonicMs() });
+    if (otherLeases.get(key)?.text !== text) otherLeases.set(key, { lease: object, text, atMs: monotonicMs() });
   }
 
   /** For each running operator whose Lease is older than ours, the namespaces that it watches; undefined for all. */
   const olderOperators = () =>
-    [...others.values()]
+    [...otherLeases.values()]
       .filter(
         ({ lease, atMs }) =>
-          monotonicMs() < atMs + absenceMs && (ownLease === undefined || !isOlderLease(ownLease, lease)),
+          monotonicMs() < atMs + operatorGoneAfterMs && (ownLease === undefined || !isOlderLease(ownLease, lease)),
       )
       .map(({ lease }) => watchedNamespacesOf(lease));
 
-  const isFirst = (inNamespace?: string): boolean =>
+  const isOldestWatcher = (inNamespace?: string): boolean =>
     olderOperators().every(
       (watched) => watched !== undefined && (inNamespace === undefined || !watched.includes(inNamespace)),
     );
 
-  const homes = (): readonly string[] =>
-    [...others.values()].flatMap(({ lease: { metadata } }) =>
+  const otherOperatorNamespaces = (): readonly string[] =>
+    [...otherLeases.values()].flatMap(({ lease: { metadata } }) =>
       metadata.namespace === undefined || metadata.namespace === namespace ? [] : [metadata.namespace],
     );
 
   function notify(): void {
-    const now = `${JSON.stringify(olderOperators())} ${[...others.values()].map(({ lease }) => lease.metadata.namespace).join(" ")}`;
-    if (now === lastNotified) return;
-    lastNotified = now;
+    const stateKey = `${JSON.stringify(olderOperators())} ${[...otherLeases.values()].map(({ lease }) => lease.metadata.namespace).join(" ")}`;
+    if (stateKey === lastNotified) return;
+    lastNotified = stateKey;
     for (const listener of listeners) listener();
   }
 
-  let cancel = clock.after(absenceMs, function look() {
+  let cancel = clock.after(operatorGoneAfterMs, function recheck() {
     notify();
-    cancel = clock.after(absenceMs, look);
+    cancel = clock.after(operatorGoneAfterMs, recheck);
   });
 
   function warnOfMissingRights(): void {
@@ -123,7 +123,7 @@ export function createOtherOperators(options: OtherOperatorsOptions): OtherOpera
     onEvents: (events) => {
       for (const event of events)
         if (event.kind === "present") observeLease(event.key, event.object);
-        else others.delete(event.key);
+        else otherLeases.delete(event.key);
       notify();
     },
     onState: warnOfMissingRights,
@@ -135,15 +135,15 @@ export function createOtherOperators(options: OtherOperatorsOptions): OtherOpera
       return isListed || (trouble !== undefined && trouble.kind !== "unreachable");
     },
     namesake: () =>
-      [...others.values()].find(
+      [...otherLeases.values()].find(
         ({ lease, atMs }) =>
           isLeaseOf(lease, controllerName) &&
           leaseHolder(lease) !== "" &&
           monotonicMs() < atMs + (lease.spec?.leaseDurationSeconds ?? 15) * 1_000,
       )?.lease,
-    isHome: (inNamespace) => homes().includes(inNamespace),
-    homes,
-    isFirst,
+    isHome: (inNamespace) => otherOperatorNamespaces().includes(inNamespace),
+    homes: otherOperatorNamespaces,
+    isFirst: isOldestWatcher,
     onChange: (listener) => void listeners.add(listener),
     close: () => {
       cancel();

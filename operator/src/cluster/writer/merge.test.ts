@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { applyMergePatch } from "../kubernetes/testing/index.ts";
 import {
-  entriesWithoutRoom,
+  countOmittedEntries,
   mergeStatus,
   observedGenerationOf,
   sameStatus,
@@ -106,10 +106,10 @@ describe("mergeStatus()", () => {
       const desired = { [field]: [entry("a", ours), entry("b", ours)] };
       const merged = mergeStatus({ [field]: foreign }, desired, ours, now);
       assert.deepEqual(merged[field], [...foreign, entry("a", ours)]);
-      assert.equal(entriesWithoutRoom(desired, merged, ours), 1);
+      assert.equal(countOmittedEntries(desired, merged, ours), 1);
       const full = { [field]: [...foreign, entry("last", "example.com/other")] };
       assert.ok(sameStatus(full, mergeStatus(full, desired, ours, now)));
-      assert.equal(entriesWithoutRoom(desired, full, ours), 2);
+      assert.equal(countOmittedEntries(desired, full, ours), 2);
     });
 
   it("omits our last conditions if others fill the list", () => {

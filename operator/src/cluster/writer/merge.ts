@@ -1,7 +1,7 @@
 // Merges the status that we want into an object's stored status, and keeps what other controllers have written.
 import type { DesiredStatus } from "../../gatewayapi/index.ts";
 import { deepEqual, sumOf } from "../../core/lib/index.ts";
-import { ownConditions } from "./own-conditions.ts";
+import { ownConditionTypes } from "./own-conditions.ts";
 
 /** A `status` as it is stored: with transition times, and possibly with entries of other controllers. */
 export type StoredStatus = Readonly<Record<string, unknown>>;
@@ -42,9 +42,13 @@ export function mergeStatus(
     const shared = sharedLists.get(field);
     if (field === "conditions") merged[field] = mergeConditions(conditionsOf(before), conditionsOf(value), now);
     else if (shared !== undefined)
-      merged[field] = mergeShared(statusEntriesOf(before), statusEntriesOf(value), { ...shared, controllerName, now });
+      merged[field] = mergeSharedList(statusEntriesOf(before), statusEntriesOf(value), {
+        ...shared,
+        controllerName,
+        now,
+      });
     else if (field === "listeners")
-      merged[field] = withTimes(statusEntriesOf(before), statusEntriesOf(value), "name", now);
+      merged[field] = mergeEntryConditions(statusEntriesOf(before), statusEntriesOf(value), "name", now);
     else merged[field] = value;
   }
   return merged;
@@ -77,23 +81,23 @@ export type SubjectCondition = { readonly subject: unknown; readonly condition: 
 
 export function ownConditionsIn(status: StoredStatus | undefined, controllerName: string): readonly SubjectCondition[] {
   if (status === undefined) return [];
-  const placed = (subject: unknown, value: unknown): readonly SubjectCondition[] =>
+  const withSubject = (subject: unknown, value: unknown): readonly SubjectCondition[] =>
     conditionsOf(value)
-      .filter(({ type }) => ownConditions.has(type))
+      .filter(({ type }) => ownConditionTypes.has(type))
       .map((condition) => ({ subject, condition }));
   return [
-    ...placed(undefined, status["conditions"]),
-    ...statusEntriesOf(status["listeners"]).flatMap((entry) => placed(entry["name"], entry["conditions"])),
+    ...withSubject(undefined, status["conditions"]),
+    ...statusEntriesOf(status["listeners"]).flatMap((entry) => withSubject(entry["name"], entry["conditions"])),
     ...[...sharedLists].flatMap(([field, { key }]) =>
       statusEntriesOf(status[field])
         .filter((entry) => entry.controllerName === controllerName)
-        .flatMap((entry) => placed(entry[key], entry["conditions"])),
+        .flatMap((entry) => withSubject(entry[key], entry["conditions"])),
     ),
   ];
 }
 
 /** How many of our entries are missing because others have filled the list. */
-export function entriesWithoutRoom(
+export function countOmittedEntries(
   desired: DesiredStatus["status"],
   merged: StoredStatus,
   controllerName: string,
@@ -109,53 +113,53 @@ function mergeConditions(
   desired: readonly StoredCondition[],
   now: string,
 ): readonly StoredCondition[] {
-  const wanted = new Map(desired.map((condition) => [condition.type, condition]));
-  const isForeign = ({ type }: StoredCondition) => !ownConditions.has(type) && !wanted.has(type);
-  const room = maxConditions - before.filter(isForeign).length;
-  const kept = new Set(desired.slice(0, Math.max(0, room)).map(({ type }) => type));
-  const timed = (condition: StoredCondition, last?: StoredCondition): StoredCondition => ({
+  const desiredByType = new Map(desired.map((condition) => [condition.type, condition]));
+  const isForeign = ({ type }: StoredCondition) => !ownConditionTypes.has(type) && !desiredByType.has(type);
+  const freeSlots = maxConditions - before.filter(isForeign).length;
+  const kept = new Set(desired.slice(0, Math.max(0, freeSlots)).map(({ type }) => type));
+  const withTransitionTime = (condition: StoredCondition, last?: StoredCondition): StoredCondition => ({
     ...condition,
     lastTransitionTime: (last?.status === condition.status ? last.lastTransitionTime : undefined) ?? now,
   });
   const merged: StoredCondition[] = [];
   for (const last of before) {
-    const condition = wanted.get(last.type);
+    const condition = desiredByType.get(last.type);
     if (isForeign(last)) merged.push(last);
-    else if (condition !== undefined && kept.delete(last.type)) merged.push(timed(condition, last));
+    else if (condition !== undefined && kept.delete(last.type)) merged.push(withTransitionTime(condition, last));
   }
-  return [...merged, ...desired.filter(({ type }) => kept.has(type)).map((condition) => timed(condition))];
+  return [...merged, ...desired.filter(({ type }) => kept.has(type)).map((condition) => withTransitionTime(condition))];
 }
 
-type SharedOptions = {
+type SharedListOptions = {
   readonly key: string;
   readonly max: number;
   readonly controllerName: string;
   readonly now: string;
 };
 
-function mergeShared(
+function mergeSharedList(
   before: readonly StatusEntry[],
   desired: readonly StatusEntry[],
-  { key, max, controllerName, now }: SharedOptions,
+  { key, max, controllerName, now }: SharedListOptions,
 ): readonly StatusEntry[] {
   const isForeign = (entry: StatusEntry) => entry.controllerName !== controllerName;
-  const room = max - before.filter(isForeign).length;
+  const freeSlots = max - before.filter(isForeign).length;
   const ours = before.filter((entry) => !isForeign(entry));
-  const waiting = withTimes(ours, desired.slice(0, Math.max(0, room)), key, now).slice();
+  const unplacedEntries = mergeEntryConditions(ours, desired.slice(0, Math.max(0, freeSlots)), key, now).slice();
   const merged: StatusEntry[] = [];
   for (const entry of before) {
     if (isForeign(entry)) {
       merged.push(entry);
       continue;
     }
-    const at = waiting.findIndex((candidate) => deepEqual(candidate[key], entry[key]));
-    if (at !== -1) merged.push(...waiting.splice(at, 1));
+    const at = unplacedEntries.findIndex((candidate) => deepEqual(candidate[key], entry[key]));
+    if (at !== -1) merged.push(...unplacedEntries.splice(at, 1));
   }
-  return [...merged, ...waiting];
+  return [...merged, ...unplacedEntries];
 }
 
 /** Merges the conditions of entries, which are matched by the value at `key`. */
-function withTimes(
+function mergeEntryConditions(
   before: readonly StatusEntry[],
   desired: readonly StatusEntry[],
   key: string,

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import * as config from "@gatewright/crd-types/config/v1";
 import * as gateway from "@gatewright/crd-types/gateway/v1";
-import { faultConditions, ownConditions } from "./own-conditions.ts";
+import { negativePolarityTypes, ownConditionTypes } from "./own-conditions.ts";
 
-describe("ownConditions", () => {
+describe("ownConditionTypes", () => {
   it("contains all types that the API defines", () => {
     const defined = Object.entries({ ...gateway, ...config }).flatMap(([name, value]) =>
       /Condition(Status)?[A-Z]/.test(name) && typeof value === "string" ? [value] : [],
@@ -25,8 +25,8 @@ describe("ownConditions", () => {
         "Stable",
         "WithinLimits",
       ].toSorted(),
-      [...ownConditions].toSorted(),
+      [...ownConditionTypes].toSorted(),
     );
-    assert.ok(faultConditions.isSubsetOf(ownConditions));
+    assert.ok(negativePolarityTypes.isSubsetOf(ownConditionTypes));
   });
 });

@@ -2,7 +2,7 @@
  * The condition types that the Gateway API and we define. A condition of such a type is removed when we no longer set
  * it; all other types belong to other controllers.
  */
-export const ownConditions: ReadonlySet<string> = new Set([
+export const ownConditionTypes: ReadonlySet<string> = new Set([
   "Accepted",
   "AddressesAssigned",
   "Conflicted",
@@ -31,7 +31,7 @@ export const ownConditions: ReadonlySet<string> = new Set([
 ]);
 
 /** Conditions that report a problem when True; all others do so when False. */
-export const faultConditions: ReadonlySet<string> = new Set([
+export const negativePolarityTypes: ReadonlySet<string> = new Set([
   "Conflicted",
   "Detached",
   "EnvoysBehind",

@@ -9,18 +9,18 @@
 import { connect } from "node:net";
 import {
   type DialTarget,
+  emptyNodeReport,
   meshPort,
   type NodeReport,
+  nodeReportPath,
   parseNodeReport,
-  reportPath,
-  silentReport,
 } from "../../core/ir/index.ts";
 import { getText, messageOf } from "../../core/lib/index.ts";
 
 const timeoutMs = 1_000;
 
 /** How long the result of a test is reused. Each replica of the operator asks for it, and so can anybody else. */
-const keptMs = 500;
+const resultCacheMs = 500;
 
 /**
  * Returns a function that fetches the report of `gatewright node`, dials each target in it, and adds the outcomes to
@@ -31,27 +31,27 @@ export function createDialTest(node: string, port: number): () => Promise<NodeRe
 
   async function test(): Promise<NodeReport> {
     try {
-      const report = parseNodeReport(await getText({ host: node, port, path: reportPath }, 2 * timeoutMs));
+      const report = parseNodeReport(await getText({ host: node, port, path: nodeReportPath }, 2 * timeoutMs));
       return { ...report, targets: await Promise.all(report.targets.map(dial)) };
     } catch (error) {
-      return silentReport(`the testing pod gets no report from port ${port} of its node (${messageOf(error)})`);
+      return emptyNodeReport(`the testing pod gets no report from port ${port} of its node (${messageOf(error)})`);
     }
   }
 
-  return () => (result ??= test().finally(() => setTimeout(() => (result = undefined), keptMs).unref()));
+  return () => (result ??= test().finally(() => setTimeout(() => (result = undefined), resultCacheMs).unref()));
 }
 
 async function dial(target: DialTarget): Promise<DialTarget> {
   const { address, targetPort, refusesPlaintext } = target;
-  const [isOpen, isReceived] = await Promise.all([
-    refusesPlaintext && connects(address, targetPort),
-    connects(address, meshPort),
+  const [acceptsPlaintext, isMeshPortReachable] = await Promise.all([
+    refusesPlaintext && canConnect(address, targetPort),
+    canConnect(address, meshPort),
   ]);
-  if (isOpen) return { ...target, failure: "open" };
-  return isReceived ? target : { ...target, failure: "unreachable" };
+  if (acceptsPlaintext) return { ...target, failure: "open" };
+  return isMeshPortReachable ? target : { ...target, failure: "unreachable" };
 }
 
-const connects = (host: string, port: number): Promise<boolean> =>
+const canConnect = (host: string, port: number): Promise<boolean> =>
   new Promise((resolve) => {
     const socket = connect({ host, port, timeout: timeoutMs }, () => resolve(true)).on("close", () => resolve(false));
     for (const event of ["connect", "error", "timeout"]) socket.on(event, () => socket.destroy());

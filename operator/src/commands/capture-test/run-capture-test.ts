@@ -9,7 +9,7 @@
 // unused Service from a bypassed one.
 import { lookup } from "node:dns/promises";
 import { get } from "node:http";
-import { reportPath } from "../../core/ir/index.ts";
+import { nodeReportPath } from "../../core/ir/index.ts";
 import { type Logger, messageOf, sleep } from "../../core/lib/index.ts";
 import { serveHealth } from "../../core/telemetry/index.ts";
 import { createDialTest } from "./dial-test.ts";
@@ -37,7 +37,7 @@ export async function runCaptureTest({
   port,
   nodeAddress,
   logger,
-  ending,
+  ending: shutdownSignal,
 }: CaptureTestOptions): Promise<void> {
   let problem: string | undefined = "the test is starting";
   let address: string | undefined;
@@ -49,16 +49,16 @@ export async function runCaptureTest({
     } catch (error) {
       if (address === undefined) return `the name of the test's Service cannot be resolved: ${messageOf(error)}`;
     }
-    return await request(address, port);
+    return await sendProbe(address, port);
   }
 
-  const reports = nodeAddress === undefined ? {} : { [reportPath]: createDialTest(nodeAddress, port) };
+  const reports = nodeAddress === undefined ? {} : { [nodeReportPath]: createDialTest(nodeAddress, port) };
   const health = await serveHealth(port, [{ name: "capture", problem: () => problem }], reports);
-  while (!ending.aborted) {
+  while (!shutdownSignal.aborted) {
     const outcome = await test();
     if (outcome !== problem) logger[outcome ? "warn" : "info"]({}, outcome ?? "the node captures this pod's requests");
     problem = outcome;
-    await sleep(intervalMs, ending);
+    await sleep(intervalMs, shutdownSignal);
   }
   await health.close();
 }
@@ -67,7 +67,7 @@ export async function runCaptureTest({
  * Sends one request of the test, and resolves to the reason if it fails. Only Envoy can accept the connection, and a
  * response arrives only if the return path from backends works.
  */
-const request = (host: string, port: number): Promise<string | undefined> =>
+const sendProbe = (host: string, port: number): Promise<string | undefined> =>
   new Promise((resolve) => {
     let isConnected = false;
     const fail = (cause: string) =>

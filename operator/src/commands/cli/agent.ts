@@ -1,25 +1,25 @@
 import { Command, Option } from "commander";
 import type { AgentOptions } from "../../serve/agent/index.ts";
 import { createLogger, type LogFormat, type LogLevel, messageOf, printable } from "../../core/lib/index.ts";
-import { type ExitCode, exitCodes, type Finish, type Io } from "./io.ts";
+import { type ExitCode, exitCodes, type Io, type SetExitCode } from "./io.ts";
 import { logFormatOption, logLevelOption, rootNamespace, wholeNumberParser } from "./options.ts";
 
 type AgentFlags = Omit<AgentOptions, "logger"> & { readonly logLevel?: LogLevel; readonly logFormat: LogFormat };
 
-const port = wholeNumberParser(1, 65_535);
+const parsePort = wholeNumberParser(1, 65_535);
 
-export const withOperatorAccess = (command: Command): Command =>
+export const addOperatorAccessOptions = (command: Command): Command =>
   command
     .option("--ads-name <host>", "host name of the operator's xDS server", `gatewright.${rootNamespace}.svc`)
     .option(
       "--ads-host <host>",
       "connect to this host or IP address instead; the server's certificate must still match --ads-name",
     )
-    .option("--ads-port <port>", "port of the operator's xDS server", port, 18_000)
+    .option("--ads-port <port>", "port of the operator's xDS server", parsePort, 18_000)
     .option("--identity-folder <dir>", "the folder with tls.crt, tls.key and ca.crt", "/etc/gatewright/identity");
 
-export function agentCommand(io: Io, finish: Finish): Command {
-  return withOperatorAccess(new Command("agent"))
+export function agentCommand(io: Io, finish: SetExitCode): Command {
+  return addOperatorAccessOptions(new Command("agent"))
     .description("Pass xDS between an Envoy and the operator, and fetch and verify the modules that Envoy needs.")
     .option("--socket <path>", "the Unix socket on which Envoy connects", "/var/lib/gatewright/xds.sock")
     .option(
@@ -30,28 +30,28 @@ export function agentCommand(io: Io, finish: Finish): Command {
     .addOption(
       new Option("--architecture <name>", "Envoy's processor (default: this machine's)").choices(["amd64", "arm64"]),
     )
-    .option("--metrics-port <port>", "port of /metrics, for Prometheus (default: none)", port)
+    .option("--metrics-port <port>", "port of /metrics, for Prometheus (default: none)", parsePort)
     .addOption(logLevelOption())
     .addOption(logFormatOption())
-    .addHelpText("after", notes)
-    .action(async (options: AgentFlags) => finish(await run(io, options)));
+    .addHelpText("after", helpFooter)
+    .action(async (options: AgentFlags) => finish(await runAgent(io, options)));
 }
 
-const notes = `
+const helpFooter = `
 The operator adds an agent to each proxy pod if the MeshConfig has spec.modules.delivery: Agent.
 
 Exit codes: 0 stopped by a signal, 2 could not run.
 `;
 
-async function run(io: Io, { logLevel = "info", logFormat, ...options }: AgentFlags): Promise<ExitCode> {
+async function runAgent(io: Io, { logLevel = "info", logFormat, ...options }: AgentFlags): Promise<ExitCode> {
   const logger = createLogger({ level: logLevel, format: logFormat, write: io.err });
-  const ending = Promise.withResolvers<void>();
-  const stopListening = io.onEndRequest(ending.resolve);
+  const shutdown = Promise.withResolvers<void>();
+  const stopListening = io.onEndRequest(shutdown.resolve);
   // Imported lazily, so that help and usage errors are fast.
   const { startAgent } = await import("../../serve/agent/index.ts");
   try {
     const agent = await startAgent({ ...options, logger });
-    await ending.promise;
+    await shutdown.promise;
     await agent.close();
     return exitCodes.ok;
   } catch (error) {

@@ -1,8 +1,8 @@
 import { Command, Option } from "commander";
-import type { Finish, Io } from "./io.ts";
+import type { Io, SetExitCode } from "./io.ts";
 import type { AnalyzeOptions } from "./run-analyze.ts";
 
-export function analyzeCommand(io: Io, finish: Finish): Command {
+export function analyzeCommand(io: Io, finish: SetExitCode): Command {
   return new Command("analyze")
     .description("List the dynamic modules that an upgrade of Envoy would break. The modules are fetched, but not run.")
     .argument("<file...>", "files or folders with TrafficExtensions, MeshConfigs and pull secrets; - is standard input")

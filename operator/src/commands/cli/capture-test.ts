@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import { createLogger, type LogFormat, type LogLevel, messageOf, printable } from "../../core/lib/index.ts";
-import { type ExitCode, exitCodes, type Finish, type Io } from "./io.ts";
+import { type ExitCode, exitCodes, type Io, type SetExitCode } from "./io.ts";
 import { logFormatOption, logLevelOption, wholeNumberParser } from "./options.ts";
 
 type CaptureTestFlags = {
@@ -11,7 +11,7 @@ type CaptureTestFlags = {
   readonly logFormat: LogFormat;
 };
 
-export function captureTestCommand(io: Io, finish: Finish): Command {
+export function captureTestCommand(io: Io, finish: SetExitCode): Command {
   return new Command("capture-test")
     .description("Test whether the mesh captures the requests of this pod. The charts run it on each node.")
     .requiredOption("--service <host>", "the --test-service of `gatewright node`")

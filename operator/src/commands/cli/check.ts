@@ -1,13 +1,13 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import type { Finish, Io } from "./io.ts";
+import type { Io, SetExitCode } from "./io.ts";
 import { classOption, controllerOption, defaultsOption, valuesOption } from "./options.ts";
 import type { CheckCommandOptions } from "./run-check.ts";
 
 // Copies of the checker's constants, so that help and usage errors need not load its code.
 const formats = ["text", "json", "sarif", "junit"];
-const minors = { oldest: 30, newest: 38 };
+const kubernetesMinors = { oldest: 30, newest: 38 };
 
-export function checkCommand(io: Io, finish: Finish): Command {
+export function checkCommand(io: Io, finish: SetExitCode): Command {
   return new Command("check")
     .description("Validate manifests as kubectl, the API server, Gatewright and Envoy would.")
     .argument("<file...>", "files or folders to read; - is standard input")
@@ -29,8 +29,8 @@ export function checkCommand(io: Io, finish: Finish): Command {
         "--kubernetes-version <version>",
         "Kubernetes version of the cluster, such as 1.36; decides which API versions are served",
       )
-        .argParser(kubernetesMinor)
-        .default(minors.newest, `1.${minors.newest}`),
+        .argParser(parseKubernetesMinor)
+        .default(kubernetesMinors.newest, `1.${kubernetesMinors.newest}`),
     )
     .addOption(valuesOption())
     .option("--envoy", "also validate with a real Envoy: GATEWRIGHT_ENVOY, or found in PATH, or downloaded", false)
@@ -57,8 +57,10 @@ Examples:
 Exit codes: 0 no problems, 1 problems, 2 could not run.
 `;
 
-function kubernetesMinor(text: string): number {
+function parseKubernetesMinor(text: string): number {
   const minor = Number(/^v?1\.(\d+)(?:\.\d+)?(?:[-+]\S*)?$/.exec(text)?.[1] ?? Number.NaN);
-  if (minor >= minors.oldest && minor <= minors.newest) return minor;
-  throw new InvalidArgumentError(`It must be a release from 1.${minors.oldest} to 1.${minors.newest}.`);
+  if (minor >= kubernetesMinors.oldest && minor <= kubernetesMinors.newest) return minor;
+  throw new InvalidArgumentError(
+    `It must be a release from 1.${kubernetesMinors.oldest} to 1.${kubernetesMinors.newest}.`,
+  );
 }

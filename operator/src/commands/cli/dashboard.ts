@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import { createLogger, messageOf, printable } from "../../core/lib/index.ts";
-import { exitCodes, type Finish, type Io } from "./io.ts";
+import { exitCodes, type Io, type SetExitCode } from "./io.ts";
 import { operatorNamespaceOption, shortNamespaceOption, wholeNumberParser } from "./options.ts";
 
 type DashboardFlags = {
@@ -11,7 +11,7 @@ type DashboardFlags = {
   readonly asViewer?: boolean;
 };
 
-export function dashboardCommand(io: Io, finish: Finish): Command {
+export function dashboardCommand(io: Io, finish: SetExitCode): Command {
   return new Command("dashboard")
     .description("Open the read-only dashboard of a cluster's operator, with your own RBAC permissions.")
     .option("--kubeconfig <file>", "the kubeconfig; also KUBECONFIG")

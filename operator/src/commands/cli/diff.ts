@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import type { Finish, Io } from "./io.ts";
+import type { Io, SetExitCode } from "./io.ts";
 import { collectRepeated, wholeNumberParser } from "./options.ts";
 import { addReviewOptions } from "./review-options.ts";
 import type { DiffOptions } from "./run-review.ts";
@@ -16,7 +16,7 @@ function parseKinds(text: string, earlier: readonly string[] = []): readonly str
   throw new InvalidArgumentError(`It must be a list of ${failureKinds.join(", ")}.`);
 }
 
-export function diffCommand(io: Io, finish: Finish): Command {
+export function diffCommand(io: Io, finish: SetExitCode): Command {
   const command = new Command("diff")
     .description("Show which requests two versions of manifests treat differently.")
     .argument("[old]", "the earlier manifests: a file or a folder; - is standard input")

@@ -1,9 +1,9 @@
 import { Command, Option } from "commander";
-import type { Finish, Io } from "./io.ts";
+import type { Io, SetExitCode } from "./io.ts";
 import { operatorNamespaceOption, shortNamespaceOption } from "./options.ts";
 import type { DoctorCommandOptions } from "./run-doctor.ts";
 
-export function doctorCommand(io: Io, finish: Finish): Command {
+export function doctorCommand(io: Io, finish: SetExitCode): Command {
   return new Command("doctor")
     .description("Say what will not work in a cluster, before or after installing. It changes nothing.")
     .option("--kubeconfig <file>", "the kubeconfig; also KUBECONFIG")

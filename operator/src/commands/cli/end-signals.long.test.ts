@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
-import { endSignals } from "./end-signals.ts";
+import { terminationSignals } from "./end-signals.ts";
 
 const main = fileURLToPath(new URL("../../main.ts", import.meta.url));
 
@@ -28,7 +28,7 @@ describe("a signal that comes while a command is loaded", function () {
     return code ?? ended;
   }
 
-  for (const signal of endSignals) {
+  for (const signal of terminationSignals) {
     it(`ends a server with 0: ${signal}`, async () => assert.equal(await endOf(signal, "standalone"), 0));
     it(`ends another command as any program: ${signal}`, async () =>
       assert.equal(await endOf(signal, "translate"), signal));

@@ -1,5 +1,5 @@
 /** The signals by which a user or a system asks a process to end. */
-export const endSignals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+export const terminationSignals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Long-running commands, which exit with 0 after a termination signal. */
 const longRunningCommands: ReadonlySet<string | undefined> = new Set(["standalone", "operator", "node"]);
@@ -10,10 +10,10 @@ const longRunningCommands: ReadonlySet<string | undefined> = new Set(["standalon
  */
 export function exitOnEarlySignal(command: string | undefined): void {
   if (!longRunningCommands.has(command)) return;
-  for (const signal of endSignals) {
+  for (const signal of terminationSignals) {
     process.on(signal, () => {
-      const isAlone = process.listenerCount(signal) === 1;
-      if (isAlone) process.exit(0);
+      const isOnlyHandler = process.listenerCount(signal) === 1;
+      if (isOnlyHandler) process.exit(0);
     });
   }
 }

@@ -22,8 +22,8 @@ export type EnvoyOutputOptions = {
 export function renderEnvoyConfig(xds: XdsTables, { gateway, kind, showSecrets }: EnvoyOutputOptions): Json {
   const configuration = configurationOf(gateway);
   if (kind !== undefined) return dumpResources(xds, configuration, kind, showSecrets);
-  const whole = staticConfig(xds, configuration);
-  return showSecrets ? whole : withoutCredentials(withoutSecrets(whole, configuration));
+  const fullConfig = staticConfig(xds, configuration);
+  return showSecrets ? fullConfig : withoutCredentials(withoutSecrets(fullConfig, configuration));
 }
 
 function dumpResources(
@@ -34,36 +34,38 @@ function dumpResources(
 ): Json {
   const resources = dumpByType(xds, configuration, kind);
   if (kind !== "secret" || !showSecrets) return [...resources];
-  const whole = new Map(staticSecrets(staticConfig(xds, configuration)).map((secret) => [secret["name"], secret]));
-  return resources.map((resource) => (isObject(resource) ? { ...resource, ...whole.get(resource["name"]) } : resource));
+  const fullConfig = new Map(staticSecrets(staticConfig(xds, configuration)).map((secret) => [secret["name"], secret]));
+  return resources.map((resource) =>
+    isObject(resource) ? { ...resource, ...fullConfig.get(resource["name"]) } : resource,
+  );
 }
 
 const isObject = (json: Json | undefined): json is JsonObject =>
   typeof json === "object" && json !== null && !Array.isArray(json);
 
-const staticSecrets = (whole: JsonObject): readonly JsonObject[] =>
-  asArray(asObject(whole["static_resources"])["secrets"]).filter(isObject);
+const staticSecrets = (fullConfig: JsonObject): readonly JsonObject[] =>
+  asArray(asObject(fullConfig["static_resources"])["secrets"]).filter(isObject);
 
 /**
  * Removes the secrets, with their private keys, and makes the configuration request them over ADS, as a running Gateway
  * does. Placeholders would not do, because Envoy rejects an invalid key.
  */
-function withoutSecrets(whole: JsonObject, configuration: ConfigurationKey): JsonObject {
-  const { secrets, ...resources } = asObject(whole["static_resources"]);
-  if (secrets === undefined) return whole;
-  const live = buildBootstrap({
+function withoutSecrets(fullConfig: JsonObject, configuration: ConfigurationKey): JsonObject {
+  const { secrets, ...resources } = asObject(fullConfig["static_resources"]);
+  if (secrets === undefined) return fullConfig;
+  const adsBootstrap = buildBootstrap({
     nodeId: configuration,
     nodeCluster: configuration,
     ads: { path: "/run/gatewright/ads.sock" },
     admin: { path: "/run/gatewright/admin.sock" },
   });
-  const { ads_config: adsConfig } = asObject(live["dynamic_resources"]);
-  const [ads = {}] = asArray(asObject(live["static_resources"])["clusters"]);
+  const { ads_config: adsConfig } = asObject(adsBootstrap["dynamic_resources"]);
+  const [ads = {}] = asArray(asObject(adsBootstrap["static_resources"])["clusters"]);
   const clusters = [...asArray(resources["clusters"]), ads];
   return {
-    ...(live["node"] === undefined ? {} : { node: live["node"] }),
+    ...(adsBootstrap["node"] === undefined ? {} : { node: adsBootstrap["node"] }),
     ...(adsConfig === undefined ? {} : { dynamic_resources: { ads_config: adsConfig } }),
-    ...whole,
+    ...fullConfig,
     static_resources: { ...referToSecretsByName(resources), clusters },
   };
 }
@@ -81,18 +83,18 @@ const secretFields = new Set([
   "hmac_secret",
 ]);
 
-const overAds = (json: Json): Json =>
-  Array.isArray(json) ? json.map(overAds) : isObject(json) ? { ...json, sds_config: adsSource } : json;
+const withAdsSource = (json: Json): Json =>
+  Array.isArray(json) ? json.map(withAdsSource) : isObject(json) ? { ...json, sds_config: adsSource } : json;
 
 function referToSecretsByName(resources: JsonObject): JsonObject {
   const entries = Object.entries(resources).map(([name, value]): [string, Json] => [
     name,
-    secretFields.has(name) ? overAds(value) : walk(value),
+    secretFields.has(name) ? withAdsSource(value) : rewriteSecretRefs(value),
   ]);
   return Object.fromEntries(entries);
 }
 
-function walk(json: Json): Json {
-  if (Array.isArray(json)) return json.map(walk);
+function rewriteSecretRefs(json: Json): Json {
+  if (Array.isArray(json)) return json.map(rewriteSecretRefs);
   return isObject(json) ? referToSecretsByName(json) : json;
 }

@@ -18,7 +18,7 @@ export async function explainLive(options: ExplainSourceOptions, io: Io): Promis
     throw error;
   });
 
-  function withEnvoys(explanation: Explanation, isMesh: boolean): Explanation {
+  function addEnvoySyncNotes(explanation: Explanation, isMesh: boolean): Explanation {
     const gateways =
       explanation.kind === "request" ? [explanation.gateway] : explanation.served.map(({ gateway }) => gateway);
     const relevant = envoys.filter(({ object }) =>
@@ -50,7 +50,7 @@ export async function explainLive(options: ExplainSourceOptions, io: Io): Promis
 
   return {
     ask: async (question, maxLost) => {
-      const explanation = withEnvoys(await client.explain(question), "fromNamespace" in question);
+      const explanation = addEnvoySyncNotes(await client.explain(question), "fromNamespace" in question);
       if (explanation.kind === "object") return explanation;
       const lost = explanation.lost.slice(0, maxLost);
       const limit =

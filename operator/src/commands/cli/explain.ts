@@ -1,5 +1,5 @@
 import { Command, Option } from "commander";
-import type { Finish, Io } from "./io.ts";
+import type { Io, SetExitCode } from "./io.ts";
 import {
   classOption,
   collectRepeated,
@@ -10,7 +10,7 @@ import {
 } from "./options.ts";
 import type { ExplainCommandOptions } from "./run-explain.ts";
 
-export function explainCommand(io: Io, finish: Finish): Command {
+export function explainCommand(io: Io, finish: SetExitCode): Command {
   return new Command("explain")
     .description("Show which route takes a request and why others do not, or what an object does.")
     .argument(

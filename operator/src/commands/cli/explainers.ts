@@ -8,11 +8,11 @@ import {
   explain,
   type ExplainOptions,
   type Explanation,
-  hostsNeededBy,
   type InvalidInput,
   type Question,
+  reachableHostsFilter,
 } from "../../inspect/explain/index.ts";
-import { assumedDefaults, formatDisplayedProblem, invalidObjects } from "../../inspect/overview/index.ts";
+import { assumedDefaultsNote, formatDisplayedProblem, invalidObjects } from "../../inspect/overview/index.ts";
 import { assumedModule, type ModuleStore, type WantedModule } from "../../modules/index.ts";
 import type { Io } from "./io.ts";
 import { loadManifests, type ManifestOptions } from "./manifests.ts";
@@ -41,9 +41,9 @@ export type ExplainSourceOptions = ManifestOptions & {
   readonly question?: Question | undefined;
 };
 
-const maxNamed = 5;
+const maxListedItems = 5;
 
-export async function explainFiles(
+export async function createFileExplainer(
   paths: readonly string[],
   options: ExplainSourceOptions,
   io: Io,
@@ -54,7 +54,7 @@ export async function explainFiles(
   // The default GatewayClass is always added, so with fewer than two objects the files contained none.
   if (manifests.changes.length < 2) throw new ExplainError(errors[0] ?? `no objects in ${paths.join(", ")}`);
   const translateWith = (defaults: DefaultsName | undefined) =>
-    translate(
+    translateToExplainer(
       manifests.changes.map(withClusterIP),
       { place: manifests.locate, invalid: invalidObjects(manifests.problems), isFiles: true },
       { ...options, defaults },
@@ -63,8 +63,8 @@ export async function explainFiles(
   const explainer = await translateWith(options.defaults);
   const notes = [
     ...explainer.notes,
-    ...errors.slice(0, maxNamed).map((error) => `Left out as invalid: ${error}`),
-    ...(errors.length > maxNamed ? [`gatewright check lists all ${errors.length} errors.`] : []),
+    ...errors.slice(0, maxListedItems).map((error) => `Left out as invalid: ${error}`),
+    ...(errors.length > maxListedItems ? [`gatewright check lists all ${errors.length} errors.`] : []),
   ];
   if (!manifests.lacksClass || options.defaults !== undefined) return { ...explainer, notes };
   let latest: Explainer | undefined;
@@ -73,9 +73,9 @@ export async function explainFiles(
     notes,
     ask: async (question, maxLost) => {
       const explanation = await explainer.ask(question, maxLost);
-      if (notes.includes(assumedDefaults)) return explanation;
+      if (notes.includes(assumedDefaultsNote)) return explanation;
       latest ??= await translateWith(latestDefaults);
-      if (!deepEqual(explanation, await latest.ask(question, maxLost))) notes.push(assumedDefaults);
+      if (!deepEqual(explanation, await latest.ask(question, maxLost))) notes.push(assumedDefaultsNote);
       return explanation;
     },
     close: () => explainer.close().finally(latest?.close),
@@ -93,9 +93,11 @@ function withClusterIP(change: Change, index: number): Change {
   return { ...change, object: { ...change.object, spec: { ...spec, clusterIP: `192.0.2.${(index % 254) + 1}` } } };
 }
 
-export async function explainCluster(options: ExplainSourceOptions, io: Io): Promise<Explainer> {
+export async function createClusterExplainer(options: ExplainSourceOptions, io: Io): Promise<Explainer> {
   const { connectForCommand } = await import("./connect-command.ts");
-  const { readSnapshot, standInsFor, unreadCompetingKinds } = await import("../../inspect/explain/kubernetes/index.ts");
+  const { readSnapshot, stubsForUnreadObjects, unreadCompetingKinds } = await import(
+    "../../inspect/explain/kubernetes/index.ts"
+  );
   const { api, namespace = "default" } = await connectForCommand(options, io);
   if (io.terminal !== undefined) io.err("Reading the cluster…\n");
   const snapshot = await readSnapshot(api, [namespace, options.namespace ?? namespace]).finally(api.close);
@@ -106,8 +108,8 @@ export async function explainCluster(options: ExplainSourceOptions, io: Io): Pro
         ? `you lack the right to list gateways.gateway.networking.k8s.io in namespace ${options.namespace ?? namespace}; name the Gateway's namespace with -n, get the ClusterRole gatewright-routes-view, or ask the operator with --live`
         : `namespace ${options.namespace ?? namespace} has no Gateway, and you may not list those of all namespaces; name the Gateway's namespace with -n, or ask the operator with --live`,
     );
-  const placeholders = await standInsFor(snapshot, options.controllerName, options.operatorNamespace);
-  const explainer = await translate([...changes, ...placeholders], { isUnread }, options, io);
+  const placeholders = await stubsForUnreadObjects(snapshot, options.controllerName, options.operatorNamespace);
+  const explainer = await translateToExplainer([...changes, ...placeholders], { isUnread }, options, io);
   const notes = [
     ...explainer.notes,
     `Read from ${api.address} with your rights and translated here; --live asks the operator.`,
@@ -116,7 +118,7 @@ export async function explainCluster(options: ExplainSourceOptions, io: Io): Pro
   const names = [...new Set(placeholders.map(({ kind, key }) => `${kind} ${key}`))];
   if (names.length > 0)
     notes.push(
-      `Assumed to exist and be valid: ${names.slice(0, maxNamed).join(", ")}${names.length > maxNamed ? ` and ${names.length - maxNamed} more` : ""}.`,
+      `Assumed to exist and be valid: ${names.slice(0, maxListedItems).join(", ")}${names.length > maxListedItems ? ` and ${names.length - maxListedItems} more` : ""}.`,
     );
   notes.push(
     `You may not read every ${forbidden.join(", ")}. Those that you cannot see are assumed not to change the answer.`,
@@ -136,14 +138,14 @@ export async function explainCluster(options: ExplainSourceOptions, io: Io): Pro
   return { ...explainer, ask, notes };
 }
 
-async function translate(
+async function translateToExplainer(
   changes: readonly Change[],
   {
     invalid = new Set(),
     isFiles,
     ...known
   }: ExplainOptions & { readonly invalid?: ReadonlySet<string>; readonly isFiles?: true },
-  { controllerName, operatorNamespace: rootNamespace, defaults, question: only }: ExplainSourceOptions,
+  { controllerName, operatorNamespace: rootNamespace, defaults, question: onlyQuestion }: ExplainSourceOptions,
   io: Io,
 ): Promise<Explainer> {
   const logger = createLogger({ level: "warn", format: "text", write: io.err });
@@ -154,7 +156,7 @@ async function translate(
     invalid,
     settings,
     modules,
-    needsHost: only?.kind === "request" ? hostsNeededBy(only) : undefined,
+    needsHost: onlyQuestion?.kind === "request" ? reachableHostsFilter(onlyQuestion) : undefined,
     logger,
     bindAddress: "0.0.0.0",
   });
@@ -179,14 +181,14 @@ async function translate(
 
 /** Reports each module as ready without fetching it. Otherwise its extension's `failStrategy` would apply. */
 function createAssumedModules(): ModuleStore & { readonly isUsed: () => boolean } {
-  let wanted: ReadonlyMap<string, WantedModule> = new Map();
+  let desiredModules: ReadonlyMap<string, WantedModule> = new Map();
   return {
     want: (modules) => {
-      wanted = modules;
+      desiredModules = modules;
     },
-    state: (key) => assumedModule(wanted.get(key)),
+    state: (key) => assumedModule(desiredModules.get(key)),
     onChange: () => () => undefined,
     close: () => Promise.resolve(),
-    isUsed: () => wanted.size > 0,
+    isUsed: () => desiredModules.size > 0,
   };
 }

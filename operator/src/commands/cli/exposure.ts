@@ -1,10 +1,10 @@
 import { Command } from "commander";
-import type { Finish, Io } from "./io.ts";
+import type { Io, SetExitCode } from "./io.ts";
 import { wholeNumberParser } from "./options.ts";
 import { addReviewOptions } from "./review-options.ts";
 import type { ExposureOptions } from "./run-review.ts";
 
-export function exposureCommand(io: Io, finish: Finish): Command {
+export function exposureCommand(io: Io, finish: SetExitCode): Command {
   const command = new Command("exposure")
     .description("List every host, path and port that is served, with its backends and guards.")
     .argument("[file...]", "files or folders to read; - is standard input")

@@ -1,11 +1,11 @@
 import { Command } from "commander";
 import { messageOf, printable } from "../../core/lib/index.ts";
 import type { FetchModuleOptions } from "../../serve/agent/index.ts";
-import { withOperatorAccess } from "./agent.ts";
-import { exitCodes, type Finish, type Io } from "./io.ts";
+import { addOperatorAccessOptions } from "./agent.ts";
+import { exitCodes, type Io, type SetExitCode } from "./io.ts";
 
-export function fetchModuleCommand(io: Io, finish: Finish): Command {
-  return withOperatorAccess(new Command("fetch-module"))
+export function fetchModuleCommand(io: Io, finish: SetExitCode): Command {
+  return addOperatorAccessOptions(new Command("fetch-module"))
     .description("Copy a module from the operator. Module trial pods run this command.")
     .requiredOption("--sha256 <hash>", "the SHA-256 hash of the module's file")
     .requiredOption("--out, --output <file>", "where to write it")

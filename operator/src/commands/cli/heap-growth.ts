@@ -27,9 +27,9 @@ export function limitHeapGrowth(): () => void {
   });
   let isStarting = true;
   observer.observe({ type: "gc" });
-  function endStart(): void {
+  function endStartupPhase(): void {
     isStarting = false;
     setFlagsFromString("--incremental-marking");
   }
-  return () => void setTimeout(endStart, busyAfterStartMs).unref();
+  return () => void setTimeout(endStartupPhase, busyAfterStartMs).unref();
 }

@@ -1,9 +1,9 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import type { Finish, Io } from "./io.ts";
+import type { Io, SetExitCode } from "./io.ts";
 import { controllerOption, rootNamespace } from "./options.ts";
 import type { ImportCommandOptions } from "./run-import.ts";
 
-export function importCommand(io: Io, finish: Finish): Command {
+export function importCommand(io: Io, finish: SetExitCode): Command {
   return new Command("import")
     .description("Convert Ingresses of ingress-nginx or the policies of Envoy Gateway, and report what differs.")
     .argument("[file...]", "files or folders to read; - is standard input")
@@ -24,7 +24,7 @@ export function importCommand(io: Io, finish: Finish): Command {
     .option(
       "--host <host>",
       "import only this host, and those already in the folder; can be repeated",
-      repeated((host) => host.toLowerCase()),
+      repeatableParser((host) => host.toLowerCase()),
     )
     .addOption(
       new Option("--channel <channel>", "release channel of the Gateway API in the cluster")
@@ -46,19 +46,19 @@ export function importCommand(io: Io, finish: Finish): Command {
     .addOption(new Option("--log <file>", "also replay this access log of ingress-nginx").implies({ prove: true }))
     .addOption(
       new Option("--against <url>", "also send GET requests to the old controller; once for http, once for https")
-        .argParser(repeated(httpUrl))
+        .argParser(repeatableParser(parseHttpUrl))
         .implies({ prove: true }),
     )
     .option("--envoy <path>", "the Envoy for --prove; also GATEWRIGHT_ENVOY (default: found in PATH, or downloaded)")
     .option(
       "--gateway-namespace <name>",
       "an existing namespace for the Gateway (default: a new one, gatewright-ingress)",
-      namespace,
+      parseNamespace,
     )
     .option(
       "--operator-namespace, --root-namespace <name>",
       "the namespace of Gatewright's operator",
-      namespace,
+      parseNamespace,
       rootNamespace,
     )
     .addOption(controllerOption())
@@ -84,16 +84,16 @@ Examples:
 Exit codes: 0 everything is the same or decided, 1 open decisions, blocked rules or a failed proof, 2 could not run.
 `;
 
-const repeated =
+const repeatableParser =
   <T>(parse: (text: string) => T) =>
   (text: string, earlier: readonly T[] = []): readonly T[] => [...earlier, parse(text)];
 
-function httpUrl(text: string): URL {
+function parseHttpUrl(text: string): URL {
   if (/^https?:\/\//.test(text) && URL.canParse(text)) return new URL(text);
   throw new InvalidArgumentError("It must be a URL such as https://192.0.2.10.");
 }
 
-function namespace(text: string): string {
+function parseNamespace(text: string): string {
   if (/^[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?$/.test(text)) return text;
   throw new InvalidArgumentError("It must be the name of a namespace.");
 }

@@ -1,5 +1,5 @@
 import type { Terminal } from "../standalone/index.ts";
-import { endSignals } from "./end-signals.ts";
+import { terminationSignals } from "./end-signals.ts";
 
 /** A command's input and output, replaceable in tests. */
 export type Io = {
@@ -36,9 +36,9 @@ export const processIo: Io = {
   env: process.env,
   terminal: process.stdout.isTTY ? process.stdout : undefined,
   onEndRequest: (listener) => {
-    for (const signal of endSignals) process.on(signal, listener);
+    for (const signal of terminationSignals) process.on(signal, listener);
     return () => {
-      for (const signal of endSignals) process.off(signal, listener);
+      for (const signal of terminationSignals) process.off(signal, listener);
     };
   },
 };
@@ -56,4 +56,4 @@ export const exitCodes = {
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
 
 /** Receives a command's exit code, which commander cannot return. */
-export type Finish = (code: ExitCode) => void;
+export type SetExitCode = (code: ExitCode) => void;

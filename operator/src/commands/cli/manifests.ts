@@ -2,7 +2,7 @@
 import {
   createFileLocator,
   type DisplayedProblem,
-  lacksClass,
+  lacksOwnGatewayClass,
   problemsOfFiles,
   type RowContext,
   withDefaultClass,
@@ -56,20 +56,20 @@ export async function loadManifests(
     texts.push({ name: path, bytes });
   }
   if (paths.some(isStdin)) texts.push({ name: "standard input", bytes: await io.readStdin() });
-  const cut = texts.find(({ bytes }) => bytes.length > maxFileBytes);
-  if (cut !== undefined)
-    return { kind: "unreadable", message: `${cut.name}: the file is larger than ${maxFileBytes / 2 ** 20} MiB` };
+  const oversized = texts.find(({ bytes }) => bytes.length > maxFileBytes);
+  if (oversized !== undefined)
+    return { kind: "unreadable", message: `${oversized.name}: the file is larger than ${maxFileBytes / 2 ** 20} MiB` };
   const empty = texts.find(({ bytes }) => isBlank(bytes));
   if (empty !== undefined) return { kind: "unreadable", message: `no input from ${empty.name}` };
   parts.push(...texts.map(({ name, bytes }) => loadText(name, bytes)));
-  const read = parts.flatMap(({ changes }) => changes);
-  const limitExceeded = memoryProblem(read);
+  const loadedChanges = parts.flatMap(({ changes }) => changes);
+  const limitExceeded = memoryProblem(loadedChanges);
   if (limitExceeded !== undefined) return { kind: "unreadable", message: limitExceeded };
   const fallback = withDefaultClass(options.gatewayClass, options.controllerName);
   return {
     kind: "read",
-    changes: [fallback.initial, ...read],
-    lacksClass: lacksClass(read, options.controllerName),
+    changes: [fallback.initial, ...loadedChanges],
+    lacksClass: lacksOwnGatewayClass(loadedChanges, options.controllerName),
     problems: parts.flatMap(({ problems }) => problemsOfFiles(problems)),
     locate: createFieldLocator(
       (kind, key) => parts.map((part) => part.place(kind, key)).findLast(Boolean),

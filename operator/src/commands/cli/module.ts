@@ -1,12 +1,12 @@
 import { Command, Option } from "commander";
 import { printableLines } from "../../core/lib/index.ts";
 import type * as Commands from "../module/index.ts";
-import { exitCodes, type Finish, type Io } from "./io.ts";
+import { exitCodes, type Io, type SetExitCode } from "./io.ts";
 import { rootNamespace } from "./options.ts";
 
 type ModuleFlags<Options> = Omit<Options, "env" | "print" | "report" | "rootNamespace">;
 
-export function moduleCommand(io: Io, finish: Finish): Command {
+export function moduleCommand(io: Io, finish: SetExitCode): Command {
   const print = (line: string) => io.out(`${printableLines(line)}\n`);
   const report = (line: string) => io.err(`${printableLines(line)}\n`);
   const shared = { env: io.env, print, report, rootNamespace };

@@ -2,7 +2,7 @@ import { availableParallelism, hostname } from "node:os";
 import { Command, Option } from "commander";
 import { createLogger, type LogFormat, type LogLevel, printable } from "../../core/lib/index.ts";
 import type { NodeEnd } from "../node/index.ts";
-import { type ExitCode, exitCodes, type Finish, type Io } from "./io.ts";
+import { type ExitCode, exitCodes, type Io, type SetExitCode } from "./io.ts";
 import { logFormatOption, logLevelOption, rootNamespace, wholeNumberParser } from "./options.ts";
 
 type NodeFlags = {
@@ -27,10 +27,10 @@ type NodeFlags = {
   readonly logFormat: LogFormat;
 };
 
-const portOption = (flag: string, what: string, usual: number): Option =>
-  new Option(`${flag} <port>`, what).argParser(wholeNumberParser(1, 65_535)).default(usual);
+const portOption = (flag: string, description: string, defaultPort: number): Option =>
+  new Option(`${flag} <port>`, description).argParser(wholeNumberParser(1, 65_535)).default(defaultPort);
 
-export function nodeCommand(io: Io, finish: Finish): Command {
+export function nodeCommand(io: Io, finish: SetExitCode): Command {
   return new Command("node")
     .description(
       "Apply routes whose parent is a Service to the requests of this node's pods. Runs in the node's network, with the capability NET_ADMIN.",

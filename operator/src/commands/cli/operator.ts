@@ -2,7 +2,7 @@ import { Command, InvalidArgumentError, Option } from "commander";
 import { createLogger, type LogFormat, type LogLevel, printable } from "../../core/lib/index.ts";
 import type { OperatorEnd, OperatorOptions } from "../operator/index.ts";
 import { limitHeapGrowth } from "./heap-growth.ts";
-import { type ExitCode, exitCodes, type Finish, type Io } from "./io.ts";
+import { type ExitCode, exitCodes, type Io, type SetExitCode } from "./io.ts";
 import { controllerOption, logFormatOption, logLevelOption, rootNamespace, wholeNumberParser } from "./options.ts";
 import { productVersion } from "./version.ts";
 
@@ -15,8 +15,8 @@ type OperatorFlags = Omit<
   readonly logFormat: LogFormat;
 };
 
-const portOption = (flag: string, what: string, usual: number): Option =>
-  new Option(`${flag} <port>`, what).argParser(wholeNumberParser(0, 65_535)).default(usual);
+const portOption = (flag: string, description: string, defaultPort: number): Option =>
+  new Option(`${flag} <port>`, description).argParser(wholeNumberParser(0, 65_535)).default(defaultPort);
 
 function parseNamespaces(text: string, before: readonly string[] = []): readonly string[] {
   const names = text.split(",");
@@ -37,7 +37,7 @@ function parseLabels(text: string, before: Readonly<Record<string, string>> = {}
   return { ...before, ...Object.fromEntries(labels.map(({ name, value }) => [name, value])) };
 }
 
-export function operatorCommand(io: Io, finish: Finish): Command {
+export function operatorCommand(io: Io, finish: SetExitCode): Command {
   return new Command("operator")
     .description("Serve the Gateways of a Kubernetes cluster: deploy their Envoys, configure them, and write statuses.")
     .option("--kubeconfig <file>", "the kubeconfig; also KUBECONFIG (default in a pod: its service account)")
@@ -111,7 +111,7 @@ export function operatorCommand(io: Io, finish: Finish): Command {
     .addOption(logLevelOption())
     .addOption(logFormatOption())
     .addHelpText("after", examples)
-    .action(async (options: OperatorFlags) => finish(report(io, await run(io, options))));
+    .action(async (options: OperatorFlags) => finish(reportExit(io, await run(io, options))));
 }
 
 const examples = `
@@ -139,7 +139,7 @@ async function run(io: Io, options: OperatorFlags): Promise<OperatorEnd> {
   });
 }
 
-function report(io: Io, end: OperatorEnd): ExitCode {
+function reportExit(io: Io, end: OperatorEnd): ExitCode {
   if (end.kind === "failed") io.err(`error: ${printable(end.message)}\n`);
   return end.kind === "failed" ? exitCodes.failed : exitCodes.ok;
 }

@@ -26,7 +26,7 @@ export async function readDocuments(path: string, io: Io): Promise<readonly unkn
   });
 }
 
-export async function readValues(path: string | undefined, io: Io): Promise<PlaceholderValues["values"]> {
+export async function readPlaceholderValues(path: string | undefined, io: Io): Promise<PlaceholderValues["values"]> {
   if (path === undefined) return undefined;
   const entries = (await readDocuments(path, io)).flatMap((document) => {
     if (isFields(document)) return Object.entries(document);
@@ -40,7 +40,7 @@ export async function readValues(path: string | undefined, io: Io): Promise<Plac
   );
 }
 
-export async function readAccepted(path: string | undefined, io: Io): Promise<readonly string[]> {
+export async function readAcceptedInputs(path: string | undefined, io: Io): Promise<readonly string[]> {
   return (path === undefined ? [] : await readDocuments(path, io)).flatMap((document) => {
     if (Array.isArray(document) && document.every((entry) => typeof entry === "string")) return document;
     throw new OptionFileError(

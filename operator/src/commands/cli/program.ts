@@ -11,7 +11,7 @@ import { explainCommand } from "./explain.ts";
 import { exposureCommand } from "./exposure.ts";
 import { fetchModuleCommand } from "./fetch-module.ts";
 import { importCommand } from "./import.ts";
-import { type ExitCode, exitCodes, type Finish, type Io } from "./io.ts";
+import { type ExitCode, exitCodes, type Io, type SetExitCode } from "./io.ts";
 import { moduleCommand } from "./module.ts";
 import { nodeCommand } from "./node.ts";
 import { operatorCommand } from "./operator.ts";
@@ -39,7 +39,7 @@ const commandsByTask = {
 /** Runs the command line and returns the exit code. `args` are those after the program's name. */
 export async function runCli(args: readonly string[], io: Io): Promise<ExitCode> {
   let code: ExitCode = exitCodes.ok;
-  const finish: Finish = (value) => {
+  const finish: SetExitCode = (value) => {
     code = value;
   };
   const program = new Command("gatewright")

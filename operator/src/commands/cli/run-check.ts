@@ -16,10 +16,10 @@ import {
 } from "../../inspect/check/index.ts";
 import { type ApiServer, ApiUnreachableError, checkApiServer, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { deepEqual, printable, printableLines } from "../../core/lib/index.ts";
-import { assumedDefaults } from "../../inspect/overview/index.ts";
+import { assumedDefaultsNote } from "../../inspect/overview/index.ts";
 import { connectForCommand } from "./connect-command.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
-import { OptionFileError, readValues } from "./option-files.ts";
+import { OptionFileError, readPlaceholderValues } from "./option-files.ts";
 import { rootNamespace } from "./options.ts";
 import { productVersion } from "./version.ts";
 
@@ -68,7 +68,7 @@ async function connect(context: string, { kubeconfig }: CheckCommandOptions, io:
 }
 
 /** Runs the check with a real Envoy. Returns undefined if there is none, after it has printed the reason. */
-async function withEnvoy(inputs: readonly Input[], options: CheckOptions, io: Io) {
+async function checkWithLocalEnvoy(inputs: readonly Input[], options: CheckOptions, io: Io) {
   const { resolveSupportedEnvoy, validateConfig } = await import("../../serve/envoy/index.ts");
   const envoy = await resolveSupportedEnvoy({ env: io.env, report: (line) => io.err(`${printable(line)}\n`) });
   if (envoy.kind === "unavailable") {
@@ -86,11 +86,11 @@ function dependsOnDefaults(
   { objects, findings }: CheckResult,
 ): boolean {
   if (options.defaults !== undefined || objects.some(({ kind }) => kind === "GatewayClass")) return false;
-  const own = findings.filter(({ rule }) => rule !== "envoy");
-  if (!own.some(({ severity }) => severity === "warning")) return false;
+  const offlineFindings = findings.filter(({ rule }) => rule !== "envoy");
+  if (!offlineFindings.some(({ severity }) => severity === "warning")) return false;
   const latest = check(inputs, { ...options, defaults: latestDefaults }).findings;
   return !deepEqual(
-    own,
+    offlineFindings,
     latest.filter(({ rule }) => rule !== "envoy"),
   );
 }
@@ -118,9 +118,9 @@ async function checkPaths(
     defaults: options.defaults,
     rootNamespace,
     nowMs: Date.now(),
-    values: await readValues(options.values, io),
+    values: await readPlaceholderValues(options.values, io),
   };
-  const checked = options.envoy ? await withEnvoy(read.inputs, settings, io) : check(read.inputs, settings);
+  const checked = options.envoy ? await checkWithLocalEnvoy(read.inputs, settings, io) : check(read.inputs, settings);
   if (checked === undefined) return exitCodes.failed;
   if (checked.objects.length === 0 && checked.findings.length === 0) {
     io.err(
@@ -128,11 +128,11 @@ async function checkPaths(
     );
     return exitCodes.failed;
   }
-  const compared = api === undefined ? [] : await compareWithCluster(checked, api);
-  const result = { ...checked, findings: sortAndDeduplicate([...checked.findings, ...compared]) };
+  const dryRunFindings = api === undefined ? [] : await compareWithCluster(checked, api);
+  const result = { ...checked, findings: sortAndDeduplicate([...checked.findings, ...dryRunFindings]) };
   const isColoured = io.terminal !== undefined && (io.env["NO_COLOR"] ?? "") === "";
   io.out(formatFindings(output, result, { isStrict: strict, isColoured, version: productVersion() }));
-  if (dependsOnDefaults(read.inputs, settings, checked)) io.err(`note: ${assumedDefaults}\n`);
+  if (dependsOnDefaults(read.inputs, settings, checked)) io.err(`note: ${assumedDefaultsNote}\n`);
   if (output === "text") io.err(`${formatCheckSummary(result)}\n`);
   const fails = result.findings.some(({ severity }) => strict || severity === "error");
   return fails ? exitCodes.problems : exitCodes.ok;

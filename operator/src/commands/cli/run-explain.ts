@@ -26,7 +26,13 @@ import {
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { messageOf, printable, printableJson } from "../../core/lib/index.ts";
 import { maxFileBytes } from "../../cluster/source/index.ts";
-import { explainCluster, type Explainer, ExplainError, explainFiles, type ExplainSourceOptions } from "./explainers.ts";
+import {
+  createClusterExplainer,
+  createFileExplainer,
+  type Explainer,
+  ExplainError,
+  type ExplainSourceOptions,
+} from "./explainers.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 
 export type ExplainCommandOptions = ExplainSourceOptions &
@@ -59,7 +65,7 @@ export async function runExplain(args: readonly string[], options: ExplainComman
   try {
     checkUsage(options);
     const logged = parseLogArgument(args);
-    if (logged !== undefined) return await runLogged(logged, args.slice(1), options, io);
+    if (logged !== undefined) return await runForLogLine(logged, args.slice(1), options, io);
     const question = options.requests === undefined ? parseQuestionArgument(args[0] ?? "", options) : undefined;
     const namespace = question?.kind === "object" ? question.namespace : undefined;
     current = await openExplainer(
@@ -67,12 +73,12 @@ export async function runExplain(args: readonly string[], options: ExplainComman
       { ...options, question, ...(namespace && { namespace }) },
       io,
     );
-    before = options.before && (await explainFiles(options.before, { ...options, question }, io));
+    before = options.before && (await createFileExplainer(options.before, { ...options, question }, io));
     const run = { options, io, now: current, before };
-    if (question === undefined) return await runFile(options.requests ?? "", run);
+    if (question === undefined) return await runRequestsFile(options.requests ?? "", run);
     if (question.kind === "request" && (options.expect ?? before))
       return await runCases([{ kind: "case", questions: [question], expect: [] }], [], run);
-    return await runOne(question, run);
+    return await runSingleQuestion(question, run);
   } catch (error) {
     if (!(error instanceof ExplainError || error instanceof ClusterError || error instanceof ApiUnreachableError))
       throw error;
@@ -99,12 +105,15 @@ function usageProblem({ expect = [], send, accessLog, sendTo }: ExplainCommandOp
   return expect.map(expectationProblem).find(Boolean);
 }
 
-const defaultsOf = (options: ExplainCommandOptions): QuestionOptions => ({ ...options, headers: options.header ?? [] });
+const questionOptionsOf = (options: ExplainCommandOptions): QuestionOptions => ({
+  ...options,
+  headers: options.header ?? [],
+});
 
 function parseQuestionArgument(text: string, options: ExplainCommandOptions): Question {
-  const question = parseQuestion(text, defaultsOf(options));
+  const question = parseQuestion(text, questionOptionsOf(options));
   if (question.kind === "invalid") throw new ExplainError(question.message);
-  const forRequests = [
+  const requestOnlyOptions = [
     "method",
     "header",
     "grpc",
@@ -116,21 +125,21 @@ function parseQuestionArgument(text: string, options: ExplainCommandOptions): Qu
     "before",
     "send",
   ] as const;
-  const misplaced = forRequests.find((name) => options[name] !== undefined);
+  const misplaced = requestOnlyOptions.find((name) => options[name] !== undefined);
   if (question.kind === "object" && misplaced !== undefined)
     throw new ExplainError(`--${misplaced.replace("N", "-n")} applies to requests, not to objects`);
   return question;
 }
 
-const namesCluster = ({ context, kubeconfig, live }: ExplainCommandOptions) =>
+const hasClusterOption = ({ context, kubeconfig, live }: ExplainCommandOptions) =>
   (context ?? kubeconfig ?? live) !== undefined;
 
 async function openExplainer(paths: readonly string[], options: ExplainCommandOptions, io: Io): Promise<Explainer> {
-  const isCluster = namesCluster(options);
+  const isCluster = hasClusterOption(options);
   if (isCluster === paths.length > 0)
     throw new ExplainError("name either files and folders, or a cluster with --context or --live");
   if (options.live) return (await import("./explain-live.ts")).explainLive(options, io);
-  return isCluster ? explainCluster(options, io) : explainFiles(paths, options, io);
+  return isCluster ? createClusterExplainer(options, io) : createFileExplainer(paths, options, io);
 }
 
 const maxRoutesListed = ({ all, output }: ExplainCommandOptions) => (all ? Infinity : { text: 3, json: 50 }[output]);
@@ -147,7 +156,7 @@ function parseLogArgument([question = ""]: readonly string[]): LoggedRequest | u
  * Explains a line of the access log. This works without a configuration; with one, it also shows how the request is
  * routed.
  */
-async function runLogged(
+async function runForLogLine(
   logged: LoggedRequest,
   paths: readonly string[],
   options: ExplainCommandOptions,
@@ -155,7 +164,7 @@ async function runLogged(
 ): Promise<ExitCode> {
   if (options.expect ?? options.before ?? options.send ?? options.requests)
     throw new ExplainError("to test the requests of an access log, pass only its file, with --requests");
-  const current = paths.length > 0 || namesCluster(options) ? await openExplainer(paths, options, io) : undefined;
+  const current = paths.length > 0 || hasClusterOption(options) ? await openExplainer(paths, options, io) : undefined;
   const explanation = explainLogged(
     logged,
     current && (await explainLogRequest(logged, current, options).finally(current.close)),
@@ -165,14 +174,14 @@ async function runLogged(
 }
 
 async function explainLogRequest(logged: LoggedRequest, current: Explainer, options: ExplainCommandOptions) {
-  const found = caseOfLog(logged, "", { defaults: defaultsOf(options), ports: current.ports });
+  const found = caseOfLog(logged, "", { defaults: questionOptionsOf(options), ports: current.ports });
   if (found === undefined) return undefined;
   const ask = createExplainRequest(current, found);
   const { explanation } = await runCase(found, (question) => ask(question, maxRoutesListed(options)), undefined);
   return { ...explanation, notes: [...explanation.notes, missingHeadersNote, ...current.notes] };
 }
 
-async function runOne(question: Question, { options, io, now: current }: ExplainRun): Promise<ExitCode> {
+async function runSingleQuestion(question: Question, { options, io, now: current }: ExplainRun): Promise<ExitCode> {
   const explained = await current.ask(question, maxRoutesListed(options));
   if (explained.kind === "invalid") throw new ExplainError([explained.message, ...current.notes].join(". "));
   const sent =
@@ -215,14 +224,14 @@ async function compareWithSentRequest(
   };
 }
 
-async function runFile(file: string, run: ExplainRun): Promise<ExitCode> {
+async function runRequestsFile(file: string, run: ExplainRun): Promise<ExitCode> {
   const { options, io, now: current, before } = run;
   const text = await readText(file, io).catch((error: unknown) => {
     throw new ExplainError(`cannot read ${file}: ${messageOf(error)}`);
   });
   const parsed = parseCases(text, {
     file: file === "-" ? "standard input" : file,
-    defaults: defaultsOf(options),
+    defaults: questionOptionsOf(options),
     ports: (before ?? current).ports,
   });
   if (parsed.kind === "invalid") throw new ExplainError(parsed.message);

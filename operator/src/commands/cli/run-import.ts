@@ -9,11 +9,11 @@ import {
   type ImportRunOptions,
   needsAttention,
   parseInputs,
-  readCluster,
-  readGateways,
+  readEnvoyGatewayObjects,
+  readIngressNginxObjects,
+  replaySavedProbes,
   type ReportFormat,
   runImport,
-  runKeptProbes,
 } from "../import/index.ts";
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { fieldOf, messageOf, printable, printableLines } from "../../core/lib/index.ts";
@@ -29,11 +29,11 @@ export type ImportCommandOptions = Omit<ImportRunOptions, "env" | "tell" | "prin
 
 export async function runImportCommand(
   paths: readonly string[],
-  given: ImportCommandOptions,
+  flags: ImportCommandOptions,
   io: Io,
 ): Promise<ExitCode> {
-  const { out, ...rest } = given;
-  const options: ImportCommandOptions = out === "-" ? rest : given;
+  const { out, ...rest } = flags;
+  const options: ImportCommandOptions = out === "-" ? rest : flags;
   try {
     const report = await run(paths, options, io);
     (options.out === undefined ? io.err : io.out)(formatImportReport(report, options.output, options.verbose));
@@ -48,13 +48,13 @@ export async function runImportCommand(
   }
 }
 
-async function run(paths: readonly string[], given: ImportCommandOptions, io: Io): Promise<ImportReport> {
-  const { out, context, check, prove, log } = given;
-  const options = { ...given, env: io.env, print: io.out, tell: (line: string) => io.err(`${printable(line)}\n`) };
+async function run(paths: readonly string[], flags: ImportCommandOptions, io: Io): Promise<ImportReport> {
+  const { out, context, check, prove, log } = flags;
+  const options = { ...flags, env: io.env, print: io.out, tell: (line: string) => io.err(`${printable(line)}\n`) };
   if (check && out === undefined) throw new ImportError("--check needs --out");
   if (context !== undefined && paths.length > 0) throw new ImportError("give files or --context, not both");
-  if (context !== undefined) return runImport(await fromCluster(given, io), options);
-  if (paths.length === 0 && prove && out !== undefined && log === undefined) return runKeptProbes(out, options);
+  if (context !== undefined) return runImport(await readClusterInput(flags, io), options);
+  if (paths.length === 0 && prove && out !== undefined && log === undefined) return replaySavedProbes(out, options);
   if (paths.length === 0) throw new ImportError("give files, folders, - or --context");
   const read = await collectInputs(paths, io.readStdin);
   if (read.kind === "unreadable") throw new ImportError(read.message);
@@ -64,11 +64,13 @@ async function run(paths: readonly string[], given: ImportCommandOptions, io: Io
   return runImport(parseInputs(read.inputs), options);
 }
 
-async function fromCluster(options: ImportCommandOptions, io: Io): Promise<ImportInput> {
+async function readClusterInput(options: ImportCommandOptions, io: Io): Promise<ImportInput> {
   const { api } = await connectForCommand(options, io);
   try {
-    const nginxInput = options.from === "envoy-gateway" ? undefined : await readCluster(api);
-    return nginxInput && (options.from !== undefined || hasIngress(nginxInput)) ? nginxInput : await readGateways(api);
+    const nginxInput = options.from === "envoy-gateway" ? undefined : await readIngressNginxObjects(api);
+    return nginxInput && (options.from !== undefined || hasIngress(nginxInput))
+      ? nginxInput
+      : await readEnvoyGatewayObjects(api);
   } finally {
     api.close();
   }

@@ -4,7 +4,7 @@ import { type DefaultsName, latestDefaults } from "@gatewright/crd-types/interna
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { printable, printableJson } from "../../core/lib/index.ts";
 import { collectInputs, type Input } from "../../inspect/check/index.ts";
-import { assumedDefaults, lacksClass } from "../../inspect/overview/index.ts";
+import { assumedDefaultsNote, lacksOwnGatewayClass } from "../../inspect/overview/index.ts";
 import {
   adviceForGaps,
   type AllowListEntry,
@@ -30,7 +30,7 @@ import {
   translateVersions,
 } from "../../inspect/review/index.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
-import { OptionFileError, readAccepted, readDocuments, readValues } from "./option-files.ts";
+import { OptionFileError, readAcceptedInputs, readDocuments, readPlaceholderValues } from "./option-files.ts";
 
 /** Adds a note if the review had to assume the class's defaults, and the latest ones give another result. */
 function reviewWithDefaultsNote<
@@ -43,13 +43,13 @@ function reviewWithDefaultsNote<
 ): Result {
   const versions = translate(options);
   const result = review(versions);
-  const assumes = (version: ReviewVersion) =>
-    lacksClass(version.changes, options.controllerName) && latestDefaultsMayDiffer(version);
-  if (options.defaults !== undefined || !versions.some(assumes)) return result;
+  const usesAssumedDefaults = (version: ReviewVersion) =>
+    lacksOwnGatewayClass(version.changes, options.controllerName) && latestDefaultsMayDiffer(version);
+  if (options.defaults !== undefined || !versions.some(usesAssumedDefaults)) return result;
   const latest = review(translate({ ...options, defaults: latestDefaults }));
   return JSON.stringify(latest) === JSON.stringify(result)
     ? result
-    : { ...result, notes: [...result.notes, assumedDefaults] };
+    : { ...result, notes: [...result.notes, assumedDefaultsNote] };
 }
 
 /**
@@ -83,14 +83,14 @@ export type DiffOptions = CommonOptions & {
 
 export type ExposureOptions = CommonOptions & { readonly allow?: string; readonly strict?: boolean };
 
-const isCluster = ({ context, kubeconfig }: CommonOptions): boolean => (context ?? kubeconfig) !== undefined;
+const hasClusterOption = ({ context, kubeconfig }: CommonOptions): boolean => (context ?? kubeconfig) !== undefined;
 
 const settingsOf = async (options: CommonOptions, io: Io): Promise<ReviewOptions> => ({
   ...options,
   rootNamespace: options.operatorNamespace,
   isComplete: options.complete,
-  accepted: await readAccepted(options.accept, io),
-  values: await readValues(options.values, io),
+  accepted: await readAcceptedInputs(options.accept, io),
+  values: await readPlaceholderValues(options.values, io),
 });
 
 export const runDiff = (paths: readonly string[], options: DiffOptions, io: Io): Promise<ExitCode> =>
@@ -103,7 +103,7 @@ export const runDiff = (paths: readonly string[], options: DiffOptions, io: Io):
       (versions) => diff(versions, options.maxClasses),
     );
     const format = { text: diffAsText, markdown: diffAsMarkdown, json: printableJson }[options.output];
-    io.out(format(withAdvice(result), options.all));
+    io.out(format(withGapAdvice(result), options.all));
     const { failOn = ["any"] } = options;
     const fails = Object.keys(result.counts).some((kind) => failOn.includes(kind) || failOn.includes("any"));
     if (!fails && "cannot-say" in result.counts && !failOn.includes("none"))
@@ -119,16 +119,20 @@ async function readBothSources(
 ): Promise<readonly [ReviewSource, ReviewSource]> {
   const { old: moreOld = [], new: moreNew = [] } = options;
   // The first path is the old version, unless it is the only one and only --old is given.
-  const count = isCluster(options) || (paths.length === 1 && moreOld.length > 0 && moreNew.length === 0) ? 0 : 1;
+  const count = hasClusterOption(options) || (paths.length === 1 && moreOld.length > 0 && moreNew.length === 0) ? 0 : 1;
   const [earlier, later] = [
     [...paths.slice(0, count), ...moreOld],
     [...paths.slice(count), ...moreNew],
   ];
-  if (later.length === 0 || isCluster(options) === earlier.length > 0 || (isCluster(options) && paths.length > 1))
+  if (
+    later.length === 0 ||
+    hasClusterOption(options) === earlier.length > 0 ||
+    (hasClusterOption(options) && paths.length > 1)
+  )
     throw new ReviewError("name the old and the new manifests, or a cluster with --context and only the new manifests");
   if (earlier.includes("-") && later.includes("-")) throw new ReviewError("only one side can be standard input");
   const inputs = await readInputs(later, io);
-  if (!isCluster(options)) return readSourcePair([await readInputs(earlier, io), inputs], settings);
+  if (!hasClusterOption(options)) return readSourcePair([await readInputs(earlier, io), inputs], settings);
   // The cluster has the real values of placeholders, so a sample value would always show up as a difference.
   const files = sourceFromInputs(inputs, { values: settings.values ?? {} });
   const cluster = await readCluster(options, io, files);
@@ -137,11 +141,11 @@ async function readBothSources(
 
 export const runExposure = (paths: readonly string[], options: ExposureOptions, io: Io): Promise<ExitCode> =>
   withExitCode(io, async () => {
-    if (isCluster(options) === paths.length > 0)
+    if (hasClusterOption(options) === paths.length > 0)
       throw new ReviewError("name either files and folders, or a cluster with --context");
     const allowed = options.allow === undefined ? undefined : await readAllowedFile(options.allow, io);
     const settings = await settingsOf(options, io);
-    const source = isCluster(options)
+    const source = hasClusterOption(options)
       ? sourceFromCluster(await readCluster(options, io))
       : readSource(await readInputs(paths, io), settings);
     const result = reviewWithDefaultsNote(
@@ -150,12 +154,14 @@ export const runExposure = (paths: readonly string[], options: ExposureOptions, 
       ([version]) => computeExposure(version, options.maxClasses, allowed, options.strict),
     );
     io.out(
-      { text: exposureAsText, markdown: exposureAsMarkdown, json: printableJson }[options.output](withAdvice(result)),
+      { text: exposureAsText, markdown: exposureAsMarkdown, json: printableJson }[options.output](
+        withGapAdvice(result),
+      ),
     );
     return result.notAllowed !== undefined && result.notAllowed.length + result.gaps.length > 0;
   });
 
-const withAdvice = <Result extends Pick<Diff, "gaps" | "notes">>(result: Result): Result => ({
+const withGapAdvice = <Result extends Pick<Diff, "gaps" | "notes">>(result: Result): Result => ({
   ...result,
   notes: [...adviceForGaps(result.gaps, "--values", "--accept"), ...result.notes],
 });

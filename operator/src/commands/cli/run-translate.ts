@@ -4,9 +4,9 @@ import type { DefaultsName } from "@gatewright/crd-types/internal";
 import { Document, visit } from "yaml";
 import { formatOrigin } from "../../core/ir/index.ts";
 import { createLogger, printable, printableLines } from "../../core/lib/index.ts";
-import { withInvalidObjects } from "../../gatewayapi/index.ts";
+import { rewordMissingAsInvalid } from "../../gatewayapi/index.ts";
 import {
-  assumedDefaults,
+  assumedDefaultsNote,
   createDanglingReferences,
   createListenerLookup,
   type DisplayedProblem,
@@ -59,7 +59,7 @@ export async function runTranslate(
     const problems = [
       ...manifests.problems,
       ...collectProblems(translation, manifests.place),
-      ...withInvalidObjects(dangling.problems(), (name) => invalid.has(name)),
+      ...rewordMissingAsInvalid(dangling.problems(), (name) => invalid.has(name)),
     ];
     for (const problem of problems)
       io.err(`${problem.isWarning ? "warning: " : ""}${printable(formatDisplayedProblem(problem))}\n`);
@@ -69,7 +69,7 @@ export async function runTranslate(
     const output = renderEnvoyConfig(translation.xds, { gateway: gateway.key, kind, showSecrets });
     io.out(format(showSecrets ? output : withoutSecretValues(output, translation.store), options.output));
     // The defaults affect every Gateway's configuration, so the note would always appear. Show it only on a terminal.
-    if (manifests.lacksClass && options.defaults === undefined && io.terminal) io.err(`note: ${assumedDefaults}\n`);
+    if (manifests.lacksClass && options.defaults === undefined && io.terminal) io.err(`note: ${assumedDefaultsNote}\n`);
     return problems.some(({ isWarning }) => !isWarning) ? exitCodes.problems : exitCodes.ok;
   } finally {
     await translation.close();
@@ -107,7 +107,7 @@ function chooseGateway(
       : {
           kind: "none",
           message:
-            rejectionAmong(problems, (object) => object === `Gateway ${gateway}`) ??
+            findRejectionMessage(problems, (object) => object === `Gateway ${gateway}`) ??
             `no Gateway ${gateway} to translate${list === "" ? "" : `, only ${list}`}`,
         };
   const [first, second] = gateways;
@@ -115,8 +115,8 @@ function chooseGateway(
     return {
       kind: "none",
       message:
-        rejectionAmong(problems, (object) => object.startsWith("Gateway ")) ??
-        rejectionAmong(problems, (object) => object.startsWith("GatewayClass ")) ??
+        findRejectionMessage(problems, (object) => object.startsWith("Gateway ")) ??
+        findRejectionMessage(problems, (object) => object.startsWith("GatewayClass ")) ??
         `no Gateway to translate: the input has none with the gatewayClassName ${gatewayClass}, or of a GatewayClass with the controllerName ${controllerName}`,
     };
   return second === undefined
@@ -125,7 +125,7 @@ function chooseGateway(
 }
 
 /** Says why an object that `isSelected` selects is not served. Undefined if no such object has an error. */
-function rejectionAmong(
+function findRejectionMessage(
   problems: readonly DisplayedProblem[],
   isSelected: (object: string) => boolean,
 ): string | undefined {

@@ -4,14 +4,14 @@ import { placeholderProvider } from "../../filters/index.ts";
 import { entryText } from "../../gatewayapi/index.ts";
 
 /** A value shorter than this is hidden only where it makes up a whole string, not inside longer ones. */
-const minPartLength = 6;
+const minSubstringLength = 6;
 const redacted = "[redacted]";
 
 /** The values of Secrets that filters and extensions copy into the configuration, each with a placeholder. */
-function placeholdersIn({
+function collectRedactions({
   objects: { HTTPFilter, TrafficExtension, Secret },
 }: Store): readonly (readonly [string, string])[] {
-  const noKeys = placeholderProvider({ issuer: "" }).keys;
+  const placeholderKeySet = placeholderProvider({ issuer: "" }).keys;
   const readers = [HTTPFilter, TrafficExtension].flatMap((table) => [...table.keys()].map((key) => table.get(key)));
   const found = readers.flatMap((reader) => {
     const { metadata, spec } = reader ?? {};
@@ -24,7 +24,7 @@ function placeholdersIn({
       if (value === "") return [];
       // The placeholder for a key set must itself be a key set, or Envoy would reject it.
       return [
-        [value, /^\{[^]*"keys"/.test(value) ? noKeys : redacted] as const,
+        [value, /^\{[^]*"keys"/.test(value) ? placeholderKeySet : redacted] as const,
         // A module gets its configuration as a text of JSON.
         ...(reader?.kind === "TrafficExtension" ? [[JSON.stringify(entry), `"${redacted}"`] as const] : []),
       ];
@@ -44,20 +44,20 @@ function mayDeriveFrom(pattern: string, value: string): boolean {
     if (start < 0) return false;
     end = start + word.length;
   }
-  return value.length >= minPartLength && words.length > 0;
+  return value.length >= minSubstringLength && words.length > 0;
 }
 
 export function withoutSecretValues(json: unknown, store: Store): unknown {
-  const placeholders = placeholdersIn(store);
-  const hide = (stated: string): string =>
+  const placeholders = collectRedactions(store);
+  const redactText = (original: string): string =>
     placeholders.reduce((text, [value, placeholder]) => {
-      if (value.length >= minPartLength || placeholder.startsWith('"'))
+      if (value.length >= minSubstringLength || placeholder.startsWith('"'))
         return text.replaceAll(value, () => placeholder);
       return text.trim() === value ? placeholder : text;
-    }, stated);
+    }, original);
   const isSecretPattern = (pattern: string) => placeholders.some(([value]) => mayDeriveFrom(pattern, value));
   function walk(value: unknown, field?: string): unknown {
-    if (typeof value === "string") return field === "regex" && isSecretPattern(value) ? redacted : hide(value);
+    if (typeof value === "string") return field === "regex" && isSecretPattern(value) ? redacted : redactText(value);
     if (typeof value !== "object" || value === null) return value;
     if (Array.isArray(value)) return value.map((each) => walk(each));
     return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, walk(each, name)]));

@@ -3,7 +3,7 @@ import type { DefaultsName } from "@gatewright/crd-types/internal";
 import { Command, Option } from "commander";
 import { type LogFormat, type LogLevel, printable } from "../../core/lib/index.ts";
 import type { StandaloneEnd } from "../standalone/index.ts";
-import { type ExitCode, exitCodes, type Finish, type Io } from "./io.ts";
+import { type ExitCode, exitCodes, type Io, type SetExitCode } from "./io.ts";
 import {
   classOption,
   controllerOption,
@@ -34,7 +34,7 @@ type StandaloneFlags = {
   readonly logFormat: LogFormat;
 };
 
-export function standaloneCommand(io: Io, finish: Finish): Command {
+export function standaloneCommand(io: Io, finish: SetExitCode): Command {
   return new Command("standalone")
     .description(
       "Serve Gateways from Kubernetes YAML on this machine, with an Envoy for each, and follow changes of the files.",

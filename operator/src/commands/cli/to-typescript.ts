@@ -1,7 +1,7 @@
 import { Command } from "commander";
-import type { Finish, Io } from "./io.ts";
+import type { Io, SetExitCode } from "./io.ts";
 
-export function toTypescriptCommand(io: Io, finish: Finish): Command {
+export function toTypescriptCommand(io: Io, finish: SetExitCode): Command {
   return new Command("to-typescript")
     .description("Print manifests as a cdk8s app in TypeScript, in which references are variables.")
     .argument("<file...>", "files or folders to read; - is standard input")

@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import type { ResourceType } from "../../xds/index.ts";
-import type { Finish, Io } from "./io.ts";
+import type { Io, SetExitCode } from "./io.ts";
 import { classOption, controllerOption, defaultsOption, parseNamespacedName } from "./options.ts";
 import type { TranslateCommandOptions } from "./run-translate.ts";
 
@@ -15,7 +15,7 @@ const kinds: readonly ResourceType[] = [
   "extension",
 ];
 
-export function translateCommand(io: Io, finish: Finish): Command {
+export function translateCommand(io: Io, finish: SetExitCode): Command {
   return new Command("translate")
     .description("Print the Envoy configuration of a Gateway. Nothing is started or changed.")
     .argument("<file...>", "files or folders to read; - is standard input")

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { Command, Option } from "commander";
-import { exitCodes, type Finish, type Io } from "./io.ts";
+import { exitCodes, type Io, type SetExitCode } from "./io.ts";
 
 /** The release of the Gateway API whose types are built in. */
 const gatewayApiVersion = "v1.7.1";
@@ -12,7 +12,7 @@ export function productVersion(): string {
   return String(manifest.version);
 }
 
-export function versionCommand(io: Io, finish: Finish): Command {
+export function versionCommand(io: Io, finish: SetExitCode): Command {
   return new Command("version")
     .description("Print the versions of Gatewright, Node, Envoy and the Gateway API.")
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json", "yaml"]).default("text"))

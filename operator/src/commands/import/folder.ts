@@ -9,7 +9,7 @@ import { stringMapOf } from "./input/objects.ts";
 import type { FileChange } from "./report/report.ts";
 
 const indexFile = ".gatewright-import";
-const ownFile = /^(?:[a-z0-9-]+\/)?\w[\w.-]*\.(?:yaml|sh)$/;
+const generatedFileName = /^(?:[a-z0-9-]+\/)?\w[\w.-]*\.(?:yaml|sh)$/;
 
 export type ImportIndex = { readonly hosts: readonly string[]; readonly hashes: ReadonlyMap<string, string> };
 
@@ -27,7 +27,7 @@ export function readImportIndex(folder: string): ImportIndex {
   const text = readIfPresent(file) ?? "{}";
   try {
     const index: unknown = JSON.parse(text);
-    const hashes = [...stringMapOf(fieldOf(index, "files"))].filter(([name]) => ownFile.test(name));
+    const hashes = [...stringMapOf(fieldOf(index, "files"))].filter(([name]) => generatedFileName.test(name));
     return { hosts: listOf(fieldOf(index, "hosts")).map(textOf), hashes: new Map(hashes) };
   } catch {
     throw new ImportError(`${file} is damaged: restore it, or import into a new folder`);
@@ -49,29 +49,29 @@ export type FolderUpdate = {
 };
 
 export function updateFolder(folder: string, { files, hosts, mode }: FolderUpdate): readonly FileChange[] {
-  const before = readImportIndex(folder);
+  const previousIndex = readImportIndex(folder);
   const hashes = new Map<string, string | undefined>();
   const changes: FileChange[] = [];
-  for (const name of [...new Set([...files.keys(), ...before.hashes.keys()])].toSorted(compareText)) {
+  for (const name of [...new Set([...files.keys(), ...previousIndex.hashes.keys()])].toSorted(compareText)) {
     const file = join(folder, name);
     const text = files.get(name);
-    const [wanted, present] = [text, readIfPresent(file)].map((each) =>
+    const [desiredHash, currentHash] = [text, readIfPresent(file)].map((each) =>
       each === undefined ? undefined : hash("sha256", each),
     );
-    const recorded = before.hashes.get(name);
-    const isEdited = present !== undefined && present !== recorded;
-    const isKept = isEdited || mode === "check" || (mode === "add" && present !== undefined);
-    hashes.set(name, isKept && present !== wanted ? recorded : wanted);
-    if (present === wanted) continue;
+    const recordedHash = previousIndex.hashes.get(name);
+    const isEdited = currentHash !== undefined && currentHash !== recordedHash;
+    const isKept = isEdited || mode === "check" || (mode === "add" && currentHash !== undefined);
+    hashes.set(name, isKept && currentHash !== desiredHash ? recordedHash : desiredHash);
+    if (currentHash === desiredHash) continue;
     if (isEdited) changes.push({ file, change: "edited" });
     // An edited file is out of date if its Ingress has changed since.
-    if (isKept && !(isEdited && wanted === recorded)) changes.push({ file, change: "outdated" });
+    if (isKept && !(isEdited && desiredHash === recordedHash)) changes.push({ file, change: "outdated" });
     if (isKept) continue;
     if (text === undefined) rmSync(file);
     else replaceFile(file, text);
     changes.push({ file, change: text === undefined ? "removed" : "written" });
   }
-  const all = [...new Set([...hosts, ...(mode === "add" ? before.hosts : [])])].toSorted(compareText);
+  const all = [...new Set([...hosts, ...(mode === "add" ? previousIndex.hosts : [])])].toSorted(compareText);
   if (mode !== "check")
     replaceFile(
       join(folder, indexFile),

@@ -40,7 +40,7 @@ export type ImportOptions = ConvertOptions & {
 };
 
 /** Stands for tcp-services and udp-services in a list of hosts. */
-export const streamsHost = "tcp-udp";
+export const streamsPseudoHost = "tcp-udp";
 
 export type ImportedController = NginxConfig & {
   /** In the form `namespace/name`. */
@@ -63,33 +63,33 @@ export function importObjects(objects: readonly SourceObject[], options: ImportO
   const isChosen = (host: string) => options.hosts?.has(host) ?? true;
   const controllers = findControllers(objects, createObjectLookup(objects), options.className);
   const ingresses = parseIngresses(objects, notes);
-  const others = ingresses.filter(
+  const unservedIngresses = ingresses.filter(
     (ingress) => !controllers.some((controller) => isServedByController(ingress, controller)),
   );
   // Files may lack the objects that tell whether ingress-nginx serves a class. A cluster has them all.
   const classes = new Set(objects.flatMap(({ kind, name }) => (kind === "IngressClass" ? name : [])));
-  const isInDoubt = ({ className, locate }: Ingress) =>
+  const mayBeServedByNginx = ({ className, locate }: Ingress) =>
     locate !== undefined &&
     options.className === undefined &&
     (className === undefined
       ? classes.size === 0 || controllers.some(({ hasWorkload }) => !hasWorkload)
       : !classes.has(className) && !controllers.some(({ classNames }) => classNames.includes(className)));
-  for (const source of others) noteOtherClass(source, isInDoubt(source), notes);
+  for (const source of unservedIngresses) noteOtherClass(source, mayBeServedByNginx(source), notes);
   const sites = controllers.flatMap((controller): readonly ImportedController[] => {
     const served = servedIngresses(ingresses, controller, notes);
     const nginx = buildNginxConfig(served, controller, notes);
     const chosen = [...nginx.servers.values()].filter(({ host }) => isChosen(host));
-    const hasStreams = isChosen(streamsHost) && parseStreamServices(controller).length > 0;
+    const hasStreams = isChosen(streamsPseudoHost) && parseStreamServices(controller).length > 0;
     if (chosen.length === 0 && !hasStreams) return [];
     const closed = new Set<NginxLocation>();
     addIngressGateway({ ...nginx, options, notes, output, closed, needs: new Set(), unlogged: [] }, chosen, hasStreams);
-    for (const server of chosen) confirmDenial(server, notes);
+    for (const server of chosen) confirmHostDeniesAll(server, notes);
     for (const settings of served) noteAnnotations(settings, nginx, notes);
     noteGlobalKeys(controller, notes);
     return [{ ...nginx, gateway: `${options.gatewayNamespace}/${controller.className}`, chosen, hasStreams, closed }];
   });
   if (sites.length > 0 && ingresses.some(({ locate }) => locate !== undefined))
-    notes.add({ topic: "other-ingresses" }, "differs", mayLackIngresses);
+    notes.add({ topic: "other-ingresses" }, "differs", missingIngressesNote);
   const relevant = notes
     .all()
     .flatMap(({ hosts = [], ...note }) =>
@@ -99,29 +99,29 @@ export function importObjects(objects: readonly SourceObject[], options: ImportO
 }
 
 /** We cannot tell whether the files have all Ingresses, so the report always says this. */
-const mayLackIngresses =
+const missingIngressesNote =
   "other Ingresses of these hosts may be missing from the files: nginx merges the paths, guards and settings of all, in any namespace. " +
   "If the cluster has more, import from it with --host";
 
-function confirmDenial(server: NginxServer, notes: ImportNotes): void {
-  if (!isEveryPath(server, (location) => deniesEverybody(server, location))) return;
+function confirmHostDeniesAll(server: NginxServer, notes: ImportNotes): void {
+  if (!holdsForAllServedPaths(server, (location) => deniesEverybody(server, location))) return;
   const subject = { source: server.members[0].ingress, topic: "denies-everybody", hosts: [server.host] };
   notes.confirm(subject, "as in nginx, the host refuses every request");
 }
 
 /** Whether the server has paths with a backend, and `test` holds for all of them. The other paths return 404 anyway. */
-function isEveryPath({ locations }: NginxServer, test: (location: NginxLocation) => boolean): boolean {
+function holdsForAllServedPaths({ locations }: NginxServer, test: (location: NginxLocation) => boolean): boolean {
   const served = locations.filter(({ backend }) => backend !== undefined);
   return served.length > 0 && served.every(test);
 }
 
 /** The hosts that serve no path, because something that they need cannot be imported. */
-export const closedHosts = ({ sites }: ImportedIngresses): readonly string[] =>
+export const fullyBlockedHosts = ({ sites }: ImportedIngresses): readonly string[] =>
   sites.flatMap(({ chosen, closed }) =>
-    chosen.flatMap((server) => (isEveryPath(server, (location) => closed.has(location)) ? server.host : [])),
+    chosen.flatMap((server) => (holdsForAllServedPaths(server, (location) => closed.has(location)) ? server.host : [])),
   );
 
-function noteOtherClass(source: Ingress, isInDoubt: boolean, notes: ImportNotes): void {
+function noteOtherClass(source: Ingress, mayBeServedByNginx: boolean, notes: ImportNotes): void {
   const { className } = source;
   const hosts = ingressHosts(source);
   const why =
@@ -129,7 +129,7 @@ function noteOtherClass(source: Ingress, isInDoubt: boolean, notes: ImportNotes)
       ? "it has no class, and none is the default"
       : `no controller of this import serves it: its class is ${className}; see --class`;
   notes.add({ source, topic: "ingressClassName", hosts }, "not served", why);
-  if (!isInDoubt) return;
+  if (!mayBeServedByNginx) return;
   notes.ask(
     { topic: className === undefined ? noClassTopic : `${classTopic}${className.replaceAll(/[\s:#]/g, "-")}`, hosts },
     className === undefined
@@ -142,7 +142,7 @@ function noteOtherClass(source: Ingress, isInDoubt: boolean, notes: ImportNotes)
 const [classTopic, noClassTopic] = ["class/", "no-class"];
 
 /** Whether Ingresses are left out that the user may want. */
-export const lacksIngresses = (notes: readonly Note[]): boolean =>
+export const hasOmittedIngresses = (notes: readonly Note[]): boolean =>
   notes.some(
     ({ topic, verdict }) =>
       (topic === "invalid" && verdict === "blocked") ||

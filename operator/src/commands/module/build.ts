@@ -21,7 +21,7 @@ export type ModuleBuild = {
 const glibcLibraries = /^(?:ld-linux.*|lib(?:anl|c|dl|m|mvec|pthread|resolv|rt|util))\.so\.\d$/;
 const imageGlibcMinor = 36;
 
-const staticFlags: Readonly<Record<string, string>> = {
+const staticLinkHints: Readonly<Record<string, string>> = {
   "libgcc_s.so.1": " (Rust: -l static:-bundle=gcc_eh; C++: -static-libgcc)",
   "libstdc++.so.6": " (-static-libstdc++)",
 };
@@ -43,7 +43,7 @@ export async function readModuleBuild(file: string): Promise<ModuleBuild> {
       .filter((library) => !glibcLibraries.test(library))
       .map(
         (library) =>
-          `${file} needs ${library}, which Envoy's default image lacks: link it statically${staticFlags[library] ?? ""}, or set spec.proxy.image of the MeshConfig`,
+          `${file} needs ${library}, which Envoy's default image lacks: link it statically${staticLinkHints[library] ?? ""}, or set spec.proxy.image of the MeshConfig`,
       );
     const warnings =
       glibcMinor > imageGlibcMinor

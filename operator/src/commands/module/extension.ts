@@ -16,7 +16,7 @@ export type ExtensionOptions = {
 export type ExtensionManifest = Fields & { readonly metadata: Fields; readonly spec: Fields };
 
 /** Returns the TrafficExtension with this URL and hash filled in. Throws an `InputError` if it is invalid. */
-export type CompleteExtension = (source: { readonly url: string; readonly sha256: string }) => ExtensionManifest;
+export type ExtensionBuilder = (source: { readonly url: string; readonly sha256: string }) => ExtensionManifest;
 
 const kind = "TrafficExtension";
 
@@ -25,24 +25,30 @@ export async function readExtensionManifest(
   file: string,
   form: ModuleBuild["form"],
   { extension, rootNamespace }: ExtensionOptions,
-): Promise<CompleteExtension> {
+): Promise<ExtensionBuilder> {
   const stem = basename(file)
     .replace(/^lib(?=.*\.so)/, "")
     .replace(/\..*$/, "");
-  const written = await findYamlFile(extension, file, "extension.yaml");
-  const stated = fieldsOf(written?.value);
-  if (stated["kind"] !== kind) written?.reject([{ path: ["kind"], message: `kind must be ${kind}` }]);
+  const yamlFile = await findYamlFile(extension, file, "extension.yaml");
+  const authored = fieldsOf(yamlFile?.value);
+  if (authored["kind"] !== kind) yamlFile?.reject([{ path: ["kind"], message: `kind must be ${kind}` }]);
   const name = stem.toLowerCase().replaceAll("_", "-");
-  const metadata = { name, namespace: rootNamespace, ...fieldsOf(stated["metadata"]) };
-  const spec = fieldsOf(stated["spec"]);
-  const code = { ...(form === "dynamicModule" && { filterName: stem }), ...fieldsOf(spec[form]) };
+  const metadata = { name, namespace: rootNamespace, ...fieldsOf(authored["metadata"]) };
+  const spec = fieldsOf(authored["spec"]);
+  const moduleSpec = { ...(form === "dynamicModule" && { filterName: stem }), ...fieldsOf(spec[form]) };
   return (source) => {
     const apiVersion = "extensions.istio.io/v1alpha1";
-    const whole = { apiVersion, kind, ...stated, metadata, spec: { ...spec, [form]: { ...code, ...source } } };
+    const manifest = {
+      apiVersion,
+      kind,
+      ...authored,
+      metadata,
+      spec: { ...spec, [form]: { ...moduleSpec, ...source } },
+    };
     // Warnings count as errors here, because they are about spellings that a cluster rejects.
-    const { problems } = readObjects(whole);
-    written?.reject(problems);
+    const { problems } = readObjects(manifest);
+    yamlFile?.reject(problems);
     if (problems[0]) throw new InputError(`${file}: ${problems[0].message}`);
-    return whole;
+    return manifest;
   };
 }

@@ -34,11 +34,11 @@ export async function withTestGateway<T>(
   const rootNamespace = textOf(extension.metadata["namespace"]);
   const backend = createServer(echo);
   const folder = await createRunFolder(options.env);
-  const guard = createWatchdog(folder);
+  const watchdog = createWatchdog(folder);
   const session = await startSession({
     ...options,
     folder,
-    guard,
+    guard: watchdog,
     settings: { controllerName, rootNamespace },
     concurrency: 1,
     verbose: false,
@@ -50,7 +50,7 @@ export async function withTestGateway<T>(
   });
 
   /** Whether the extension runs. A status without problems is not enough, since a slow module may still be loading. */
-  async function serves(port: number): Promise<boolean> {
+  async function isExtensionServing(port: number): Promise<boolean> {
     const key = statusKey("TrafficExtension", `${rootNamespace}/${textOf(extension.metadata["name"])}`);
     const conditions = listOf(fieldOf(session.reconciler.statuses.get(key)?.status, "conditions"));
     const programmed = conditions.find((condition) => fieldOf(condition, "type") === "Programmed");
@@ -62,33 +62,33 @@ export async function withTestGateway<T>(
 
   const errors = () => session.board.problems().filter(({ isWarning }) => !isWarning);
 
-  async function untilDecided(port: number): Promise<readonly string[]> {
+  async function waitForLoadResult(port: number): Promise<readonly string[]> {
     for (const deadline = Date.now() + maxWaitMs; Date.now() < deadline; await sleep(20, undefined)) {
       // Envoy's test load of the module is repeated after a timeout.
-      const final = errors().filter(({ reason }) => reason !== "Pending" && reason !== "TimedOut");
-      if (final.length > 0) return final.map(({ message }) => message);
+      const permanentErrors = errors().filter(({ reason }) => reason !== "Pending" && reason !== "TimedOut");
+      if (permanentErrors.length > 0) return permanentErrors.map(({ message }) => message);
       if ([...session.members().values()].some(({ restarts }) => restarts > 0)) return ["Envoy has exited"];
-      if (await serves(port)) return [];
+      if (await isExtensionServing(port)) return [];
     }
     return [`it does not serve after ${maxWaitMs / 1_000} s`, ...errors().map(({ message }) => message)];
   }
 
   try {
     const backendPort = await listen(backend);
-    const spare = createServer();
-    const port = await listen(spare);
-    await spare[Symbol.asyncDispose]();
+    const portFinder = createServer();
+    const port = await listen(portFinder);
+    await portFinder[Symbol.asyncDispose]();
     const objects = [...supportingObjects(rootNamespace, port, backendPort), extension];
     const json = objects.map((object) => JSON.stringify(object)).join("\n");
     session.reconciler.apply(loadText("test", Buffer.from(json)).changes);
     session.reconciler.synced();
     await session.settled();
-    return await use({ port, problems: await untilDecided(port) });
+    return await use({ port, problems: await waitForLoadResult(port) });
   } finally {
     await session.close();
     backend.close().closeAllConnections();
     await removeRunFolder(folder);
-    guard.close();
+    watchdog.close();
   }
 }
 

@@ -29,15 +29,15 @@ export async function pushModule(image: string, files: readonly string[], option
   const stem = parseReference(target).repository.split("/").at(-1);
   const sign = options.key === undefined ? undefined : await createImageSigner(options.key, env);
   const builds = await Promise.all(files.map(readModuleBuild));
-  const { form, sha256 } = firstOf(builds);
+  const { form, sha256 } = validateAndPickFirst(builds);
   for (const { missing, warnings } of builds) for (const line of [...missing, ...warnings]) report(`warning: ${line}`);
-  const complete = await readExtensionManifest(files[0] ?? "", form, options);
+  const buildExtension = await readExtensionManifest(files[0] ?? "", form, options);
 
-  const { metadata } = complete({ url: target, sha256 });
-  const stated = options.envoyVersion ?? textOf(fieldOf(metadata["annotations"], versionAnnotation));
+  const { metadata } = buildExtension({ url: target, sha256 });
+  const declaredVersion = options.envoyVersion ?? textOf(fieldOf(metadata["annotations"], versionAnnotation));
   const packed = await (form === "wasm"
     ? packImage("plugin.wasm", builds, {})
-    : packImage(`lib${stem}.so`, builds, { [versionAnnotation]: versionOf(builds, stated) }));
+    : packImage(`lib${stem}.so`, builds, { [versionAnnotation]: resolveEnvoyVersion(builds, declaredVersion) }));
   const authorities = caFile === undefined ? [] : [await readFile(caFile, "utf8")];
   await pushImage(target, packed, { env, authorities, isInsecure, ...(sign && { sign }) });
 
@@ -50,7 +50,7 @@ export async function pushModule(image: string, files: readonly string[], option
     sha256: builds.length > 1 ? digest.replace("sha256:", "") : sha256,
   };
   // kubectl reads YAML 1.1, in which words such as `on` need quotes.
-  const yaml = stringify(complete(source), { version: "1.1", lineWidth: 0 });
+  const yaml = stringify(buildExtension(source), { version: "1.1", lineWidth: 0 });
   if (options.out !== undefined) await replaceFile(options.out, yaml);
   return yaml;
 }
@@ -66,16 +66,16 @@ async function replaceFile(file: string, text: string): Promise<void> {
   }
 }
 
-function firstOf(builds: readonly ModuleBuild[]): ModuleBuild {
+function validateAndPickFirst(builds: readonly ModuleBuild[]): ModuleBuild {
   const [first, second] = builds;
   const libraries = builds.filter(({ form }) => form === "dynamicModule");
-  const processors = new Set(libraries.map(({ architecture }) => architecture));
-  if (first && (!second || processors.size === builds.length)) return first;
+  const architectures = new Set(libraries.map(({ architecture }) => architecture));
+  if (first && (!second || architectures.size === builds.length)) return first;
   throw new InputError("give one wasm plugin, or one library for each CPU architecture");
 }
 
-function versionOf(builds: readonly ModuleBuild[], stated: string): string {
-  const [text, ...others] = new Set(builds.map(({ envoyVersion }) => stated || envoyVersion));
+function resolveEnvoyVersion(builds: readonly ModuleBuild[], declaredVersion: string): string {
+  const [text, ...others] = new Set(builds.map(({ envoyVersion }) => declaredVersion || envoyVersion));
   if (text === undefined || others.length > 0)
     throw new InputError("the files do not say which Envoy they were built for: add --envoy-version");
   const version = parseEnvoyVersion(text);

@@ -28,8 +28,8 @@ const properties = {
 const schema: Schema = { type: "array", minItems: 1, items: { type: "object", properties } };
 
 /** Reads the requests of a test. Without a file there is one request, which must get any response. */
-export async function readTestRequests(stated: string | undefined, module: string): Promise<readonly TestRequest[]> {
-  const file = await findYamlFile(stated, module, "requests.yaml");
+export async function readTestRequests(givenPath: string | undefined, module: string): Promise<readonly TestRequest[]> {
+  const file = await findYamlFile(givenPath, module, "requests.yaml");
   if (file === undefined) return [{}];
   const value = file.value ?? [];
   file.reject([...unknownFields(schema, value), ...validate(schema, value)]);
@@ -48,8 +48,8 @@ const timeoutMs = 30_000;
  * Sends the request to a port of loopback, and compares the response with the request's `expect`. Rejects if no
  * response comes.
  */
-export function runTestRequest(port: number, sent: TestRequest): Promise<TestResult> {
-  const { method, path, headers = {}, body, expect = {} } = sent;
+export function runTestRequest(port: number, testRequest: TestRequest): Promise<TestResult> {
+  const { method, path, headers = {}, body, expect = {} } = testRequest;
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(timeoutMs);
     const options = { host: "127.0.0.1", port, method, path, signal, agent: false };
@@ -59,8 +59,10 @@ export function runTestRequest(port: number, sent: TestRequest): Promise<TestRes
       const headerOf = (name: string) => headersDistinct[name.toLowerCase()]?.join(", ");
       text(response).then((got) => {
         const mismatches = [
-          ...differ("the status", status, expect.status ?? status),
-          ...Object.entries(expect.headers ?? {}).flatMap(([name, value]) => differ(name, headerOf(name), value)),
+          ...describeMismatch("the status", status, expect.status ?? status),
+          ...Object.entries(expect.headers ?? {}).flatMap(([name, value]) =>
+            describeMismatch(name, headerOf(name), value),
+          ),
           ...(got.includes(expect.body ?? "")
             ? []
             : [`the body lacks ${quote(expect.body)}: ${quote(got.slice(0, 300))}`]),
@@ -75,5 +77,5 @@ export function runTestRequest(port: number, sent: TestRequest): Promise<TestRes
 
 const quote = (value: unknown): string => JSON.stringify(value) ?? "missing";
 
-const differ = (what: string, got: unknown, wanted: unknown): readonly string[] =>
-  got === wanted ? [] : [`${what} is ${quote(got)}, not ${quote(wanted)}`];
+const describeMismatch = (what: string, got: unknown, expected: unknown): readonly string[] =>
+  got === expected ? [] : [`${what} is ${quote(got)}, not ${quote(expected)}`];

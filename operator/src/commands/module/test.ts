@@ -1,6 +1,6 @@
 import { pathToFileURL } from "node:url";
 import { fieldOf, fieldsOf, type Logger, messageOf, silentLogger } from "../../core/lib/index.ts";
-import { byLine, godebugSetting, isCgoCheck, resolveEnvoy } from "../../serve/envoy/index.ts";
+import { byLine, godebugSetting, isCgoCheckPanic, resolveEnvoy } from "../../serve/envoy/index.ts";
 import { type ModuleBuild, readModuleBuild } from "./build.ts";
 import { type ExtensionManifest, type ExtensionOptions, readExtensionManifest } from "./extension.ts";
 import { type TestGateway, withTestGateway } from "./gateway.ts";
@@ -22,7 +22,7 @@ export type TestModuleOptions = ExtensionOptions & {
 
 const maxLogLines = 40;
 /** Envoy's binary has no symbols, and its backtrace lacks the frame that has crashed. */
-const bareFrame = /^envoy: (#\d+: \[0x\w+\]$|Backtrace \(|Address mapping: )/;
+const unsymbolizedFrame = /^envoy: (#\d+: \[0x\w+\]$|Backtrace \(|Address mapping: )/;
 const crashAdvice = (envoy: string) =>
   `to see the hook and line of the crash, build with -g, repeat the test after "ulimit -c unlimited", and run: gdb -batch -ex bt ${envoy} core`;
 
@@ -32,8 +32,8 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
   const build = await readModuleBuild(file);
   if (build.form === "dynamicModule" && process.platform !== "linux")
     throw new InputError("only Envoy for Linux can load a dynamic module: run this in a container");
-  const complete = await readExtensionManifest(file, build.form, options);
-  const extension = complete({ url: pathToFileURL(file).href, sha256: build.sha256 });
+  const buildExtension = await readExtensionManifest(file, build.form, options);
+  const extension = buildExtension({ url: pathToFileURL(file).href, sha256: build.sha256 });
   const requests = await readTestRequests(options.requests, file);
   const envoy = await resolveEnvoy({ path: options.envoy, env, report: report });
   if (envoy.kind === "unavailable") throw new InputError(envoy.message);
@@ -49,18 +49,18 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
     print(`FAIL  ${line}`);
   }
   for (const line of customImage ? [] : build.missing) fail(line);
-  const { logger, log, others } = createLog(report);
+  const { logger, log, others } = createCollectingLogger(report);
   const outputs = { stdout: byLine(report) };
   const passed = await withTestGateway(
-    forTest(extension, build),
+    withoutClusterRefs(extension, build),
     { envoy: envoy.path, env, logger, outputs },
-    (gateway) => sendAll(gateway, requests, { print, fail }),
+    (gateway) => runAllRequests(gateway, requests, { print, fail }),
   );
 
-  const readable = others.filter((line) => !bareFrame.test(line));
+  const readable = others.filter((line) => !unsymbolizedFrame.test(line));
   if (failures.length > 0) for (const line of readable.slice(0, maxLogLines)) report(line);
   if (readable.length < others.length) report(`hint: ${crashAdvice(envoy.path)}`);
-  if ([...failures, ...log].some(isCgoCheck))
+  if ([...failures, ...log].some(isCgoCheckPanic))
     report(`hint: the module needs GODEBUG=cgocheck=0: set it for this command, and ${godebugSetting}`);
   else if (env["GODEBUG"]?.includes("cgocheck=0"))
     report(`hint: this ran with GODEBUG; a cluster needs ${godebugSetting}`);
@@ -72,12 +72,12 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
  * A logger that prints the module's own log lines immediately, at any level. Other warnings and errors are collected in
  * `others`.
  */
-function createLog(report: (line: string) => void) {
+function createCollectingLogger(report: (line: string) => void) {
   const log: string[] = [];
   const others: string[] = [];
   const collecting = (isWarning: boolean) => (fields: object, message: string) => {
     log.push(message);
-    if (isFromCode(fields, message)) report(message.replace("envoy: ", "log: ").replaceAll("\\n", "\n"));
+    if (isModuleLogLine(fields, message)) report(message.replace("envoy: ", "log: ").replaceAll("\\n", "\n"));
     else if (isWarning) others.push(message);
   };
   const logger: Logger = {
@@ -94,7 +94,7 @@ function createLog(report: (line: string) => void) {
  * Whether a log line comes from the module. Lines without a component were written to standard error. Envoy's own lines
  * about wasm count only if they have a backtrace.
  */
-function isFromCode(fields: object, message: string): boolean {
+function isModuleLogLine(fields: object, message: string): boolean {
   const component = fieldOf(fields, "component");
   if (component === "wasm") return /^envoy: (wasm log|Function: \S+ failed)/.test(message);
   if (component === "dynamic_modules") return !/^envoy: ([Dd]ynamic [Mm]odule|Unable to load)/.test(message);
@@ -102,13 +102,13 @@ function isFromCode(fields: object, message: string): boolean {
 }
 
 /** The extension without the fields that refer to objects of a cluster. */
-function forTest({ spec, ...extension }: ExtensionManifest, { form }: ModuleBuild): ExtensionManifest {
+function withoutClusterRefs({ spec, ...extension }: ExtensionManifest, { form }: ModuleBuild): ExtensionManifest {
   const { imagePullSecret: _, ...code } = fieldsOf(spec[form]);
   return { ...extension, spec: { phase: spec["phase"], bufferSize: spec["bufferSize"], [form]: code } };
 }
 
 /** Sends the test requests, and returns how many passed. */
-async function sendAll(
+async function runAllRequests(
   { port, problems }: TestGateway,
   requests: readonly TestRequest[],
   { print, fail }: Record<"print" | "fail", (line: string) => void>,

@@ -11,13 +11,13 @@ export type YamlFile = {
   readonly reject: (problems: readonly { readonly path: Path; readonly message: string }[]) => void;
 };
 
-/** Reads the file `givenPath`, or else `usualName` beside the module, if that exists. */
+/** Reads the file `givenPath`, or else `defaultName` beside the module, if that exists. */
 export async function findYamlFile(
   givenPath: string | undefined,
   module: string,
-  usualName: string,
+  defaultName: string,
 ): Promise<YamlFile | undefined> {
-  const file = givenPath ?? join(dirname(module), usualName);
+  const file = givenPath ?? join(dirname(module), defaultName);
   if (givenPath === undefined && !existsSync(file)) return undefined;
   const [document, second] = splitDocuments(await readFile(file, "utf8"));
   if (second !== undefined)

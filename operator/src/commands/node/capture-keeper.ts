@@ -9,7 +9,14 @@ import { formatFlag } from "./handover-flags.ts";
 import type { Lapses } from "./lapses.ts";
 import { applyRules, listTable } from "./nft.ts";
 import { removeReplyRouting, routeReplies } from "./reply-routing.ts";
-import { formatCaptures, formatClosedExpiry, formatPause, formatRemoval, formatTable, renewalMs } from "./ruleset.ts";
+import {
+  formatCaptures,
+  formatFailClosedExpiry,
+  formatPause,
+  formatTable,
+  formatTableRemoval,
+  renewalMs,
+} from "./ruleset.ts";
 import type { RunProgram } from "./run-program.ts";
 import { upgradeHoldRemoval } from "./upgrade-hold.ts";
 
@@ -51,55 +58,55 @@ const stayClosedTable = "inet gatewright_stay_closed";
 
 /** Calls `onChange` with the captures once the kernel has them. */
 export function createCaptureKeeper(
-  { point, run, logger, testTarget }: CaptureKeeperOptions,
+  { point: capturePoint, run, logger, testTarget }: CaptureKeeperOptions,
   lapses: Pick<Lapses, "onWritten">,
   onChange: (captures: readonly Capture[]) => void,
   enforcer: Omit<Enforcer, "set" | "report">,
 ): CaptureKeeper {
-  let wanted: readonly Capture[] | undefined;
-  let inEffect: readonly Capture[] | undefined;
+  let desiredCaptures: readonly Capture[] | undefined;
+  let appliedCaptures: readonly Capture[] | undefined;
   let writing: Promise<void> | undefined;
   let problem: string | undefined;
   let isPaused = false;
 
-  async function expireClosed(timeout: string | undefined): Promise<void> {
-    await applyRules(run, formatClosedExpiry(await listTable(run), timeout));
+  async function setFailClosedExpiry(timeout: string | undefined): Promise<void> {
+    await applyRules(run, formatFailClosedExpiry(await listTable(run), timeout));
   }
 
-  /** Writes the rules, and does so again if the wanted ones have changed during the write. */
-  async function write(): Promise<void> {
+  /** Writes the rules, and does so again if the desired ones have changed during the write. */
+  async function writeRules(): Promise<void> {
     // While Envoy waits for its first configuration, existing captures that fail closed must not expire.
-    if (wanted === undefined) await expireClosed(undefined);
+    if (desiredCaptures === undefined) await setFailClosedExpiry(undefined);
     for (let done = false; !done; ) {
-      const [captures, wasPaused] = [wanted, isPaused];
+      const [captures, wasPaused] = [desiredCaptures, isPaused];
       if (captures === undefined) return;
-      const tested = testTarget?.();
+      const testedTarget = testTarget?.();
       const mtls = await enforcer.prepare();
-      if (captures.length > 0 || tested !== undefined || mtls.isEnforced) await routeReplies(point, run);
+      if (captures.length > 0 || testedTarget !== undefined || mtls.isEnforced) await routeReplies(capturePoint, run);
       const startedMs = performance.now();
       // Each write declares the table and its chains again, because somebody may have flushed them.
       await applyRules(
         run,
-        formatTable(point) +
-          formatCaptures(captures, inEffect ?? []) +
-          formatCaptureTest(point, tested) +
+        formatTable(capturePoint) +
+          formatCaptures(captures, appliedCaptures ?? []) +
+          formatCaptureTest(capturePoint, testedTarget) +
           mtls.commands +
-          formatPause(wasPaused ? point.addresses : []) +
-          formatFlag("owner", point.port, !wasPaused) +
-          formatFlag("alive", point.port, true) +
-          (inEffect === undefined ? upgradeHoldRemoval : ""),
+          formatPause(wasPaused ? capturePoint.addresses : []) +
+          formatFlag("owner", capturePoint.port, !wasPaused) +
+          formatFlag("alive", capturePoint.port, true) +
+          (appliedCaptures === undefined ? upgradeHoldRemoval : ""),
       );
       if (problem !== undefined) logger.info({}, "the node's nftables rules can be written again");
       problem = undefined;
       lapses.onWritten(startedMs, captures);
-      if (!deepEqual(inEffect, captures)) onChange(captures);
-      inEffect = captures;
-      done = (await mtls.onWritten()) && wasPaused === isPaused && deepEqual(wanted, captures);
+      if (!deepEqual(appliedCaptures, captures)) onChange(captures);
+      appliedCaptures = captures;
+      done = (await mtls.onWritten()) && wasPaused === isPaused && deepEqual(desiredCaptures, captures);
     }
   }
 
   function update(): Promise<void> {
-    writing ??= write()
+    writing ??= writeRules()
       .catch((error: unknown) => {
         if (problem === undefined)
           logger.error({ err: messageOf(error) }, "the node's nftables rules cannot be written; trying again");
@@ -109,31 +116,31 @@ export function createCaptureKeeper(
     return writing;
   }
 
-  const renewing = setInterval(() => void update(), renewalMs);
+  const renewalTimer = setInterval(() => void update(), renewalMs);
 
-  async function leave(): Promise<void> {
-    clearInterval(renewing);
+  async function stopRenewing(): Promise<void> {
+    clearInterval(renewalTimer);
     await writing;
   }
 
   return {
     set: (captures) => {
-      wanted = captures;
+      desiredCaptures = captures;
       return update();
     },
     pause: () => {
       isPaused = true;
     },
-    wanted: () => wanted,
+    wanted: () => desiredCaptures,
     problem: () => problem,
-    leave,
+    leave: stopRenewing,
     close: async () => {
-      await leave();
-      if (inEffect?.length === 0 && !enforcer.isInUse()) {
-        await run("nft", ["-f", "-"], formatRemoval());
-        await removeReplyRouting(point, run);
+      await stopRenewing();
+      if (appliedCaptures?.length === 0 && !enforcer.isInUse()) {
+        await run("nft", ["-f", "-"], formatTableRemoval());
+        await removeReplyRouting(capturePoint, run);
       } else if ((await run("nft", [`list table ${stayClosedTable}`])).code !== 0)
-        await expireClosed(uninstallTimeout).catch((error: unknown) =>
+        await setFailClosedExpiry(uninstallTimeout).catch((error: unknown) =>
           logger.error({ err: messageOf(error) }, "the node's nftables rules cannot be written, and will not expire"),
         );
     },

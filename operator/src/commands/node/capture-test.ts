@@ -3,8 +3,8 @@
 import { lookup } from "node:dns/promises";
 import { type Logger, messageOf, systemClock } from "../../core/lib/index.ts";
 import type { CapturePoint } from "../../xds/index.ts";
-import { jumpTo } from "./mtls-chains.ts";
-import { ipFamilies, isInFamily, nftScript, nftTable, openTimeout, replaceChain } from "./nft.ts";
+import { jumpToMtlsChain } from "./mtls-chains.ts";
+import { failOpenTimeout, ipFamilies, isInFamily, nftScript, nftTable, replaceChain } from "./nft.ts";
 
 /**
  * What the capture test calls: the cluster IP of a Service without endpoints. Its port is the health port's number,
@@ -44,12 +44,12 @@ export function formatCaptureTest(
   const family = target && ipFamilies.find((each) => isInFamily(each, target.address));
   const node = family && addresses.find((address) => isInFamily(family, address));
   const chain = (...rules: readonly string[]) =>
-    replaceChain("test", "nat hook output priority -105", [jumpTo("captureOwn"), ...rules]);
+    replaceChain("test", "nat hook output priority -105", [jumpToMtlsChain("captureOwn"), ...rules]);
   if (target === undefined || family === undefined || node === undefined) return nftScript(...chain());
   const { ip, suffix } = family;
   const backend = transparentMark === undefined ? node : `${ip} saddr`;
   return nftScript(
-    `add element ${nftTable} services${suffix} { ${target.address} . ${target.port} timeout ${openTimeout} }`,
+    `add element ${nftTable} services${suffix} { ${target.address} . ${target.port} timeout ${failOpenTimeout} }`,
     ...chain(`${ip} daddr ${target.address} tcp dport ${target.port} dnat ${ip} to ${backend}`),
   );
 }

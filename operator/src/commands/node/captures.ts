@@ -1,6 +1,12 @@
 // Reads from the listeners in Envoy's config dump which Service ports the mesh node must capture, that is, redirect to
 // its Envoy with nftables.
-import { callerFilter, capturedMetadata, consumerOf, filteredAction, passedOnChain } from "../../core/ir/index.ts";
+import {
+  callerIdentityFilterName,
+  capturedListenerMetadataKey,
+  filteredActionName,
+  namespaceOfConsumerChain,
+  passthroughChainName,
+} from "../../core/ir/index.ts";
 import { isFields } from "../../core/lib/index.ts";
 
 /** A filter chain of Envoy. */
@@ -40,11 +46,11 @@ export const failsOpen = ({ isClosed }: Capture): boolean => !isClosed;
 
 /** Takes `/config_dump?resource=dynamic_listeners`. Warming listeners accept nothing yet, and do not count. */
 export function readCaptures(dump: unknown): readonly Capture[] {
-  return dumpList(dump, "configs").flatMap((entry) => capturesOf(dumpField(entry, "active_state", "listener")));
+  return dumpList(dump, "configs").flatMap((entry) => capturesOfListener(dumpField(entry, "active_state", "listener")));
 }
 
-function capturesOf(listener: unknown): readonly Capture[] {
-  const metadata = dumpField(listener, "metadata", "filter_metadata", capturedMetadata);
+function capturesOfListener(listener: unknown): readonly Capture[] {
+  const metadata = dumpField(listener, "metadata", "filter_metadata", capturedListenerMetadataKey);
   if (metadata === undefined) return [];
   const isClosed = dumpField(metadata, "failureMode") === "closed";
   const chains = dumpList(listener, "filter_chains").map((chain) => ({
@@ -52,19 +58,19 @@ function capturesOf(listener: unknown): readonly Capture[] {
     isHttp: dumpField(dumpList(chain, "filters").at(-1), "name") === "envoy.filters.network.http_connection_manager",
     ...(hasCallerFilter(chain) && { identifiesPods: true as const }),
   }));
-  const consumers = chains.filter(({ name }) => consumerOf(name) !== undefined);
-  const others = chains.find((chain) => !consumers.includes(chain) && chain.name !== passedOnChain);
+  const consumerChains = chains.filter(({ name }) => namespaceOfConsumerChain(name) !== undefined);
+  const defaultChain = chains.find((chain) => !consumerChains.includes(chain) && chain.name !== passthroughChainName);
   const matcher = dumpField(listener, "filter_chain_matcher");
-  const isFiltered = dumpField(matcher, "on_no_match", "action", "name") === filteredAction;
-  const known = consumers.length === 0 ? undefined : podsOf(matcher, consumers);
+  const isFiltered = dumpField(matcher, "on_no_match", "action", "name") === filteredActionName;
+  const listenerPods = consumerChains.length === 0 ? undefined : podsOfMatcher(matcher, consumerChains);
   return listenerSockets(listener).map(({ address, port }) => {
-    const pods = known?.filter((pod) => isIPv6(pod.address) === isIPv6(address));
-    return { address, port, others, pods, isFiltered, isClosed };
+    const pods = listenerPods?.filter((pod) => isIPv6(pod.address) === isIPv6(address));
+    return { address, port, others: defaultChain, pods, isFiltered, isClosed };
   });
 }
 
 export const hasCallerFilter = (chain: unknown): boolean =>
-  dumpList(chain, "filters").some((filter) => dumpField(filter, "name") === callerFilter);
+  dumpList(chain, "filters").some((filter) => dumpField(filter, "name") === callerIdentityFilterName);
 
 export function listenerSockets(listener: unknown): readonly Pick<Capture, "address" | "port">[] {
   return [listener, ...dumpList(listener, "additional_addresses")]
@@ -75,14 +81,14 @@ export function listenerSockets(listener: unknown): readonly Pick<Capture, "addr
     });
 }
 
-function podsOf(matcher: unknown, consumers: readonly CaptureChain[]): readonly KnownPod[] {
+function podsOfMatcher(matcher: unknown, consumerChains: readonly CaptureChain[]): readonly KnownPod[] {
   const map = dumpField(matcher, "matcher_tree", "exact_match_map", "map");
   // The addresses are sorted, because Envoy prints a map in any order.
   return Object.keys(isFields(map) ? map : {})
     .toSorted()
     .map((address) => {
       const action = dumpField(map, address, "action");
-      const chain = consumers.find(({ name }) => name === dumpField(action, "typed_config", "value"));
+      const chain = consumerChains.find(({ name }) => name === dumpField(action, "typed_config", "value"));
       return { address, id: String(dumpField(action, "name")), chain };
     });
 }

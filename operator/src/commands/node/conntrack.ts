@@ -18,9 +18,9 @@ export type TrackedConnection = {
   readonly idleSeconds: number;
 };
 
-const established = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_established";
+const establishedTimeoutFile = "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_established";
 
-const line = /^tcp\s+6 (\d+) (ESTABLISHED|SYN_\w+) src=(\S+) dst=(\S+) sport=(\d+) dport=(\d+) .*? sport=(\d+)/;
+const entryPattern = /^tcp\s+6 (\d+) (ESTABLISHED|SYN_\w+) src=(\S+) dst=(\S+) sport=(\d+) dport=(\d+) .*? sport=(\d+)/;
 
 /**
  * While a connection has unacknowledged data, the kernel lowers its timer to this. So a connection with no more time
@@ -31,10 +31,10 @@ const unacknowledgedSeconds = 300;
 /** Parses the output of `conntrack -L`. Each packet resets a connection's timer to `timeoutSeconds`. */
 export function parseConnections(text: string, timeoutSeconds: number): readonly TrackedConnection[] {
   return text.split("\n").flatMap((row) => {
-    const [, left, state, source, destination, sourcePort, port, replyPort] = line.exec(row) ?? [];
+    const [, secondsLeft, state, source, destination, sourcePort, port, replyPort] = entryPattern.exec(row) ?? [];
     if (source === undefined || destination === undefined) return [];
-    const isBusy = state !== "ESTABLISHED" || Number(left) <= unacknowledgedSeconds;
-    const idleSeconds = isBusy ? 0 : Math.max(0, timeoutSeconds - Number(left));
+    const isBusy = state !== "ESTABLISHED" || Number(secondsLeft) <= unacknowledgedSeconds;
+    const idleSeconds = isBusy ? 0 : Math.max(0, timeoutSeconds - Number(secondsLeft));
     return {
       source,
       sourcePort: Number(sourcePort),
@@ -54,14 +54,14 @@ export async function listConnections(run: RunProgram): Promise<readonly Tracked
     if (code !== 0) throw new Error(err.trim());
     text += out;
   }
-  return parseConnections(text, Number(await readFile(established, "utf8")));
+  return parseConnections(text, Number(await readFile(establishedTimeoutFile, "utf8")));
 }
 
 /** Deletes a connection's conntrack entry, if it still exists. The client's next packet then gets a reset. */
 export async function deleteConnection(run: RunProgram, connection: TrackedConnection): Promise<void> {
   const { source, sourcePort, destination, port } = connection;
-  const ends = ["-s", source, "-d", destination, "--sport", String(sourcePort), "--dport", String(port)];
-  await run("conntrack", ["-D", "-p", "tcp", "-f", isIPv6(source) ? "ipv6" : "ipv4", ...ends]);
+  const tupleArguments = ["-s", source, "-d", destination, "--sport", String(sourcePort), "--dport", String(port)];
+  await run("conntrack", ["-D", "-p", "tcp", "-f", isIPv6(source) ? "ipv6" : "ipv4", ...tupleArguments]);
 }
 
 /** Clears these bits in the marks of all TCP connections to an address and port. Throws if conntrack cannot update them. */

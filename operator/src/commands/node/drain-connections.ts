@@ -10,7 +10,7 @@ import { sumOf } from "../../core/lib/index.ts";
  */
 const pollMs = 300;
 
-const closing = { acceptMs: 30, pollMs: 5, maxMs: 2_000 };
+const socketCloseTiming = { acceptMs: 30, pollMs: 5, maxMs: 2_000 };
 
 /**
  * Closes Envoy's listening sockets, which leaves the capture port to the other Envoy that listens on it. Linux resets
@@ -18,11 +18,13 @@ const closing = { acceptMs: 30, pollMs: 5, maxMs: 2_000 };
  */
 export async function stopAccepting(admin: AdminAddress, flags: HandoverFlags): Promise<void> {
   await flags.set("closing", true);
-  const deadline = performance.now() + closing.maxMs;
-  await sleep(closing.acceptMs);
+  const deadline = performance.now() + socketCloseTiming.maxMs;
+  await sleep(socketCloseTiming.acceptMs);
   await callAdmin(admin, "POST", "/drain_listeners");
-  const stopped = () => callAdmin(admin, "GET", "/stats?usedonly&filter=%5Elistener_manager.listener_stopped");
-  while (performance.now() < deadline && (await stopped())?.body === "") await sleep(closing.pollMs);
+  const readStoppedCounter = () =>
+    callAdmin(admin, "GET", "/stats?usedonly&filter=%5Elistener_manager.listener_stopped");
+  while (performance.now() < deadline && (await readStoppedCounter())?.body === "")
+    await sleep(socketCloseTiming.pollMs);
   await flags.set("closing", false);
 }
 

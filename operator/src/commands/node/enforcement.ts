@@ -1,7 +1,12 @@
 // Reads from the config dump of a mesh node's Envoy what nftables must enforce for mTLS, so that the kernel never
 // admits a pod that Envoy does not know yet. The receiver is the listener that terminates mTLS for the node's pods.
-import { callerFilter, closingChain, type MeshNode, receiverName } from "../../core/ir/index.ts";
-import { callerText } from "../../xds/index.ts";
+import {
+  callerIdentityFilterName,
+  type MeshNode,
+  receiverListenerName,
+  rejectingChainName,
+} from "../../core/ir/index.ts";
+import { podCelMapEntry } from "../../xds/index.ts";
 import { dumpField, dumpList, hasCallerFilter, listenerSockets } from "./captures.ts";
 
 export type EnforcedMtls = MeshNode & {
@@ -23,26 +28,26 @@ export type Enforcement =
  * The path at which Envoy's admin interface dumps the network filter with the pods' identities. It uses `mask`, because
  * the parameter `resource` would list only HTTP filters.
  */
-export const callersPath = `/config_dump?mask=ecds_filters&name_regex=${callerFilter}`;
+export const callerFilterDumpPath = `/config_dump?mask=ecds_filters&name_regex=${callerIdentityFilterName}`;
 
 /**
- * Reads what the kernel must enforce from Envoy's dump of its listeners. `readCallers` fetches `callersPath` from
- * Envoy.
+ * Reads what the kernel must enforce from Envoy's dump of its listeners. `readCallers` fetches `callerFilterDumpPath`
+ * from Envoy.
  */
 export async function readEnforcement(dump: unknown, readCallers: () => Promise<string>): Promise<Enforcement> {
   const listeners = dumpList(dump, "configs").map((entry) => dumpField(entry, "active_state", "listener"));
   const identified = listeners.filter(identifiesPods).flatMap(listenerSockets);
-  const receiver = listeners.find((listener) => dumpField(listener, "name") === receiverName);
-  const text = dumpField(receiver, "filter_chain_matcher", "on_no_match", "action", "name");
-  if (typeof text !== "string" || text === closingChain) {
-    const isInUse = identified.length > 0 || dumpList(dump, "configs").some(isWantedReceiver);
+  const receiver = listeners.find((listener) => dumpField(listener, "name") === receiverListenerName);
+  const meshNodeJson = dumpField(receiver, "filter_chain_matcher", "on_no_match", "action", "name");
+  if (typeof meshNodeJson !== "string" || meshNodeJson === rejectingChainName) {
+    const isInUse = identified.length > 0 || dumpList(dump, "configs").some(isLiveReceiverListener);
     return { kind: isInUse ? "unknown" : "none" };
   }
-  const node: MeshNode = JSON.parse(text);
+  const node: MeshNode = JSON.parse(meshNodeJson);
   // Envoy gets the receiver's listener and the filter with the identities separately, so the filter may still lack some
   // of the listener's pods.
-  const callers = identified.length === 0 ? undefined : await readCallers();
-  const pending = node.pods.filter((pod) => callers?.includes(callerText(pod)) === false);
+  const callerFilterDump = identified.length === 0 ? undefined : await readCallers();
+  const pending = node.pods.filter((pod) => callerFilterDump?.includes(podCelMapEntry(pod)) === false);
   return { kind: "enforced", ...node, identified, pending: pending.map(({ address }) => address) };
 }
 
@@ -50,14 +55,14 @@ export async function readEnforcement(dump: unknown, readCallers: () => Promise<
  * Whether an entry of the dump is the receiver's listener, and has not been removed. Envoy also lists a removed
  * listener while it drains.
  */
-const isWantedReceiver = (entry: unknown): boolean =>
-  dumpField(entry, "name") === receiverName &&
+const isLiveReceiverListener = (entry: unknown): boolean =>
+  dumpField(entry, "name") === receiverListenerName &&
   ["active_state", "warming_state", "error_state"].some((state) => dumpField(entry, state) !== undefined);
 
 const identifiesPods = (listener: unknown): boolean => dumpList(listener, "filter_chains").some(hasCallerFilter);
 
 /** The pods, as `address incarnation`, whose identity Envoy has, so the kernel need not delay their packets. */
-export const releasedPods = (enforced: EnforcedMtls | undefined): ReadonlySet<string> =>
+export const podsWithIdentity = (enforced: EnforcedMtls | undefined): ReadonlySet<string> =>
   new Set(
     enforced?.pods
       .filter(({ address }) => !enforced.pending.includes(address))

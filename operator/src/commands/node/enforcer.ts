@@ -1,12 +1,12 @@
 // Keeps the nftables rules and routes that enforce mTLS on a mesh node. They redirect mTLS connections for its pods to
 // the receiver (the node's Envoy), and refuse plain text. An enrolled port is a Service port with mTLS.
 import { networkInterfaces } from "node:os";
-import { type DialTarget, enrolledPortKey, meshPort, type NodeReport, silentReport } from "../../core/ir/index.ts";
+import { type DialTarget, emptyNodeReport, enrolledPortKey, meshPort, type NodeReport } from "../../core/ir/index.ts";
 import { deepEqual, type Logger, messageOf } from "../../core/lib/index.ts";
 import type { CapturePoint } from "../../xds/index.ts";
 import { isIPv6 } from "./captures.ts";
 import { unmarkConnections } from "./conntrack.ts";
-import { deletedReceiverAddresses, type EnforcedMtls, type Enforcement, releasedPods } from "./enforcement.ts";
+import { deletedReceiverAddresses, type EnforcedMtls, type Enforcement, podsWithIdentity } from "./enforcement.ts";
 import { formatMtls, formatNoMtls } from "./mtls-rules.ts";
 import { createReceiverRoutes } from "./receiver-routes.ts";
 import { marks } from "./ruleset.ts";
@@ -40,23 +40,23 @@ export function createEnforcer(
   logger: Logger,
   onPods: (pods: ReadonlySet<string>) => void,
 ): Enforcer {
-  let wanted: Enforcement = { kind: "unknown" };
-  let inEffect: Enforcement = wanted;
+  let desired: Enforcement = { kind: "unknown" };
+  let applied: Enforcement = desired;
   /** What was written last. */
-  let last: EnforcedMtls | undefined;
+  let lastEnforced: EnforcedMtls | undefined;
   /** For each address, when its pod was deleted. */
   const deletedAtMs = new Map<string, number>();
-  const route = createReceiverRoutes(point, run);
+  const setReceiverRoutes = createReceiverRoutes(point, run);
   /**
    * The addresses that have a local route. We add a route after its nftables redirect, and remove it before. Without
    * the redirect, nobody replies to a SYN. Its retransmissions reuse the conntrack entry and miss the redirect too, so
    * the caller waits for its connect timeout.
    */
-  let routed: readonly string[] = [];
+  let routedAddresses: readonly string[] = [];
 
-  async function routeOnly(addresses: readonly string[]): Promise<void> {
-    await route(addresses);
-    routed = addresses;
+  async function replaceRoutes(addresses: readonly string[]): Promise<void> {
+    await setReceiverRoutes(addresses);
+    routedAddresses = addresses;
   }
 
   /**
@@ -83,50 +83,50 @@ export function createEnforcer(
   }
 
   /** Returns the nftables commands. If they enforce mTLS, `received` lists the addresses that they redirect. */
-  async function planFor(enforcement: Enforcement): Promise<{ commands: string; received?: readonly string[] }> {
+  async function planCommands(enforcement: Enforcement): Promise<{ commands: string; received?: readonly string[] }> {
     if (enforcement.kind === "none") {
-      await routeOnly([]);
+      await replaceRoutes([]);
       return { commands: formatNoMtls() };
     }
-    const enforced = enforcement.kind === "enforced" ? enforcement : last;
+    const enforced = enforcement.kind === "enforced" ? enforcement : lastEnforced;
     if (enforced === undefined) return { commands: "" };
-    for (const address of deletedReceiverAddresses(enforced, last)) {
+    for (const address of deletedReceiverAddresses(enforced, lastEnforced)) {
       deletedAtMs.set(address, performance.now());
       await endConnectionsTo(address);
     }
     const received = receivedAddresses(enforced);
-    const staying = routed.filter((address) => received.includes(address));
-    if (staying.length < routed.length) await routeOnly(staying);
+    const keptRoutes = routedAddresses.filter((address) => received.includes(address));
+    if (keptRoutes.length < routedAddresses.length) await replaceRoutes(keptRoutes);
     const uplinks = await findUplinks(point, run);
-    return { commands: formatMtls(point, { uplinks, received }, enforced, last), received };
+    return { commands: formatMtls(point, { uplinks, received }, enforced, lastEnforced), received };
   }
 
   return {
     set: (enforcement) => {
-      wanted = enforcement;
+      desired = enforcement;
     },
     prepare: async () => {
-      const written = wanted;
-      const { commands, received } = await planFor(written);
+      const written = desired;
+      const { commands, received } = await planCommands(written);
       return {
         commands,
         isEnforced: written.kind === "enforced",
         onWritten: async () => {
-          inEffect = written;
-          if (written.kind !== "unknown") last = written.kind === "enforced" ? written : undefined;
-          onPods(releasedPods(last));
-          if (received !== undefined) await routeOnly(received);
-          return deepEqual(wanted, written);
+          applied = written;
+          if (written.kind !== "unknown") lastEnforced = written.kind === "enforced" ? written : undefined;
+          onPods(podsWithIdentity(lastEnforced));
+          if (received !== undefined) await replaceRoutes(received);
+          return deepEqual(desired, written);
         },
       };
     },
-    isInUse: () => inEffect.kind !== "none",
+    isInUse: () => applied.kind !== "none",
     report: () => {
-      if (inEffect.kind === "none") return { steps: {}, targets: [] };
-      if (inEffect.kind === "unknown") return silentReport("Envoy has not yet received the list of this node's pods");
+      if (applied.kind === "none") return { steps: {}, targets: [] };
+      if (applied.kind === "unknown") return emptyNodeReport("Envoy has not yet received the list of this node's pods");
       return {
-        steps: inEffect.steps,
-        targets: chooseDialTargets(inEffect),
+        steps: applied.steps,
+        targets: chooseDialTargets(applied),
         ...(process.getgid?.() === 0 && {
           problem: "the mesh's pod runs in group 0, so routes can bypass mTLS; apply its current DaemonSet",
         }),
@@ -141,8 +141,12 @@ export function createEnforcer(
  */
 function chooseDialTargets({ pods }: EnforcedMtls): readonly DialTarget[] {
   const all = pods.flatMap(({ address, ports = [] }) => ports.map((port) => ({ address, ...port })));
-  return [...Map.groupBy(all, enrolledPortKey)].flatMap(([port, own]) => {
-    const { address, targetPort = 0, refusesPlaintext = false } = own.find(({ isReady }) => isReady) ?? own[0] ?? {};
+  return [...Map.groupBy(all, enrolledPortKey)].flatMap(([port, endpoints]) => {
+    const {
+      address,
+      targetPort = 0,
+      refusesPlaintext = false,
+    } = endpoints.find(({ isReady }) => isReady) ?? endpoints[0] ?? {};
     return address === undefined ? [] : { port, address, targetPort, refusesPlaintext };
   });
 }
@@ -153,8 +157,8 @@ function chooseDialTargets({ pods }: EnforcedMtls): readonly DialTarget[] {
  * pods.
  */
 async function findUplinks({ addresses }: CapturePoint, run: RunProgram): Promise<readonly string[]> {
-  const names = Object.entries(networkInterfaces()).flatMap(([name, own = []]) =>
-    own.some(({ address }) => addresses.includes(address)) ? [name] : [],
+  const names = Object.entries(networkInterfaces()).flatMap(([name, endpoints = []]) =>
+    endpoints.some(({ address }) => addresses.includes(address)) ? [name] : [],
   );
   for (const address of addresses) {
     const { out } = await run("ip", [isIPv6(address) ? "-6" : "-4", "route", "show", "default"]);

@@ -6,12 +6,12 @@
 // let a client provoke one, to switch the auth filters off. `tproxy` could see whether Envoy listens, but needs another
 // kernel module. The price is that the first connection after a kill is always refused.
 import { type Capture, failsOpen } from "./captures.ts";
-import { addSet, captureElement, type IpFamily, nftTable, openTimeout, replaceElements } from "./nft.ts";
+import { addSet, captureElement, failOpenTimeout, type IpFamily, nftTable, replaceElements } from "./nft.ts";
 
 /** Declares two sets: `open` has the ports that fail open, and `down` contains the protocol TCP while Envoy is gone. */
 export const failOpenSets = (families: readonly IpFamily[]): readonly string[] => [
   ...families.map(({ suffix, type }) => addSet(`open${suffix}`, `${type} . inet_service`)),
-  `add set ${nftTable} down { typeof meta l4proto; flags dynamic, timeout; timeout ${openTimeout}; size 1; }`,
+  `add set ${nftTable} down { typeof meta l4proto; flags dynamic, timeout; timeout ${failOpenTimeout}; size 1; }`,
 ];
 
 /**
@@ -26,7 +26,7 @@ export const detectRefusalRule = ({ ip }: IpFamily, address: string, port: numbe
 export const bypassWhileDownRule = ({ suffix, ip }: IpFamily): string =>
   `meta l4proto tcp meta l4proto @down ct original ${ip} daddr . ct original proto-dst @open${suffix} counter accept`;
 
-export const openElements = ({ suffix }: IpFamily, captures: readonly Capture[]): readonly string[] =>
+export const failOpenSetElements = ({ suffix }: IpFamily, captures: readonly Capture[]): readonly string[] =>
   replaceElements(`open${suffix}`, captures.filter(failsOpen).map(captureElement));
 
 /**

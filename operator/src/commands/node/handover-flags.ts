@@ -4,7 +4,7 @@ import { applyRules, nftScript, nftTable, replaceElements } from "./nft.ts";
 import type { RunProgram } from "./run-program.ts";
 
 /** How long each flag stays raised. Flags expire, because the process that raised one may be killed. */
-const timeouts = {
+const flagTimeouts = {
   /**
    * Raised by a process that writes the rules and can hand them over. Earlier releases cannot, and never raise this
    * flag.
@@ -18,9 +18,9 @@ const timeouts = {
   closing: "3s",
 } as const;
 
-type HandoverFlag = keyof typeof timeouts;
+type HandoverFlag = keyof typeof flagTimeouts;
 
-export const flagSets: readonly string[] = Object.keys(timeouts).map(
+export const flagSetDeclarations: readonly string[] = Object.keys(flagTimeouts).map(
   (flag) => `add set ${nftTable} ${flag} { typeof tcp dport; flags timeout; }`,
 );
 
@@ -28,7 +28,7 @@ export const flagSets: readonly string[] = Object.keys(timeouts).map(
  * The commands that raise or lower a flag. A flag is a set, which contains the capture port while the flag is raised.
  */
 export const formatFlag = (flag: HandoverFlag, port: number, isRaised: boolean): string =>
-  nftScript(...replaceElements(flag, isRaised ? [`${port} timeout ${timeouts[flag]}`] : []));
+  nftScript(...replaceElements(flag, isRaised ? [`${port} timeout ${flagTimeouts[flag]}`] : []));
 
 export type HandoverFlags = {
   readonly has: (flag: HandoverFlag) => Promise<boolean>;

@@ -27,7 +27,7 @@ import {
  * In a mesh that fails open, an unknown client is held for at most this long. It may never become known: the operator
  * may be down, or the client may not be a pod.
  */
-const maxHold = "4s500ms";
+const maxHoldTimeout = "4s500ms";
 
 /**
  * The port to which the node sends its probe of a pod: the discard port. A pod's kernel replies whether or not a
@@ -40,49 +40,49 @@ export const discardPort = 9;
  * interface to it (unless pods share a bridge). For each trait, the set `seen` lists the addresses whose trait is
  * known, and the set `values` pairs each address with its trait.
  */
-const traits = [
+const linkTraits = [
   { seen: "seen", values: "macs", field: "ether saddr", type: "ether_addr" },
   { seen: "linked", values: "links", field: "iif", type: "iface_index" },
 ] as const;
 
 /** The sets and chains that the rules below use. */
-export const holdObjects = (family: IpFamily): readonly string[] => {
+export const declareHoldObjects = (family: IpFamily): readonly string[] => {
   const { suffix, type } = family;
   return [
     // `consumed` has the ports with consumer routes, and `closed` those of them that fail closed.
     addSet(`consumed${suffix}`, `${type} . inet_service`),
     addSet(`closed${suffix}`, `${type} . inet_service`),
-    ...traitObjects(family),
+    ...declareTraitObjects(family),
     // `holding` has the clients that are held now. `held` has all that have been held, so that none is held twice.
-    addDynamicSet(`holding${suffix}`, type, maxHold),
+    addDynamicSet(`holding${suffix}`, type, maxHoldTimeout),
     addDynamicSet(`held${suffix}`, type, "1h"),
-    ...replaceChain(`hold${suffix}`, undefined, holdChain(family)),
+    ...replaceChain(`hold${suffix}`, undefined, holdChainRules(family)),
   ];
 };
 
 /** The sets of the known pods and their traits, and the chain that records the traits. */
-export function traitObjects(family: IpFamily): readonly string[] {
+export function declareTraitObjects(family: IpFamily): readonly string[] {
   const { suffix, type } = family;
   return [
     addSet(`pods${suffix}`, type),
     // A set must be declared exactly as in earlier versions, because their table may still exist. So longer timeouts
     // are set by the rules, and not in the declaration.
-    ...traits.flatMap((trait) => [
+    ...linkTraits.flatMap((trait) => [
       addDynamicSet(`${trait.seen}${suffix}`, type, "1h"),
       addDynamicSet(`${trait.values}${suffix}`, `${type} . ${trait.type}`, "2h"),
     ]),
-    ...replaceChain(`learn${suffix}`, undefined, learnChain(family)),
+    ...replaceChain(`learn${suffix}`, undefined, learnChainRules(family)),
   ];
 }
 
-const learnChain = ({ suffix, ip }: IpFamily): readonly string[] =>
-  traits.flatMap(({ seen, values, field }) => {
+const learnChainRules = ({ suffix, ip }: IpFamily): readonly string[] =>
+  linkTraits.flatMap(({ seen, values, field }) => {
     const [source, pair] = [`${ip} saddr`, `${ip} saddr . ${field}`];
     const remember = `update @${values}${suffix} { ${pair} timeout 8d } update @${seen}${suffix} { ${source} timeout 7d }`;
     return [`${pair} @${values}${suffix} ${remember}`, `${source} != @${seen}${suffix} ${remember}`];
   });
 
-function holdChain({ suffix, ip }: IpFamily): readonly string[] {
+function holdChainRules({ suffix, ip }: IpFamily): readonly string[] {
   const [source, port] = [`${ip} saddr`, `${ip} daddr . tcp dport`];
   const asConsumer = `${source} . ${port} @clients${suffix}`;
   return [
@@ -105,7 +105,7 @@ export const learnRule = ({ suffix, ip }: IpFamily): string =>
 export const unknownPodMatches = ({ suffix, ip }: IpFamily): readonly string[] => [
   `${ip} saddr != @pods${suffix}`,
   // These match a new pod that has the address of a pod whose end has not been reported yet.
-  ...traits.map(
+  ...linkTraits.map(
     ({ seen, values, field }) => `${ip} saddr @${seen}${suffix} ${ip} saddr . ${field} != @${values}${suffix}`,
   ),
 ];
@@ -116,11 +116,11 @@ export const holdRules = (family: IpFamily): readonly string[] =>
     (match) => `${family.ip} daddr . tcp dport @consumed${family.suffix} ${match} jump hold${family.suffix}`,
   );
 
-export const forgetTraits = ({ suffix }: IpFamily, addresses: readonly string[]): readonly string[] =>
-  traits.flatMap(({ seen }) => deleteElements(`${seen}${suffix}`, addresses));
+export const forgetTraitsCommands = ({ suffix }: IpFamily, addresses: readonly string[]): readonly string[] =>
+  linkTraits.flatMap(({ seen }) => deleteElements(`${seen}${suffix}`, addresses));
 
 /** Replaces the ports and pods of a family, and forgets what the kernel has noted about addresses whose pod has changed. */
-export function holdElements(
+export function holdSetCommands(
   family: IpFamily,
   captures: readonly Capture[],
   before: readonly Capture[],
@@ -133,7 +133,7 @@ export function holdElements(
     ...replaceElements(`consumed${suffix}`, consumed.map(captureElement)),
     ...replaceElements(`closed${suffix}`, consumed.filter(({ isClosed }) => isClosed).map(captureElement)),
     ...replaceElements(`pods${suffix}`, [...known].map(addressOfPodKey)),
-    ...forgetTraits(family, changed),
+    ...forgetTraitsCommands(family, changed),
     ...deleteElements(`held${suffix}`, changed),
   ];
 }

@@ -19,13 +19,13 @@ export type NodeCredentialOptions = {
 /** Writes Envoy's files. If the node gets its own certificate, the result's `own` renews it until it is closed. */
 export async function prepareIdentity({
   ads,
-  identity: shared,
+  identity: sharedIdentity,
   tokenFile,
   folder,
   logger,
 }: NodeCredentialOptions): Promise<{ readonly identity?: AdsIdentity; readonly own?: NodeIdentity }> {
-  if (shared === undefined) return {};
-  const { secretFolder, serverName } = shared;
+  if (sharedIdentity === undefined) return {};
+  const { secretFolder, serverName } = sharedIdentity;
   const own =
     tokenFile !== undefined && "address" in ads
       ? await keepNodeIdentity({
@@ -36,7 +36,7 @@ export async function prepareIdentity({
           logger,
         })
       : undefined;
-  const identity = { ...shared, configFolder: folder, ...(own && { pairFile: own.pairFile }) };
+  const identity = { ...sharedIdentity, configFolder: folder, ...(own && { pairFile: own.pairFile }) };
   for (const [name, content] of Object.entries(adsIdentityFiles(identity)))
     await writeFile(join(folder, name), JSON.stringify(content), { mode: 0o600 });
   return { identity, ...(own && { own }) };

@@ -1,6 +1,6 @@
 import type { Logger } from "../../core/lib/index.ts";
 import { type Capture, failsOpen } from "./captures.ts";
-import { openTimeoutMs } from "./nft.ts";
+import { failOpenTimeoutMs } from "./nft.ts";
 
 /**
  * Logs and counts lapses: periods in which a fail-open mesh node does not redirect (capture) connections to its Envoy,
@@ -10,7 +10,7 @@ export type Lapses = {
   /** Call it when the kernel has these captures, by a write that began at `startedMs`. */
   readonly onWritten: (startedMs: number, captures: readonly Capture[]) => void;
   /**
-   * Call it before the node releases the captures that fail open. Pass all wanted captures, not only the written ones:
+   * Call it before the node releases the captures that fail open. Pass all desired captures, not only the written ones:
    * the kernel uses a capture before `nft` exits.
    */
   readonly onRelease: (reason: string, captures: readonly Capture[]) => void;
@@ -27,9 +27,9 @@ export type Lapses = {
  * How long a lapse is reported as a problem. It must outlast the three probes, five seconds apart, after which the
  * kubelet marks a pod as unready.
  */
-const shownMs = 30_000;
+const lapseReportMs = 30_000;
 
-const metric = "gatewright_mesh_capture_lapses_total";
+const lapseMetricName = "gatewright_mesh_capture_lapses_total";
 
 export function createLapses(logger: Logger, now = () => performance.now()): Lapses {
   let count = 0;
@@ -39,37 +39,37 @@ export function createLapses(logger: Logger, now = () => performance.now()): Lap
   let renewedMs: number | undefined;
   let expiry: { readonly noticedMs: number; readonly reason: string } | undefined;
 
-  function report(reason: string): void {
+  function reportLapse(reason: string): void {
     count++;
     isReported = true;
     renewedMs = undefined;
     logger.error({ reason }, "captures have lapsed: connections bypass routes and filters");
   }
 
-  function noticeExpiry(): void {
-    if (renewedMs === undefined || now() - renewedMs < openTimeoutMs) return;
+  function detectExpiry(): void {
+    if (renewedMs === undefined || now() - renewedMs < failOpenTimeoutMs) return;
     const reason = `captures expired, since they were not renewed for ${Math.round((now() - renewedMs) / 1000)} s`;
     expiry = { noticedMs: now(), reason };
-    report(reason);
+    reportLapse(reason);
   }
 
   return {
     onWritten: (startedMs, captures) => {
-      noticeExpiry();
+      detectExpiry();
       isReported = false;
       renewedMs = captures.some(failsOpen) ? startedMs : undefined;
     },
     onRelease: (reason, captures) => {
-      if (!isReported && captures.some(failsOpen)) report(reason);
+      if (!isReported && captures.some(failsOpen)) reportLapse(reason);
     },
     problem: () => {
-      noticeExpiry();
-      return expiry !== undefined && now() - expiry.noticedMs < shownMs ? expiry.reason : undefined;
+      detectExpiry();
+      return expiry !== undefined && now() - expiry.noticedMs < lapseReportMs ? expiry.reason : undefined;
     },
     metrics: () => {
-      noticeExpiry();
+      detectExpiry();
       const help = "Times that connections began to bypass the routes and filters of this node.";
-      return `# HELP ${metric} ${help}\n# TYPE ${metric} counter\n${metric} ${count}\n`;
+      return `# HELP ${lapseMetricName} ${help}\n# TYPE ${lapseMetricName} counter\n${lapseMetricName} ${count}\n`;
     },
   };
 }

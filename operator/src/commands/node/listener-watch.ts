@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type AdminAddress, callAdmin } from "../../serve/envoy/index.ts";
 import { type Capture, readCaptures } from "./captures.ts";
-import { callersPath, type Enforcement, readEnforcement } from "./enforcement.ts";
+import { callerFilterDumpPath, type Enforcement, readEnforcement } from "./enforcement.ts";
 
 /** Counters that change whenever a listener comes into use, changes or goes. */
-const counters = "/stats?usedonly&filter=%5Elistener_manager%5C.(listener_|total_listeners_)";
+const listenerCountersPath = "/stats?usedonly&filter=%5Elistener_manager%5C.(listener_|total_listeners_)";
 
 /**
  * The interval between two polls is `factor` times the duration of the last poll, within these bounds. Polls cost Envoy
@@ -32,29 +32,29 @@ export function watchListeners(
   onCaptures: (captures: readonly Capture[] | undefined, enforcement?: Enforcement) => void,
 ): () => void {
   const watching = new AbortController();
-  let seen: string | undefined;
+  let lastCounters: string | undefined;
 
-  async function read(counted: string | undefined): Promise<void> {
+  async function readListeners(counterStats: string | undefined): Promise<void> {
     const dump =
-      counted === undefined ? undefined : await getWithRetry(admin, "/config_dump?resource=dynamic_listeners");
+      counterStats === undefined ? undefined : await getWithRetry(admin, "/config_dump?resource=dynamic_listeners");
     const listeners: unknown = dump?.status === 200 ? JSON.parse(dump.body) : undefined;
-    const readCallers = async () => (await getWithRetry(admin, callersPath))?.body ?? "";
+    const readCallers = async () => (await getWithRetry(admin, callerFilterDumpPath))?.body ?? "";
     const enforcement = listeners === undefined ? undefined : await readEnforcement(listeners, readCallers);
     if (watching.signal.aborted) return;
     // The pods' identities arrive without changing a listener's counter, so the watch keeps polling until all have
     // arrived.
     const isComplete =
       enforcement !== undefined && (enforcement.kind !== "enforced" || enforcement.pending.length === 0);
-    seen = isComplete ? counted : undefined;
+    lastCounters = isComplete ? counterStats : undefined;
     onCaptures(listeners === undefined ? undefined : readCaptures(listeners), enforcement);
   }
 
   async function poll(): Promise<void> {
     while (!watching.signal.aborted) {
       const startedMs = performance.now();
-      const counted = await getWithRetry(admin, counters);
+      const counterStats = await getWithRetry(admin, listenerCountersPath);
       const tookMs = performance.now() - startedMs;
-      if (counted?.body !== seen) await read(counted?.body);
+      if (counterStats?.body !== lastCounters) await readListeners(counterStats?.body);
       await sleep(Math.min(pollInterval.maxMs, Math.max(pollInterval.minMs, tookMs * pollInterval.factor)));
     }
   }

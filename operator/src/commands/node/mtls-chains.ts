@@ -17,13 +17,13 @@ export const addMtlsChains: readonly string[] = Object.values(mtlsChains).map(
   (name) => `add chain ${nftTable} ${name}`,
 );
 
-export const jumpTo = (chain: keyof typeof mtlsChains): string => `jump ${mtlsChains[chain]}`;
+export const jumpToMtlsChain = (chain: keyof typeof mtlsChains): string => `jump ${mtlsChains[chain]}`;
 
 /**
  * The sets by which mTLS redirects, refuses or holds connections. Like captures that fail closed, their elements get a
  * timeout when this process stops, so that they do not outlast an uninstall.
  */
-export const closingMtlsSets: readonly string[] = [
+export const expiringMtlsSets: readonly string[] = [
   "mtls_refused",
   "mtls_identified",
   "mtls_receivers",

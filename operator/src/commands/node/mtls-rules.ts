@@ -2,14 +2,14 @@
 // node's Envoy), refuse plain text, and delay pods that Envoy does not know yet. See
 // docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
 import { meshPort } from "../../core/ir/index.ts";
-import { type CapturePoint, receivedMark } from "../../xds/index.ts";
-import { type EnforcedMtls, releasedPods } from "./enforcement.ts";
+import { type CapturePoint, receivedFirewallMark } from "../../xds/index.ts";
+import { type EnforcedMtls, podsWithIdentity } from "./enforcement.ts";
 import {
   addressOfPodKey,
+  declareTraitObjects,
   discardPort,
-  forgetTraits,
+  forgetTraitsCommands,
   learnRule,
-  traitObjects,
   unknownPodMatches,
 } from "./hold-rules.ts";
 import { mtlsChains } from "./mtls-chains.ts";
@@ -51,7 +51,7 @@ export function formatMtls(
     replaceChain(
       mtlsChains[name],
       undefined,
-      rules.flatMap((own) => own[name]),
+      rules.flatMap((familyRules) => familyRules[name]),
     );
   return nftScript(
     ...ipFamilies.flatMap((family) => [
@@ -73,7 +73,7 @@ function declareMtlsObjects(family: IpFamily): readonly string[] {
     addSet(`mtls_refused${suffix}`, `${type} . inet_service`),
     addSet(`mtls_identified${suffix}`, `${type} . inet_service`),
     `add set ${nftTable} mtls_held${suffix} { typeof tcp dport; flags timeout; }`,
-    ...traitObjects(withMtlsSuffix(family)),
+    ...declareTraitObjects(withMtlsSuffix(family)),
     // Drops the packets of unknown pods. TCP sends them again, so they get through once the kubelet has reported the
     // pod.
     ...replaceChain(
@@ -90,39 +90,42 @@ function mtlsSetElements(
   before: EnforcedMtls | undefined,
 ): readonly string[] {
   const { suffix } = family;
-  const isOwn = ({ address }: { readonly address: string }) => isInFamily(family, address);
-  const serving = enforced.pods.filter(isOwn).filter(({ ports }) => ports !== undefined);
-  const released = releasedPods(enforced);
+  const isOfFamily = ({ address }: { readonly address: string }) => isInFamily(family, address);
+  const receiverPods = enforced.pods.filter(isOfFamily).filter(({ ports }) => ports !== undefined);
+  const identifiedPods = podsWithIdentity(enforced);
   const addressesIn = (pods: ReadonlySet<string>) =>
     [...pods].map(addressOfPodKey).filter((each) => isInFamily(family, each));
   return [
     ...replaceElements(
       `mtls_refused${suffix}`,
-      serving.flatMap(({ address, ports = [] }) =>
+      receiverPods.flatMap(({ address, ports = [] }) =>
         ports.flatMap(({ refusesPlaintext, targetPort }) => (refusesPlaintext ? `${address} . ${targetPort}` : [])),
       ),
     ),
     ...replaceElements(
       `mtls_identified${suffix}`,
-      enforced.identified.filter(isOwn).map(({ address, port }) => `${address} . ${port}`),
+      enforced.identified.filter(isOfFamily).map(({ address, port }) => `${address} . ${port}`),
     ),
     ...replaceElements(`mtls_held${suffix}`, enforced.heldPorts.map(String)),
-    ...replaceElements(`pods${withMtlsSuffix(family).suffix}`, addressesIn(released)),
-    ...forgetTraits(withMtlsSuffix(family), addressesIn(released.symmetricDifference(releasedPods(before)))),
+    ...replaceElements(`pods${withMtlsSuffix(family).suffix}`, addressesIn(identifiedPods)),
+    ...forgetTraitsCommands(
+      withMtlsSuffix(family),
+      addressesIn(identifiedPods.symmetricDifference(podsWithIdentity(before))),
+    ),
   ];
 }
 
 function buildMtlsRules(family: IpFamily, { addresses, port }: CapturePoint, uplinks: readonly string[]): MtlsRules {
   const { suffix, ip } = family;
   const node = addresses.find((address) => isInFamily(family, address));
-  const receive =
+  const redirectToReceiver =
     node === undefined
       ? []
       : [
           `${ip} daddr @mtls_receivers${suffix} tcp dport ${meshPort} ct mark set ct mark | ${marks.captured} ` +
             `dnat ${ip} to ${ip === "ip6" ? `[${node}]` : node}:${port}`,
         ];
-  const refused = `${ip} daddr . tcp dport @mtls_refused${suffix}`;
+  const plaintextPortMatch = `${ip} daddr . tcp dport @mtls_refused${suffix}`;
   const isSynAck = "tcp flags & (syn | ack) == syn | ack";
   const notUplink = uplinks.length === 0 ? "" : ` iifname != { ${uplinks.map((name) => `"${name}"`).join(", ")} }`;
   // A pod that the node does not know may belong to an enrolled Service. So it must not complete a handshake on any
@@ -130,31 +133,31 @@ function buildMtlsRules(family: IpFamily, { addresses, port }: CapturePoint, upl
   const holdNewServers = `${isSynAck} tcp sport @mtls_held${suffix} meta iifkind { "veth", "bridge" }${notUplink} jump mtls_unknown${suffix}`;
   const learn = learnRule(withMtlsSuffix(family));
   return {
-    capture: [...receive, `${ip} daddr . tcp dport @mtls_identified${suffix} jump mtls_unknown${suffix}`],
-    captureOwn: receive,
+    capture: [...redirectToReceiver, `${ip} daddr . tcp dport @mtls_identified${suffix} jump mtls_unknown${suffix}`],
+    captureOwn: redirectToReceiver,
     newcomers: [learn],
     servers: [`${isSynAck} ${learn}`, `tcp sport ${discardPort} ${learn}`],
     forward: [
       holdNewServers,
-      `${refused} ct direction reply return`,
+      `${plaintextPortMatch} ct direction reply return`,
       // A forwarded packet goes straight to the pod without passing the receiver, so it is refused. That includes
       // packets to a Service's address that kube-proxy has translated.
-      `${refused} counter reject with tcp reset`,
+      `${plaintextPortMatch} counter reject with tcp reset`,
     ],
-    input: [`ct mark & ${receivedMark} != 0 ${holdNewServers}`],
+    input: [`ct mark & ${receivedFirewallMark} != 0 ${holdNewServers}`],
     output: [
-      // A socket has only one mark, and the receiver's have `receivedMark` instead of `marks.transparent`. Their
-      // connections need the return path too, so they get both bits in conntrack.
-      `meta mark ${receivedMark} ct mark set ct mark | ${receivedMark + marks.transparent} return`,
-      `tcp dport @mtls_held${suffix} meta skgid != 0 ct mark set ct mark | ${receivedMark}`,
-      `${refused} ct direction reply return`,
+      // A socket has only one mark, and the receiver's have `receivedFirewallMark` instead of `marks.transparent`.
+      // Their connections need the return path too, so they get both bits in conntrack.
+      `meta mark ${receivedFirewallMark} ct mark set ct mark | ${receivedFirewallMark + marks.transparent} return`,
+      `tcp dport @mtls_held${suffix} meta skgid != 0 ct mark set ct mark | ${receivedFirewallMark}`,
+      `${plaintextPortMatch} ct direction reply return`,
       // Sockets of the group root may connect in plaintext, so that the kubelet's probes pass. Envoy must run in
       // another group, or any route could make it connect to the pod without passing the receiver.
-      `${refused} meta skgid 0 return`,
-      `${refused} meta skgid != 0 counter reject with tcp reset`,
+      `${plaintextPortMatch} meta skgid 0 return`,
+      `${plaintextPortMatch} meta skgid != 0 counter reject with tcp reset`,
       // Some packets have no socket, and so no group. New connections among them, which come from IPVS, are refused.
       // The last packets of a closed socket pass, so that its connection can end properly.
-      `${refused} ct state new counter reject with tcp reset`,
+      `${plaintextPortMatch} ct state new counter reject with tcp reset`,
     ],
   };
 }

@@ -19,18 +19,18 @@ export const isInFamily = ({ ip }: IpFamily, address: string): boolean => isIPv6
  * that crashes nft 1.0.6 whenever it reads the sets of any table, which would stop a kube-proxy that uses that version.
  * Concatenations and `typeof` are safe. https://github.com/kubernetes/kubernetes/issues/136786
  */
-function declare(key: string): string {
+function declareSetKey(key: string): string {
   const family = ipFamilies.find(({ type }) => type === key);
   return family === undefined ? `type ${key}` : `typeof ${family.ip} saddr`;
 }
 
 /** The command that creates a set. A set that exists keeps its elements. */
 export const addSet = (name: string, key: string): string =>
-  `add set ${nftTable} ${name} { ${declare(key)}; flags timeout; }`;
+  `add set ${nftTable} ${name} { ${declareSetKey(key)}; flags timeout; }`;
 
 /** The command that creates a set to which rules add elements. */
 export const addDynamicSet = (name: string, key: string, timeout: string): string =>
-  `add set ${nftTable} ${name} { ${declare(key)}; flags dynamic, timeout; timeout ${timeout}; size 65535; }`;
+  `add set ${nftTable} ${name} { ${declareSetKey(key)}; flags dynamic, timeout; timeout ${timeout}; size 65535; }`;
 
 /** The commands that create a chain or replace its rules. A chain without a hook is reached by `jump`. */
 export const replaceChain = (name: string, hook: string | undefined, rules: readonly string[]): readonly string[] => [
@@ -39,12 +39,12 @@ export const replaceChain = (name: string, hook: string | undefined, rules: read
   ...rules.map((rule) => `add rule ${nftTable} ${name} ${rule}`),
 ];
 
-const elementsIn = (verb: string, set: string, elements: readonly string[]): readonly string[] =>
+const elementCommands = (verb: string, set: string, elements: readonly string[]): readonly string[] =>
   elements.length === 0 ? [] : [`${verb} element ${nftTable} ${set} { ${[...new Set(elements)].join(", ")} }`];
 
 export const replaceElements = (set: string, elements: readonly string[]): readonly string[] => [
   `flush set ${nftTable} ${set}`,
-  ...elementsIn("add", set, elements),
+  ...elementCommands("add", set, elements),
 ];
 
 /**
@@ -52,17 +52,18 @@ export const replaceElements = (set: string, elements: readonly string[]): reado
  * transaction, and `destroy` needs Linux 6.3.
  */
 export const deleteElements = (set: string, elements: readonly string[]): readonly string[] =>
-  ["add", "delete"].flatMap((verb) => elementsIn(verb, set, elements));
+  ["add", "delete"].flatMap((verb) => elementCommands(verb, set, elements));
 
 /** In a mesh that fails open, captures that nobody renews expire after this. `fail-open.ts` ends them sooner if Envoy is gone. */
-export const openTimeoutMs = 300_000;
-export const openTimeout = `${openTimeoutMs / 60_000}m`;
+export const failOpenTimeoutMs = 300_000;
+export const failOpenTimeout = `${failOpenTimeoutMs / 60_000}m`;
 
 /** Whether a listed element has the timeout of captures that fail open. In earlier versions that timeout was 6 s. */
-export const isOpenTimeout = (timeout: string | undefined): boolean => timeout === openTimeout || timeout === "6s";
+export const isFailOpenTimeout = (timeout: string | undefined): boolean =>
+  timeout === failOpenTimeout || timeout === "6s";
 
 export const captureElement = ({ address, port, isClosed }: Capture): string =>
-  `${address} . ${port}${isClosed ? "" : ` timeout ${openTimeout}`}`;
+  `${address} . ${port}${isClosed ? "" : ` timeout ${failOpenTimeout}`}`;
 
 /** The output of `nft list table` for our table. Empty if the table does not exist. */
 export const listTable = async (run: RunProgram): Promise<string> => (await run("nft", [`list table ${nftTable}`])).out;

@@ -9,8 +9,8 @@ import { nftScript } from "./nft.ts";
 import { addRouting } from "./routing.ts";
 import type { RunProgram } from "./run-program.ts";
 
-const table = meshPort;
-const rule = `priority 92 iif lo ipproto 6 dport ${meshPort} lookup ${table}`;
+const routingTableId = meshPort;
+const policyRule = `priority 92 iif lo ipproto 6 dport ${meshPort} lookup ${routingTableId}`;
 
 /** Returns a function that routes the node's own mTLS connections to these addresses, and to no others, to the node. */
 export function createReceiverRoutes(
@@ -22,18 +22,23 @@ export function createReceiverRoutes(
   return async (addresses) => {
     for (const node of point.addresses) {
       const family = isIPv6(node) ? "-6" : "-4";
-      const isOwn = (address: string) => isIPv6(address) === isIPv6(node);
-      const routeTo = (address: string) => `local ${address} dev lo src ${node} table ${table}`;
-      const wanted = addresses.filter(isOwn);
-      const gone = routed?.filter((address) => isOwn(address) && !wanted.includes(address));
-      const removals = gone?.map((address) => `route delete ${routeTo(address)}`) ?? [`route flush table ${table}`];
+      const isOfFamily = (address: string) => isIPv6(address) === isIPv6(node);
+      const routeTo = (address: string) => `local ${address} dev lo src ${node} table ${routingTableId}`;
+      const desired = addresses.filter(isOfFamily);
+      const obsolete = routed?.filter((address) => isOfFamily(address) && !desired.includes(address));
+      const removals = obsolete?.map((address) => `route delete ${routeTo(address)}`) ?? [
+        `route flush table ${routingTableId}`,
+      ];
       if (removals.length > 0) {
-        const commands = nftScript(...(wanted.length === 0 ? [`rule delete ${rule}`] : []), ...removals);
+        const commands = nftScript(...(desired.length === 0 ? [`rule delete ${policyRule}`] : []), ...removals);
         await run("ip", [family, "-force", "-batch", "-"], commands);
       }
       // Existing routes are written too, because a network manager may have deleted them.
-      if (wanted.length > 0)
-        await addRouting(run, family, [...wanted.map((each) => `route replace ${routeTo(each)}`), `rule add ${rule}`]);
+      if (desired.length > 0)
+        await addRouting(run, family, [
+          ...desired.map((each) => `route replace ${routeTo(each)}`),
+          `rule add ${policyRule}`,
+        ]);
     }
     routed = addresses;
   };

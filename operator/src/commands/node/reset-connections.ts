@@ -17,7 +17,7 @@ const timeoutMs = 200;
  */
 export async function resetConnections(run: RunProgram, connections: readonly TrackedConnection[]): Promise<void> {
   if (connections.length === 0) return;
-  const chain = replaceChain("resets", "nat hook postrouting priority 94", connections.map(fromService));
+  const chain = replaceChain("resets", "nat hook postrouting priority 94", connections.map(snatToServiceRule));
   const { code } = await run("nft", ["-f", "-"], `${chain.join("\n")}\n`);
   const sent: Promise<unknown>[] = [];
   for (const connection of connections) {
@@ -28,7 +28,7 @@ export async function resetConnections(run: RunProgram, connections: readonly Tr
   await run("nft", [`flush chain ${nftTable} resets`]);
 }
 
-function fromService({ source, sourcePort, destination, port }: TrackedConnection): string {
+function snatToServiceRule({ source, sourcePort, destination, port }: TrackedConnection): string {
   const [ip, service] = isIPv6(source) ? ["ip6", `[${destination}]`] : ["ip", destination];
   return `${ip} daddr ${source} tcp dport ${sourcePort} fib saddr type local snat ${ip} to ${service}:${port}`;
 }

@@ -2,18 +2,24 @@
 // DNAT to the node's Envoy, and routes the backends' replies back to that Envoy.
 import type { CapturePoint } from "../../xds/index.ts";
 import type { Capture } from "./captures.ts";
-import { bypassWhileDownRule, detectRefusalRule, failOpenSets, flushDownSet, openElements } from "./fail-open.ts";
-import { flagSets } from "./handover-flags.ts";
-import { discardPort, holdElements, holdObjects, holdRules, learnRule } from "./hold-rules.ts";
-import { addMtlsChains, closingMtlsSets, jumpTo } from "./mtls-chains.ts";
+import {
+  bypassWhileDownRule,
+  detectRefusalRule,
+  failOpenSetElements,
+  failOpenSets,
+  flushDownSet,
+} from "./fail-open.ts";
+import { flagSetDeclarations } from "./handover-flags.ts";
+import { declareHoldObjects, discardPort, holdRules, holdSetCommands, learnRule } from "./hold-rules.ts";
+import { addMtlsChains, expiringMtlsSets, jumpToMtlsChain } from "./mtls-chains.ts";
 import {
   addDynamicSet,
   addSet,
   captureElement,
   ipFamilies,
   type IpFamily,
+  isFailOpenTimeout,
   isInFamily,
-  isOpenTimeout,
   listedElements,
   nftScript,
   nftTable,
@@ -25,7 +31,7 @@ import {
 export const renewalMs = 2_000;
 
 /**
- * The bits that we use in firewall and conntrack marks. They avoid kube-proxy's 0x4000 and 0x8000, and `receivedMark`
+ * The bits that we use in firewall and conntrack marks. They avoid kube-proxy's 0x4000 and 0x8000, and `receivedFirewallMark`
  * of mTLS.
  */
 export const marks = {
@@ -48,7 +54,7 @@ export const marks = {
  * translates a connection's address counts.
  */
 export function formatTable({ addresses, port, transparentMark }: CapturePoint): string {
-  const receiving = ipFamilies.flatMap((family) => {
+  const nodeFamilies = ipFamilies.flatMap((family) => {
     const address = addresses.find((each) => isInFamily(family, each));
     return address === undefined ? [] : [{ ...family, address }];
   });
@@ -60,22 +66,22 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
       addSet(`filtered${suffix}`, `${type} . inet_service`),
       addSet(`paused${suffix}`, type),
     ]),
-    ...flagSets,
+    ...flagSetDeclarations,
     ...addMtlsChains,
     ...failOpenSets(ipFamilies),
     ...replaceChain("refusals", "filter hook output priority -5", [
-      jumpTo("output"),
-      ...receiving.map((family) => detectRefusalRule(family, family.address, port, marks.captured)),
+      jumpToMtlsChain("output"),
+      ...nodeFamilies.map((family) => detectRefusalRule(family, family.address, port, marks.captured)),
     ]),
-    ...ipFamilies.flatMap(holdObjects),
+    ...ipFamilies.flatMap(declareHoldObjects),
     ...replaceChain("newcomers", "nat hook prerouting priority -106", [
-      jumpTo("newcomers"),
-      ...receiving.map(learnRule),
+      jumpToMtlsChain("newcomers"),
+      ...nodeFamilies.map(learnRule),
     ]),
     // Learns the MAC address and interface of pods that open no connection, from their replies to a SYN.
     ...replaceChain("servers", "filter hook prerouting priority -106", [
-      jumpTo("servers"),
-      ...receiving.flatMap((family) =>
+      jumpToMtlsChain("servers"),
+      ...nodeFamilies.flatMap((family) =>
         ["tcp flags & (syn | ack) == syn | ack", `tcp sport ${discardPort}`].map(
           (reply) => `${reply} ${learnRule(family)}`,
         ),
@@ -84,16 +90,16 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
     // The input hook is for backends in the node's own network.
     ...(["forward", "input"] as const).flatMap((hook) =>
       replaceChain(`bypass_${hook}`, `filter hook ${hook} priority -5`, [
-        jumpTo(hook),
-        ...receiving.map(bypassWhileDownRule),
-        ...receiving.map(bypassRule),
+        jumpToMtlsChain(hook),
+        ...nodeFamilies.map(bypassWhileDownRule),
+        ...nodeFamilies.map(resetBypassRule),
       ]),
     ),
     // charts/host/gatewright-mesh.nft can fill this chain at boot with rules that hold connections to Services.
     // Replacing the chain ends that hold.
     ...replaceChain("capture", "nat hook prerouting priority -105", [
-      jumpTo("capture"),
-      ...receiving.flatMap((family) => {
+      jumpToMtlsChain("capture"),
+      ...nodeFamilies.flatMap((family) => {
         const { suffix, ip, address } = family;
         const target = (mark: number) =>
           `ct mark set ct mark | ${mark} dnat ${ip} to ${suffix === "6" ? `[${address}]` : address}:${port}`;
@@ -108,7 +114,7 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
     ...replaceChain(
       "guard",
       "filter hook input priority -5",
-      receiving.flatMap(({ suffix, ip, address }) =>
+      nodeFamilies.flatMap(({ suffix, ip, address }) =>
         [
           // Only captured connections may reach the capture port: Envoy would pass any other back to itself. That
           // includes a connection to a Service whose endpoint is this port.
@@ -120,7 +126,7 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
         ].map((rule) => `${ip} daddr ${address} tcp dport ${port} ${rule}`),
       ),
     ),
-    ...(transparentMark === undefined ? [] : returnPath(receiving)),
+    ...(transparentMark === undefined ? [] : returnPathCommands(nodeFamilies)),
   );
 }
 
@@ -128,7 +134,7 @@ export function formatTable({ addresses, port, transparentMark }: CapturePoint):
  * Resets a connection that bypasses a port's filters as soon as its client sends data. Acknowledgements pass, so a response that is on its
  * way still arrives.
  */
-const bypassRule = ({ suffix, ip }: IpFamily): string =>
+const resetBypassRule = ({ suffix, ip }: IpFamily): string =>
   `tcp flags & psh != 0 ct direction original ct mark & ${marks.captured} == 0 iif != lo ` +
   `ct original ${ip} daddr . ct original proto-dst @filtered${suffix} counter reject with tcp reset`;
 
@@ -136,11 +142,11 @@ const bypassRule = ({ suffix, ip }: IpFamily): string =>
  * The return path: a backend replies to the client's address, from which Envoy has connected. These chains, and the
  * routing rules of `routeReplies`, deliver such replies to Envoy.
  */
-function returnPath(receiving: readonly (IpFamily & { readonly address: string })[]): readonly string[] {
+function returnPathCommands(nodeFamilies: readonly (IpFamily & { readonly address: string })[]): readonly string[] {
   const transparent = `ct mark & ${marks.transparent} != 0`;
   const markReply = (mark: number) => `ct direction reply ${transparent} meta mark set meta mark | ${mark}`;
   return [
-    ...receiving.map(({ suffix, type }) => addDynamicSet(`hairpin${suffix}`, `${type} . ${type}`, "1m")),
+    ...nodeFamilies.map(({ suffix, type }) => addDynamicSet(`hairpin${suffix}`, `${type} . ${type}`, "1m")),
     ...replaceChain("replies", "filter hook prerouting priority -145", [
       `iif != lo ${markReply(marks.reply + marks.arrived)}`,
     ]),
@@ -154,7 +160,7 @@ function returnPath(receiving: readonly (IpFamily & { readonly address: string }
     ...replaceChain(
       "hairpin",
       "nat hook postrouting priority 95",
-      receiving.flatMap(({ suffix, ip, address }) => [
+      nodeFamilies.flatMap(({ suffix, ip, address }) => [
         // nftables cannot compare two fields of a packet, except through a set.
         `${transparent} update @hairpin${suffix} { ${ip} saddr . ${ip} saddr }`,
         `${transparent} ${ip} saddr . ${ip} daddr @hairpin${suffix} snat ${ip} to ${address}`,
@@ -168,14 +174,20 @@ function returnPath(receiving: readonly (IpFamily & { readonly address: string }
 export const formatCaptures = (captures: readonly Capture[], before: readonly Capture[]): string =>
   nftScript(
     ...ipFamilies.flatMap((family) => {
-      const isOwn = ({ address }: Capture) => isInFamily(family, address);
-      const own = captures.filter(isOwn);
+      const isOfFamily = ({ address }: Capture) => isInFamily(family, address);
+      const familyCaptures = captures.filter(isOfFamily);
       return [
-        ...replaceElements(`services${family.suffix}`, own.filter(({ others }) => others).map(captureElement)),
-        ...replaceElements(`clients${family.suffix}`, own.flatMap(consumerElements)),
-        ...replaceElements(`filtered${family.suffix}`, own.filter(({ isFiltered }) => isFiltered).map(captureElement)),
-        ...holdElements(family, own, before.filter(isOwn)),
-        ...openElements(family, own),
+        ...replaceElements(
+          `services${family.suffix}`,
+          familyCaptures.filter(({ others }) => others).map(captureElement),
+        ),
+        ...replaceElements(`clients${family.suffix}`, familyCaptures.flatMap(consumerElements)),
+        ...replaceElements(
+          `filtered${family.suffix}`,
+          familyCaptures.filter(({ isFiltered }) => isFiltered).map(captureElement),
+        ),
+        ...holdSetCommands(family, familyCaptures, before.filter(isOfFamily)),
+        ...failOpenSetElements(family, familyCaptures),
       ];
     }),
     flushDownSet,
@@ -203,15 +215,15 @@ const captureSets = ["services", "clients", "filtered", "consumed", "closed"].fl
 );
 
 /** Gives the captures that fail closed a new timeout, or none. `listing` is the output of `nft list table`. */
-export const formatClosedExpiry = (listing: string, timeout?: string): string =>
+export const formatFailClosedExpiry = (listing: string, timeout?: string): string =>
   nftScript(
-    ...[...captureSets, ...closingMtlsSets].flatMap((set) => {
+    ...[...captureSets, ...expiringMtlsSets].flatMap((set) => {
       const closed = listedElements(listing, set)
-        .filter((element) => !isOpenTimeout(element.timeout))
+        .filter((element) => !isFailOpenTimeout(element.timeout))
         .map(({ key }) => (timeout === undefined ? key : `${key} timeout ${timeout}`));
       return closed.length === 0 ? [] : replaceElements(set, closed);
     }),
   );
 
 /** The commands that remove our table, whether or not it exists. */
-export const formatRemoval = (): string => nftScript(`add table ${nftTable}`, `delete table ${nftTable}`);
+export const formatTableRemoval = (): string => nftScript(`add table ${nftTable}`, `delete table ${nftTable}`);

@@ -53,8 +53,8 @@ export async function runNode(options: RunNodeOptions): Promise<NodeEnd> {
     report: (line) => logger.info({}, line),
   });
   if (resolution.kind === "unavailable") return failed(resolution.message);
-  const missing = await findMissingProgram();
-  if (missing !== undefined) return failed(missing);
+  const nftProblem = await findNftProblem();
+  if (nftProblem !== undefined) return failed(nftProblem);
 
   // A dual-stack node cannot keep the client's address as the source, because the endpoint may be of the other IP
   // family.
@@ -96,7 +96,7 @@ const oneOfEachFamily = (addresses: readonly string[]): readonly string[] =>
   [4, 6].flatMap((family) => addresses.find((address) => isIP(address) === family) ?? []);
 
 /** Says why `nft` cannot be used, so that this is reported once at the start, and not at each write. */
-async function findMissingProgram(): Promise<string | undefined> {
+async function findNftProblem(): Promise<string | undefined> {
   try {
     const { code, err } = await runProgram("nft", ["list", "tables"]);
     const hint = err.includes("not permitted") ? "; it needs the capability NET_ADMIN" : "";

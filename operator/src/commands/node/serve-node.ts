@@ -13,7 +13,7 @@
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { reportPath, silentReport } from "../../core/ir/index.ts";
+import { emptyNodeReport, nodeReportPath } from "../../core/ir/index.ts";
 import { fieldOf, messageOf } from "../../core/lib/index.ts";
 import { type HttpEndpoints, serveHealth, serveMetrics } from "../../core/telemetry/index.ts";
 import { createHandoverFlags } from "./handover-flags.ts";
@@ -49,7 +49,7 @@ export async function serveNode(options: ServeOptions): Promise<string | undefin
   let node: RunningNode | undefined;
 
   const problem = () => (node === undefined ? "Envoy is starting" : node.problem());
-  const report = () => node?.report() ?? silentReport("Envoy is starting");
+  const report = () => node?.report() ?? emptyNodeReport("Envoy is starting");
   const openPorts = () =>
     openNodePorts(options, { problem, report, metrics: async () => (await node?.metrics()) ?? "" });
 
@@ -69,7 +69,7 @@ export async function serveNode(options: ServeOptions): Promise<string | undefin
     return undefined;
   }
 
-  async function startBeside(): Promise<void> {
+  async function startAlongsideOldProcess(): Promise<void> {
     // Without the flag `owner`, the old process belongs to a release that removes the rules when it exits, which would
     // break the connections of a second Envoy. So our Envoy starts only afterwards, and new connections are held in
     // between.
@@ -93,7 +93,7 @@ export async function serveNode(options: ServeOptions): Promise<string | undefin
         { healthPort: options.healthPort, metricsPort: options.metricsPort },
         "waiting to take over from the process that has these ports",
       );
-      await startBeside();
+      await startAlongsideOldProcess();
       ports = await waitForPorts();
       await flags.set("successor", false);
     }
@@ -123,7 +123,7 @@ async function openNodePorts(
   const open: HttpEndpoints[] = [];
   const close = () => Promise.all(open.splice(0).map((each) => each.close()));
   try {
-    open.push(await serveHealth(healthPort, [{ name: "envoy", problem }], { [reportPath]: report }));
+    open.push(await serveHealth(healthPort, [{ name: "envoy", problem }], { [nodeReportPath]: report }));
     open.push(await serveMetrics(metricsPort, { contentType: "text/plain; version=0.0.4", text: metrics }));
     return { kind: "open", close };
   } catch (error) {

@@ -1,7 +1,7 @@
 // Resets the open connections on a mesh node that predate a change of their routes: those that bypass Envoy, and those
 // in an outdated filter chain. A capture is a Service port that is redirected to Envoy.
 import { networkInterfaces } from "node:os";
-import { bypassTimeouts, consumerOf } from "../../core/ir/index.ts";
+import { bypassTimeouts, namespaceOfConsumerChain } from "../../core/ir/index.ts";
 import { deepEqual, type Logger, messageOf } from "../../core/lib/index.ts";
 import type { Capture, CaptureChain } from "./captures.ts";
 import { listConnections, type TrackedConnection } from "./conntrack.ts";
@@ -55,7 +55,9 @@ const chainFor = (chains: ChainsByClient, { source, destination, port }: Tracked
  */
 function earlierChainFor(chains: ChainsByClient, connection: TrackedConnection): CaptureChain | undefined {
   const path = chainFor(chains, connection);
-  return (connection.mark & marks.consumer) !== 0 && consumerOf(path?.name ?? "") === undefined ? undefined : path;
+  return (connection.mark & marks.consumer) !== 0 && namespaceOfConsumerChain(path?.name ?? "") === undefined
+    ? undefined
+    : path;
 }
 
 /**
@@ -63,10 +65,10 @@ function earlierChainFor(chains: ChainsByClient, connection: TrackedConnection):
  * (`due`). When a namespace's consumer routes are deleted, its HTTP connections switch to the Service's own routes
  * without a reset.
  */
-const isOutdated = (taken: CaptureChain, due: CaptureChain): boolean =>
+const isChainOutdated = (taken: CaptureChain, due: CaptureChain): boolean =>
   taken.isHttp !== due.isHttp ||
   (due.identifiesPods === true && taken.identifiesPods !== true) ||
-  (taken.name !== due.name && (!due.isHttp || consumerOf(due.name) !== undefined));
+  (taken.name !== due.name && (!due.isHttp || namespaceOfConsumerChain(due.name) !== undefined));
 
 type ObservedConnection = {
   /** The filter chain that the connection is in. Undefined if it bypasses Envoy. */
@@ -79,9 +81,9 @@ const connectionKey = ({ source, sourcePort, destination, port, replyPort }: Tra
 
 /** Clients may keep such connections for days. Each is reset when it is idle, so hardly any request is cut off. */
 export function createStaleConnections(run: RunProgram, envoyPort: number, logger: Logger): StaleConnections {
-  let current: ChainsByClient = new Map();
+  let currentChains: ChainsByClient = new Map();
   /** The chains as of the last sweep. Connections that the sweep has not seen were opened under these. */
-  let swept = current;
+  let sweptChains = currentChains;
   /** What the last sweep found out about each connection, by `connectionKey`. */
   let observed = new Map<string, ObservedConnection>();
   let work = Promise.resolve();
@@ -92,12 +94,14 @@ export function createStaleConnections(run: RunProgram, envoyPort: number, logge
   /**
    * Finds a connection's filter chain, and whether the connection is stale. Undefined if it does not concern the mesh.
    */
-  function observe(connection: TrackedConnection, chains: ChainsByClient): ObservedConnection | undefined {
+  function classifyConnection(connection: TrackedConnection, chains: ChainsByClient): ObservedConnection | undefined {
     const earlier = observed.get(connectionKey(connection));
     const due = chainFor(chains, connection);
     const taken =
-      connection.replyPort === envoyPort ? (earlier?.taken ?? earlierChainFor(swept, connection) ?? due) : undefined;
-    if (due === undefined || (taken !== undefined && !isOutdated(taken, due))) return taken && { taken };
+      connection.replyPort === envoyPort
+        ? (earlier?.taken ?? earlierChainFor(sweptChains, connection) ?? due)
+        : undefined;
+    if (due === undefined || (taken !== undefined && !isChainOutdated(taken, due))) return taken && { taken };
     return { taken, staleSinceMs: earlier?.staleSinceMs ?? performance.now() };
   }
 
@@ -112,15 +116,15 @@ export function createStaleConnections(run: RunProgram, envoyPort: number, logge
     const remaining = new Map<string, ObservedConnection>();
     const due: TrackedConnection[] = [];
     for (const connection of connections) {
-      const state = observe(connection, chains);
+      const state = classifyConnection(connection, chains);
       if (state === undefined || isClosed) continue;
-      if (chains === current && isDue(connection, state, chains)) due.push(connection);
+      if (chains === currentChains && isReadyForReset(connection, state, chains)) due.push(connection);
       else remaining.set(connectionKey(connection), state);
     }
     await resetConnections(run, due);
     for (const { source, destination, port } of due)
       logger.info({ source, destination, port }, "reset a connection that was opened before its routes changed");
-    [observed, swept, isFailing] = [remaining, chains, false];
+    [observed, sweptChains, isFailing] = [remaining, chains, false];
     return remaining.values().some(({ staleSinceMs }) => staleSinceMs !== undefined);
   }
 
@@ -137,18 +141,19 @@ export function createStaleConnections(run: RunProgram, envoyPort: number, logge
   }
 
   function enqueue(): void {
-    const chains = current;
+    const chains = currentChains;
     work = work.then(() => sweepAndRepeat(chains));
   }
 
   return {
     update: (captures) => {
       const chains = chainsByClient(captures);
-      if (deepEqual(chains, current)) return;
-      current = chains;
+      if (deepEqual(chains, currentChains)) return;
+      currentChains = chains;
       enqueue();
     },
-    isSettled: () => swept === current && observed.values().every(({ staleSinceMs }) => staleSinceMs === undefined),
+    isSettled: () =>
+      sweptChains === currentChains && observed.values().every(({ staleSinceMs }) => staleSinceMs === undefined),
     close: () => {
       isClosed = true;
       clearTimeout(timer);
@@ -156,7 +161,7 @@ export function createStaleConnections(run: RunProgram, envoyPort: number, logge
   };
 }
 
-function isDue(
+function isReadyForReset(
   connection: TrackedConnection,
   { taken, staleSinceMs }: ObservedConnection,
   chains: ChainsByClient,

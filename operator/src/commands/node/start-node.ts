@@ -47,34 +47,34 @@ const maxTcpDrainMs = 5_000;
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { point, folder, logger, run } = options;
   const { identity, own: nodeIdentity } = await prepareIdentity(options);
-  const stale = createStaleConnections(run, point.port, logger);
+  const staleConnections = createStaleConnections(run, point.port, logger);
   const probes = { ofConsumers: createPodProbes(), ofMtls: createPodProbes() };
   const enforcer = createEnforcer(point, run, logger, probes.ofMtls.update);
   const lapses = createLapses(logger);
   const watchdog = createWatchdog(join(folder, "envoy"));
   let keeper: CaptureKeeper | undefined;
   /** The captures that Envoy's listeners ask for. Undefined while Envoy does not respond. */
-  let current: readonly Capture[] | undefined;
+  let listenerCaptures: readonly Capture[] | undefined;
   let problem: string | undefined = "Envoy is starting";
   let stopWatching = () => {};
   let isStopping = false;
 
-  function capture(captures: readonly Capture[] | undefined, enforcement?: Enforcement): void {
+  function applyCaptures(captures: readonly Capture[] | undefined, enforcement?: Enforcement): void {
     if (enforcement !== undefined) enforcer.set(enforcement);
     problem = captures === undefined ? "Envoy does not respond" : undefined;
-    current = captures;
-    void (captures === undefined ? lapse() : keeper?.set(captures));
+    listenerCaptures = captures;
+    void (captures === undefined ? reportLapseAndRelease() : keeper?.set(captures));
   }
 
-  function lapse(): Promise<void> {
+  function reportLapseAndRelease(): Promise<void> {
     lapses.onRelease(problem ?? "", keeper?.wanted() ?? []);
-    return release();
+    return releaseFailOpenCaptures();
   }
 
   /** Removes the captures that fail open. The others stay, and refuse connections while Envoy is down. */
-  async function release(): Promise<void> {
-    const kept = keeper?.wanted()?.filter(({ isClosed }) => isClosed);
-    if (kept !== undefined) await keeper?.set(kept);
+  async function releaseFailOpenCaptures(): Promise<void> {
+    const failClosedCaptures = keeper?.wanted()?.filter(({ isClosed }) => isClosed);
+    if (failClosedCaptures !== undefined) await keeper?.set(failClosedCaptures);
   }
 
   const envoy = startEnvoyProcess({
@@ -100,18 +100,18 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
     onState: (state) => {
       if (isStopping) return;
       problem = state.kind === "ready" ? "reading Envoy's listeners" : state.message;
-      current = undefined;
+      listenerCaptures = undefined;
       stopWatching();
-      if (state.kind === "ready") stopWatching = watchListeners(envoy.admin, capture);
-      else void lapse();
+      if (state.kind === "ready") stopWatching = watchListeners(envoy.admin, applyCaptures);
+      else void reportLapseAndRelease();
     },
   });
 
-  function stopFollowing(): void {
+  function stopWatchers(): void {
     isStopping = true;
     stopWatching();
     nodeIdentity?.close();
-    stale.close();
+    staleConnections.close();
     for (const each of Object.values(probes)) each.close();
   }
 
@@ -121,7 +121,11 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       lapses.metrics() + ((await callAdmin(envoy.admin, "GET", "/stats/prometheus?usedonly", 10_000))?.body ?? ""),
     report: () => {
       const trouble = nodeIdentity?.problem() ?? problem ?? keeper?.problem();
-      return { ...enforcer.report(), isSettled: stale.isSettled(), ...(trouble !== undefined && { problem: trouble }) };
+      return {
+        ...enforcer.report(),
+        isSettled: staleConnections.isSettled(),
+        ...(trouble !== undefined && { problem: trouble }),
+      };
     },
     takeOver: () => {
       keeper = createCaptureKeeper(
@@ -129,16 +133,16 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
         lapses,
         (captures) => {
           logger.info({ captures: captures.length }, "capturing connections to Services");
-          stale.update(captures);
+          staleConnections.update(captures);
           probes.ofConsumers.update(podsOfCaptures(captures));
         },
         enforcer,
       );
-      if (current !== undefined) void keeper.set(current);
+      if (listenerCaptures !== undefined) void keeper.set(listenerCaptures);
     },
     handOver: async (drainMs, onLeft) => {
-      stopFollowing();
-      if (current !== undefined) await stopAccepting(envoy.admin, createHandoverFlags(point.port, run));
+      stopWatchers();
+      if (listenerCaptures !== undefined) await stopAccepting(envoy.admin, createHandoverFlags(point.port, run));
       await keeper?.leave();
       await onLeft();
       // Wait for idle HTTP connections too, instead of closing them: a client may be sending its next request at that
@@ -148,9 +152,9 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
       watchdog.close();
     },
     stop: async (drainMs) => {
-      stopFollowing();
+      stopWatchers();
       keeper?.pause();
-      await release();
+      await releaseFailOpenCaptures();
       const startedMs = performance.now();
       await drainConnections(envoy.admin, "tcp", Math.min(drainMs, maxTcpDrainMs));
       await envoy.stop(drainMs - (performance.now() - startedMs));

@@ -12,15 +12,15 @@ export function reportChangedAddresses(
   store: Reconciler["store"],
   events: Pick<EventRecorder, "tell">,
 ): (gateway: string, placement: Pick<Placement, "addresses"> | undefined) => void {
-  const known = new Map<string, { readonly uid: string; readonly addresses: readonly string[] }>();
+  const lastAddresses = new Map<string, { readonly uid: string; readonly addresses: readonly string[] }>();
   return (key, placement) => {
     const object = store.objects.Gateway.get(key);
-    if (placement === undefined || object === undefined) return void known.delete(key);
+    if (placement === undefined || object === undefined) return void lastAddresses.delete(key);
     const addresses = placement.addresses.map(({ value }) => value);
     if (addresses.length === 0) return;
     const { uid = "" } = object.metadata;
-    const before = known.get(key);
-    known.set(key, { uid, addresses });
+    const before = lastAddresses.get(key);
+    lastAddresses.set(key, { uid, addresses });
     if (before?.uid !== uid || before.addresses.some((each) => addresses.includes(each))) return;
     const note = `the Gateway has moved from ${formatList(before.addresses)} to ${formatList(addresses)}; update the DNS records and firewalls that name it`;
     events.tell(eventSubjectOf(key, object), {

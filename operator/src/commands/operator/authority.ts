@@ -1,9 +1,9 @@
 // Loads, renews and restores the CA that signs the certificates for xDS between the operator and its Envoys.
 import {
+  type CaMaintenance,
   createIdentity,
   type ObservedSecret,
   type OperatorIdentity,
-  type TrustUpkeep,
 } from "../../cluster/identity/index.ts";
 import type { ApiServer } from "../../cluster/kubernetes/index.ts";
 import { type Clock, type Logger, messageOf, onEachTick } from "../../core/lib/index.ts";
@@ -27,7 +27,7 @@ export async function loadOperatorIdentity(
 }
 
 export type AuthorityKeeperOptions = {
-  readonly identity: TrustUpkeep;
+  readonly identity: CaMaintenance;
   /** The Secret's `namespace/name`. */
   readonly secret: string;
   readonly isLeader: () => boolean;
@@ -60,8 +60,8 @@ export function createAuthorityKeeper(options: AuthorityKeeperOptions): Authorit
   const stopTicks = onEachTick(clock, renew);
 
   /** Runs jobs sequentially. */
-  function enqueue(what: string, job: () => Promise<void>): void {
-    work = work.then(job).catch((error: unknown) => logger.error({ secret, err: error }, what));
+  function enqueue(failureMessage: string, job: () => Promise<void>): void {
+    work = work.then(job).catch((error: unknown) => logger.error({ secret, err: error }, failureMessage));
   }
 
   function renew(): void {
@@ -79,22 +79,22 @@ export function createAuthorityKeeper(options: AuthorityKeeperOptions): Authorit
   function repairNow(): void {
     cancelRetry?.();
     cancelRetry = undefined;
-    enqueue("restoring the CA failed", repair);
+    enqueue("restoring the CA failed", repairSecret);
   }
 
-  async function repair(): Promise<void> {
+  async function repairSecret(): Promise<void> {
     const damage = identity.damage();
     if (damage === undefined || !damage.isOurs || !isLeader()) return;
     try {
       const stored = await identity.mend(isLeader());
-      if (stored !== undefined) report(stored, damage.message);
+      if (stored !== undefined) reportRestored(stored, damage.message);
     } finally {
       // Try again if it still looks damaged. If another replica was faster, the next watch event shows that.
       if (identity.damage() !== undefined) cancelRetry = clock.after(retryMs, repairNow);
     }
   }
 
-  function report({ metadata: { uid = "", resourceVersion = "" } }: ObservedSecret, problem: string): void {
+  function reportRestored({ metadata: { uid = "", resourceVersion = "" } }: ObservedSecret, problem: string): void {
     logger.info({ secret }, "restored the CA's Secret with its last content");
     events.tell(
       { apiVersion: "v1", kind: "Secret", key: secret, uid, resourceVersion },

@@ -48,7 +48,9 @@ export function createAvailability(options: AvailabilityOptions): Availability {
     const versionProblem = options.versionProblem();
     if (versionProblem !== undefined) unavailable.set("GatewayClass", { kind: "unsupported", message: versionProblem });
     for (const kind of options.kinds) {
-      const state = options.served().has(kind) ? stateOf(kind, states.get(kind)) : ({ kind: "absent" } as const);
+      const state = options.served().has(kind)
+        ? unavailabilityOf(kind, states.get(kind))
+        : ({ kind: "absent" } as const);
       if (state !== undefined) unavailable.set(kind, state);
     }
     if (lastReported !== undefined && deepEqual([...lastReported], [...unavailable])) return;
@@ -57,7 +59,7 @@ export function createAvailability(options: AvailabilityOptions): Availability {
   }
 
   /** Why a served kind is unavailable, if it is. Until its objects are listed, the previous result stays. */
-  function stateOf(kind: StoredKind, state: KindState | undefined): Unavailability | undefined {
+  function unavailabilityOf(kind: StoredKind, state: KindState | undefined): Unavailability | undefined {
     const before = lastReported === undefined ? ({ kind: "absent" } as const) : lastReported.get(kind);
     if (state === undefined) return before;
     const { isListed, trouble } = state;

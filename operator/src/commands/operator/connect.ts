@@ -29,7 +29,8 @@ export async function waitForCluster(
 }
 
 /** The kinds of the objects that the operator creates for itself. Those of a Gateway get their labels in `infra`. */
-const ownKinds = /\/(clustertrustbundles|configmaps|gatewayclasses|leases|meshconfigs|pods|secrets)(\/[^/]+)?$/;
+const operatorObjectPath =
+  /\/(clustertrustbundles|configmaps|gatewayclasses|leases|meshconfigs|pods|secrets)(\/[^/]+)?$/;
 
 const writesWholeObject = ({ method, contentType }: ApiRequest): boolean =>
   method === "POST" || method === "PUT" || contentType === "application/apply-patch+yaml";
@@ -38,7 +39,7 @@ const writesWholeObject = ({ method, contentType }: ApiRequest): boolean =>
 const withCommonLabels = (api: ApiServer, common: Readonly<Record<string, string>>): ApiServer => ({
   ...api,
   request: (request) => {
-    if (!writesWholeObject(request) || !ownKinds.test(request.path)) return api.request(request);
+    if (!writesWholeObject(request) || !operatorObjectPath.test(request.path)) return api.request(request);
     const body = fieldsOf(request.body);
     const metadata = fieldsOf(body["metadata"]);
     const labels = { ...common, ...fieldsOf(metadata["labels"]) };

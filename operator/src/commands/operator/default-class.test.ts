@@ -5,7 +5,7 @@ import { createFakeApiServer, createManualTime, failure } from "../../cluster/ku
 import { createUnheldLease } from "../../cluster/lease/index.ts";
 import { fieldAt, silentLogger } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
-import { keptConfig, type LastKnownGood } from "../../gatewayapi/index.ts";
+import { type LastKnownGood, toSavedMeshConfig } from "../../gatewayapi/index.ts";
 import { createReconciler } from "../../serve/reconcile/index.ts";
 import { createDefaultClass, type DefaultClassOptions } from "./default-class.ts";
 
@@ -137,7 +137,7 @@ describe("createDefaultClass()", () => {
       await open({}),
       await open({}, { known: { ...known, metadata: { name: "edge" } } }),
       await open(named, { known: { ...known, status } }),
-      await open(named, { known, kept: { kind: "GatewayClass", key: "edge", config: keptConfig() } }),
+      await open(named, { known, kept: { kind: "GatewayClass", key: "edge", config: toSavedMeshConfig() } }),
       await open({}, { known: { ...known, spec: { controllerName: "example.com/other" } } }),
     ]) {
       await create();
@@ -147,7 +147,7 @@ describe("createDefaultClass()", () => {
 
   it("creates the class without settings if its Gateways have been served, or a backup is being restored", async () => {
     const others = gatewayWith({ listeners: [] });
-    const kept = { kind: "GatewayClass", key: "edge", config: keptConfig() } as const;
+    const kept = { kind: "GatewayClass", key: "edge", config: toSavedMeshConfig() } as const;
     for (const { api, create, watch, stored } of [await open(named, { others }), await open(named, { kept })]) {
       await create();
       await watch();

@@ -6,7 +6,7 @@ import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/intern
 import { type ApiServer, resourcePath } from "../../cluster/kubernetes/index.ts";
 import { classifyResponse, createApplyQueue } from "../../cluster/writer/kubernetes/index.ts";
 import { type Clock, fieldOf, fieldsOf, listOf, type Logger } from "../../core/lib/index.ts";
-import { classesThatServed, lastKnownGood } from "../../gatewayapi/index.ts";
+import { classOfServedGateway, lastKnownGood } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 
 export type DefaultClassOptions = {
@@ -44,28 +44,28 @@ export function createDefaultClass(options: DefaultClassOptions): DefaultClass {
   const parametersRef = { group: kinds.MeshConfig.group, kind: "MeshConfig", name: "default", namespace };
   const changed = views.watch();
   /** The class is created only at the start. An administrator may delete it later. */
-  let toCreate = gatewayClass;
+  let pendingClassName = gatewayClass;
   const queue = createApplyQueue({
     clock,
     maxInFlight: 1,
     mayRun: () => true,
-    work: attempt,
+    work: reconcileClass,
     onError: (name, error) =>
       logger.error({ gatewayClass: name, err: error }, "failed to create the GatewayClass; this is a bug"),
   });
 
   /** A missing class is not new if its settings are saved, as after a restore, or if it has served Gateways. */
-  const isNew = (name: string): boolean =>
+  const isNewInstallation = (name: string): boolean =>
     classes.get(name)
       ? views.get(name)?.isNew === true
       : lastKnownGood(reconciler, "GatewayClass", name) === undefined &&
         ![...gateways.keys()]
           .flatMap((key) => gateways.get(key) ?? [])
-          .flatMap(classesThatServed)
+          .flatMap(classOfServedGateway)
           .includes(name);
 
   /** Creates the MeshConfig unless it exists. The result is `none` if the class has to do without it. */
-  async function createSettings(): Promise<"done" | "none" | "retry"> {
+  async function createDefaultMeshConfig(): Promise<"done" | "none" | "retry"> {
     await options.announce?.();
     const { apiVersion, kind } = kinds.MeshConfig;
     const body = { apiVersion, kind, metadata: { name: parametersRef.name, namespace }, spec: {} };
@@ -85,27 +85,41 @@ export function createDefaultClass(options: DefaultClassOptions): DefaultClass {
       body,
     });
 
-  function write(name: string, existing: GatewayClass | undefined, names: boolean, setsRef: boolean) {
-    const named = names && { annotations: { [defaultsAnnotation]: latestDefaults } };
+  function sendClassWrite(
+    name: string,
+    existing: GatewayClass | undefined,
+    setsDefaultsName: boolean,
+    setsRef: boolean,
+  ) {
+    const defaultsMetadata = setsDefaultsName && { annotations: { [defaultsAnnotation]: latestDefaults } };
     const spec = { ...(setsRef && { parametersRef }) };
     // With the resourceVersion, the patch fails rather than overwrite what somebody has just set.
     if (existing)
-      return patch(name, { metadata: { resourceVersion: existing.metadata.resourceVersion, ...named }, spec });
+      return patch(name, {
+        metadata: { resourceVersion: existing.metadata.resourceVersion, ...defaultsMetadata },
+        spec,
+      });
     const { apiVersion, kind } = kinds.GatewayClass;
     // The class gets no description, since a user who applied a different one would get a field conflict.
-    const body = { apiVersion, kind, metadata: { name, ...named }, spec: { controllerName, ...spec } };
+    const body = { apiVersion, kind, metadata: { name, ...defaultsMetadata }, spec: { controllerName, ...spec } };
     return api.request({ method: "POST", path: resourcePath(kinds.GatewayClass), body });
   }
 
   /** Gives up field ownership of what we wrote, or a server-side apply of other values would conflict. */
-  async function disown(name: string, written: unknown, names: boolean, setsRef: boolean, tries = 5): Promise<void> {
+  async function releaseFieldOwnership(
+    name: string,
+    written: unknown,
+    setsDefaultsName: boolean,
+    setsRef: boolean,
+    tries = 5,
+  ): Promise<void> {
     const { resourceVersion, managedFields: entries } = fieldsOf(fieldOf(written, "metadata"));
     const owned = [
-      ...(names ? [["f:metadata", "f:annotations", `f:${defaultsAnnotation}`]] : []),
+      ...(setsDefaultsName ? [["f:metadata", "f:annotations", `f:${defaultsAnnotation}`]] : []),
       ...(setsRef ? [["f:spec", "f:parametersRef"]] : []),
     ];
     const managedFields = listOf(entries).map((entry) =>
-      owned.reduce((rest, path) => without(rest, ["fieldsV1", ...path]), entry),
+      owned.reduce((rest, path) => removeFieldAt(rest, ["fieldsV1", ...path]), entry),
     );
     if (owned.length === 0 || managedFields.length === 0) return;
     const { kind } = await classifyResponse(patch(name, { metadata: { resourceVersion, managedFields } }));
@@ -113,31 +127,42 @@ export function createDefaultClass(options: DefaultClassOptions): DefaultClass {
     // The leader writes the status of the class at the same time.
     const path = resourcePath({ ...kinds.GatewayClass, name });
     const read = kind === "conflict" && tries > 1 && (await classifyResponse(api.request({ method: "GET", path })));
-    if (read && read.kind === "done") await disown(name, read.object, names, setsRef, tries - 1);
+    if (read && read.kind === "done")
+      await releaseFieldOwnership(name, read.object, setsDefaultsName, setsRef, tries - 1);
     else logger.warn({ gatewayClass: name, err: kind }, "cannot release the field ownership of the class's settings");
   }
 
-  async function attempt(name: string): Promise<number | undefined> {
-    const [existing, isDue] = await reconciler.read(() => [classes.get(name), isNew(name)] as const);
+  async function reconcileClass(name: string): Promise<number | undefined> {
+    const [existing, needsInitialSettings] = await reconciler.read(
+      () => [classes.get(name), isNewInstallation(name)] as const,
+    );
     const controller = existing?.spec.controllerName ?? controllerName;
     if (controller !== controllerName) {
       logger.warn({ gatewayClass: name, controller }, "the GatewayClass to create belongs to another controller");
       return undefined;
     }
-    if (existing === undefined && name !== toCreate) return undefined;
-    const settings = isDue && existing?.spec.parametersRef === undefined ? await createSettings() : "none";
-    const names = isDue && existing?.metadata.annotations?.[defaultsAnnotation] === undefined;
+    if (existing === undefined && name !== pendingClassName) return undefined;
+    const settings =
+      needsInitialSettings && existing?.spec.parametersRef === undefined ? await createDefaultMeshConfig() : "none";
+    const setsDefaultsName = needsInitialSettings && existing?.metadata.annotations?.[defaultsAnnotation] === undefined;
     const setsRef = settings === "done";
-    const isWritten = (existing !== undefined && !names && !setsRef) || (await save(name, existing, names, setsRef));
-    if (isWritten && name === toCreate) toCreate = undefined;
+    const isWritten =
+      (existing !== undefined && !setsDefaultsName && !setsRef) ||
+      (await saveClass(name, existing, setsDefaultsName, setsRef));
+    if (isWritten && name === pendingClassName) pendingClassName = undefined;
     return isWritten && settings !== "retry" ? undefined : queue.nextRetryMs(name, false);
   }
 
   /** Returns false if it has to be tried again. */
-  async function save(name: string, existing: GatewayClass | undefined, names: boolean, setsRef: boolean) {
-    const outcome = await classifyResponse(write(name, existing, names, setsRef));
+  async function saveClass(
+    name: string,
+    existing: GatewayClass | undefined,
+    setsDefaultsName: boolean,
+    setsRef: boolean,
+  ) {
+    const outcome = await classifyResponse(sendClassWrite(name, existing, setsDefaultsName, setsRef));
     if (outcome.kind === "done") {
-      await disown(name, outcome.object, names, setsRef);
+      await releaseFieldOwnership(name, outcome.object, setsDefaultsName, setsRef);
       logger.info(
         { gatewayClass: name },
         existing ? "applied the initial settings to the GatewayClass" : "created the GatewayClass",
@@ -151,22 +176,22 @@ export function createDefaultClass(options: DefaultClassOptions): DefaultClass {
     return false;
   }
 
-  function wakeNew(names: Iterable<string>): void {
-    for (const name of names) if (views.get(name)?.isNew) queue.wake(name);
+  function enqueueNewClasses(setsDefaultsName: Iterable<string>): void {
+    for (const name of setsDefaultsName) if (views.get(name)?.isNew) queue.wake(name);
   }
 
   return {
     create: async () => {
       if (gatewayClass !== undefined) queue.wake(gatewayClass);
-      await reconciler.read(() => wakeNew(views.keys()));
-      reconciler.onRound(() => wakeNew(changed.take()));
+      await reconciler.read(() => enqueueNewClasses(views.keys()));
+      reconciler.onRound(() => enqueueNewClasses(changed.take()));
       await queue.settled();
     },
     close: queue.close,
   };
 }
 
-function without(value: unknown, [name = "", ...rest]: readonly string[]): unknown {
+function removeFieldAt(value: unknown, [name = "", ...rest]: readonly string[]): unknown {
   const { [name]: inner, ...others } = fieldsOf(value);
-  return inner === undefined || rest.length === 0 ? others : { ...others, [name]: without(inner, rest) };
+  return inner === undefined || rest.length === 0 ? others : { ...others, [name]: removeFieldAt(inner, rest) };
 }

@@ -13,12 +13,16 @@ export function reportDroppedProtections(
   events: Pick<EventRecorder, "tell">,
 ): () => void {
   const changed = classes.watch();
-  const known = new Map<string, MeshConfig>();
+  const lastMeshConfigs = new Map<string, MeshConfig>();
   return () => {
     for (const name of changed.take()) {
-      const [before, after, object] = [known.get(name), classes.get(name)?.mesh, store.objects.GatewayClass.get(name)];
-      if (after === undefined) known.delete(name);
-      else known.set(name, after);
+      const [before, after, object] = [
+        lastMeshConfigs.get(name),
+        classes.get(name)?.mesh,
+        store.objects.GatewayClass.get(name),
+      ];
+      if (after === undefined) lastMeshConfigs.delete(name);
+      else lastMeshConfigs.set(name, after);
       if (!before || !after || !object || before.metadata.name === after.metadata.name) continue;
       const lost = lostProtections(before.spec, after.spec).join(", ");
       const note = `the class now refers to MeshConfig ${after.metadata.name}, which lacks ${lost} of MeshConfig ${before.metadata.name}`;

@@ -1,6 +1,6 @@
 // Emits Kubernetes events on routes whose backends have no ready endpoints, and again when they recover.
 import type { EventRecorder } from "../../cluster/writer/index.ts";
-import { type Ir, membersOf } from "../../core/ir/index.ts";
+import { failoverMemberClusters, type Ir } from "../../core/ir/index.ts";
 import type { Clock } from "../../core/lib/index.ts";
 import {
   backendOfCluster,
@@ -34,57 +34,64 @@ export type EndpointEvents = {
  */
 const checkIntervalMs = 3_000;
 
-/** This is not in the route's status, because each change of endpoints could then cause a write. */
+/**
+ * Creates the reporter. It uses events and not the route's status, because each change of endpoints could otherwise
+ * cause a status write.
+ */
 export function createEndpointEvents({ reconciler, events, isLeader, clock }: EndpointEventsOptions): EndpointEvents {
   const { store, ir, translation } = reconciler;
   const [changedEndpoints, changedRules] = [ir.endpoints.watch(), translation.rules.watch()];
   /** The backends of the clusters without endpoints, by cluster. */
-  const empty = new Map<string, string>();
+  const emptyClusters = new Map<string, string>();
   /** For each route, by `routeKey`: its backends without endpoints, as the text of its event. */
   const missingByRoute = new Map<string, { readonly backends: string; readonly isReported: boolean }>();
-  let due = new Set<string>();
-  let areAllDue = false;
+  let routesToCheck = new Set<string>();
+  let checksAllRoutes = false;
   let isClosed = false;
   let cancel: (() => void) | undefined;
 
   function update(): void {
     for (const cluster of changedEndpoints.take()) {
       const isEmpty = ir.endpoints.get(cluster)?.addresses.every(({ isDraining }) => isDraining) === true;
-      if (isEmpty === empty.has(cluster)) continue;
-      if (isEmpty) empty.set(cluster, destinationOf(cluster));
-      else empty.delete(cluster);
-      areAllDue = true;
+      if (isEmpty === emptyClusters.has(cluster)) continue;
+      if (isEmpty) emptyClusters.set(cluster, destinationOf(cluster));
+      else emptyClusters.delete(cluster);
+      checksAllRoutes = true;
     }
     const changed = changedRules.take();
     if (isClosed || !isLeader()) {
-      areAllDue = true;
+      checksAllRoutes = true;
       return;
     }
-    if (empty.size > 0) for (const route of changed) due.add(route);
-    if (areAllDue || due.size > 0) cancel ??= clock.after(checkIntervalMs, () => void reconciler.read(check));
+    if (emptyClusters.size > 0) for (const route of changed) routesToCheck.add(route);
+    if (checksAllRoutes || routesToCheck.size > 0)
+      cancel ??= clock.after(checkIntervalMs, () => void reconciler.read(check));
   }
 
   function check(): void {
-    const routes = areAllDue
-      ? new Set([...missingByRoute.keys(), ...(empty.size > 0 ? translation.rules.keys() : [])])
-      : due;
-    [due, areAllDue, cancel] = [new Set(), false, undefined];
-    const destinations = new Set(empty.values());
+    const routes = checksAllRoutes
+      ? new Set([...missingByRoute.keys(), ...(emptyClusters.size > 0 ? translation.rules.keys() : [])])
+      : routesToCheck;
+    [routesToCheck, checksAllRoutes, cancel] = [new Set(), false, undefined];
+    const destinations = new Set(emptyClusters.values());
     for (const route of routes) {
       const view = translation.rules.get(route);
-      note(route, view ? describeMissingEndpoints(route, view, (name) => destinations.has(destinationOf(name))) : "");
+      trackMissingEndpoints(
+        route,
+        view ? describeMissingEndpoints(route, view, (name) => destinations.has(destinationOf(name))) : "",
+      );
     }
     update();
   }
 
-  function note(route: string, backends: string): void {
+  function trackMissingEndpoints(route: string, backends: string): void {
     const before = missingByRoute.get(route);
     if (backends === "") {
       missingByRoute.delete(route);
       if (before?.isReported) report(route, "Normal", "EndpointsReady", "all backends have ready endpoints again");
     } else if (before?.backends !== backends) {
       missingByRoute.set(route, { backends, isReported: false });
-      due.add(route);
+      routesToCheck.add(route);
     } else if (!before.isReported) {
       missingByRoute.set(route, { backends, isReported: true });
       report(route, "Warning", "NoEndpoints", backends);
@@ -111,33 +118,37 @@ export function createEndpointEvents({ reconciler, events, isLeader, clock }: En
 const destinationOf = (cluster: string): string => JSON.stringify(backendOfCluster(cluster) ?? cluster);
 
 /**
- * Describes the backends of a route that have no endpoints; empty if there are none. A standby (a backend used only for
- * failover) does no harm without endpoints, and is never named.
+ * Describes the backends of a route that have no endpoints; empty if there are none. A failover backend does no harm
+ * without endpoints, and is never named.
  */
 function describeMissingEndpoints(route: string, view: RulesView, isEmpty: (cluster: string) => boolean): string {
-  const members = new Set<string>();
-  const replaced = new Set<string>();
+  const failoverMembers = new Set<string>();
+  const withWorkingFailover = new Set<string>();
   for (const cluster of view.clusters) {
-    for (const member of membersOf(cluster)) members.add(member);
-    if (!membersOf(cluster).every(isEmpty)) replaced.add(cluster.name);
+    for (const member of failoverMemberClusters(cluster)) failoverMembers.add(member);
+    if (!failoverMemberClusters(cluster).every(isEmpty)) withWorkingFailover.add(cluster.name);
   }
-  const lacking = view.clusters.map(({ name }) => name).filter((name) => !members.has(name) && isEmpty(name));
-  const describeMember = (clusters: readonly string[], effect: string) =>
-    clusters.length === 0 ? [] : [`no ready endpoint at ${describeAll(route, view, clusters)}, so ${effect}`];
-  const { failing = [], served = [] } = Object.groupBy(lacking, (name) => (replaced.has(name) ? "served" : "failing"));
+  const emptyBackends = view.clusters
+    .map(({ name }) => name)
+    .filter((name) => !failoverMembers.has(name) && isEmpty(name));
+  const describeEffect = (clusters: readonly string[], effect: string) =>
+    clusters.length === 0 ? [] : [`no ready endpoint at ${describeBackends(route, view, clusters)}, so ${effect}`];
+  const { failing = [], served = [] } = Object.groupBy(emptyBackends, (name) =>
+    withWorkingFailover.has(name) ? "served" : "failing",
+  );
   return [
-    ...describeMember(failing, "requests to it fail"),
-    ...describeMember(served, "a standby gets its requests"),
+    ...describeEffect(failing, "requests to it fail"),
+    ...describeEffect(served, "a standby gets its requests"),
   ].join("; ");
 }
 
-function describeAll(route: string, view: RulesView, clusters: readonly string[]): string {
+function describeBackends(route: string, view: RulesView, clusters: readonly string[]): string {
   const [namespace = ""] = parseRouteKey(route).key.split("/");
-  const hidden = foreignServersOf(view, namespace);
+  const foreignServers = foreignServersOf(view, namespace);
   const names = clusters.flatMap((name) => {
-    if (hidden.has(name)) return ["the server of a Service's filter"];
+    if (foreignServers.has(name)) return ["the server of a Service's filter"];
     const shares = view.weighted?.find(({ cluster }) => cluster.name === name)?.shares;
-    return (shares?.map(({ cluster }) => cluster) ?? [name]).flatMap(describe);
+    return (shares?.map(({ cluster }) => cluster) ?? [name]).flatMap(describeBackend);
   });
   return formatList([...new Set(names)]);
 }
@@ -156,7 +167,7 @@ function foreignServersOf({ rules }: RulesView, namespace: string): ReadonlySet<
   return new Set(servers.map(({ cluster }) => cluster)).difference(new Set(backends.map(({ cluster }) => cluster)));
 }
 
-function describe(cluster: string): readonly string[] {
+function describeBackend(cluster: string): readonly string[] {
   const backend = backendOfCluster(cluster);
   return backend === undefined
     ? []

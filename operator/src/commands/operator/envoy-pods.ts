@@ -17,28 +17,29 @@ const timeoutMs = 2_000;
 /** Limits the statistics that we read from a pod, since the owner of a Gateway may control what responds there. */
 const maxBytes = 1_000_000;
 /** For this long, all extensions that watch an Envoy share one scrape of its statistics. */
-const sharedMs = 500;
+const scrapeCacheMs = 500;
 
 export function createEnvoyPods(runtimeOf: RuntimeOf): EnvoyPods {
   /** The pods, grouped by their namespace and Gateway label, and then by their key. */
   const groups = new Map<string, Map<string, TrackedPod>>();
-  const groupOf = new Map<string, string>();
+  const groupByPod = new Map<string, string>();
 
-  function put(key: string, pod: Pod | undefined): void {
-    const before = groupOf.get(key) ?? "";
-    groupOf.delete(key);
+  function trackPod(key: string, pod: Pod | undefined): void {
+    const before = groupByPod.get(key) ?? "";
+    groupByPod.delete(key);
     if (groups.get(before)?.delete(key) && groups.get(before)?.size === 0) groups.delete(before);
     const { namespace, labels, deletionTimestamp } = pod?.metadata ?? {};
     const label = labels?.["gateway.networking.k8s.io/gateway-name"];
     if (pod?.status?.phase !== "Running" || label === undefined || deletionTimestamp !== undefined) return;
     const group = `${namespace}/${label}`;
-    groupOf.set(key, group);
+    groupByPod.set(key, group);
     groups.set(group, (groups.get(group) ?? new Map<string, TrackedPod>()).set(key, envoyPodOf(key, pod)));
   }
 
   return {
     observe: (events) => {
-      for (const each of events) put(each.key, each.kind === "present" && isPod(each.object) ? each.object : undefined);
+      for (const each of events)
+        trackPod(each.key, each.kind === "present" && isPod(each.object) ? each.object : undefined);
     },
     podsOf: (gateway) => {
       const [namespace, name = ""] = gateway.split("/");
@@ -53,7 +54,7 @@ function envoyPodOf(envoy: string, { spec, status }: Pod): TrackedPod {
   const { containerPort, hostIP } = ports.find(({ name }) => name === "management") ?? {};
   // A pod that binds the port to its node's loopback address cannot be reached.
   const host = hostIP === undefined ? status?.podIP : undefined;
-  let last: { readonly atMs: number; readonly answers: Promise<ResponseCounts | undefined> } | undefined;
+  let lastScrape: { readonly atMs: number; readonly answers: Promise<ResponseCounts | undefined> } | undefined;
   return {
     envoy,
     isReady: status?.conditions?.some((each) => each.type === "Ready" && each.status === "True") === true,
@@ -62,9 +63,9 @@ function envoyPodOf(envoy: string, { spec, status }: Pod): TrackedPod {
       host === undefined || containerPort === undefined ? undefined : readStatistics(host, containerPort, path),
     answers: async () => {
       if (host === undefined || containerPort === undefined) return undefined;
-      if (last === undefined || performance.now() - last.atMs > sharedMs)
-        last = { atMs: performance.now(), answers: readResponseCounts(host, containerPort) };
-      return last.answers;
+      if (lastScrape === undefined || performance.now() - lastScrape.atMs > scrapeCacheMs)
+        lastScrape = { atMs: performance.now(), answers: readResponseCounts(host, containerPort) };
+      return lastScrape.answers;
     },
   };
 }

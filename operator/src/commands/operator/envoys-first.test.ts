@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createManualTime } from "../../cluster/kubernetes/testing/index.ts";
 import type { ConnectedEnvoy } from "../../serve/ads/index.ts";
-import { connectMs, longestMs, manyRoutes, pollMs, waitForEnvoysToSync } from "./envoys-first.ts";
+import { envoyReconnectMs, maxStartDelayMs, minRoutesToDelay, pollMs, waitForEnvoysToSync } from "./envoys-first.ts";
 
 const loading: ConnectedEnvoy = { proxy: "team/gw", nodeId: "a", waitingMs: 0, isSynced: false };
 const synced: ConnectedEnvoy = { ...loading, isSynced: true };
@@ -16,31 +16,34 @@ async function endOf(routes: number, ...history: (readonly [fromMs: number, ...C
   let endMs: number | undefined;
   let timers: number | undefined;
   void waitForEnvoysToSync({ routes, attendees, clock }).then(() => ([endMs, timers] = [clock.now(), clock.waiting()]));
-  await clock.advance(2 * longestMs);
+  await clock.advance(2 * maxStartDelayMs);
   assert.equal(timers, 0);
   return endMs;
 }
 
 describe("waitForEnvoysToSync()", () => {
   it("does not wait with few routes", async () => {
-    assert.equal(await endOf(manyRoutes - 1), 0);
-    assert.equal(await endOf(manyRoutes - 1, [0, loading]), 0);
+    assert.equal(await endOf(minRoutesToDelay - 1), 0);
+    assert.equal(await endOf(minRoutesToDelay - 1, [0, loading]), 0);
   });
 
   it("waits until all connected Envoys have their configuration", async () =>
-    assert.equal(await endOf(manyRoutes, [500, loading, loading], [3_000, synced, loading], [4_000, synced]), 4_000));
+    assert.equal(
+      await endOf(minRoutesToDelay, [500, loading, loading], [3_000, synced, loading], [4_000, synced]),
+      4_000,
+    ));
 
   it("hardly waits for an Envoy that comes back with its configuration", async () =>
-    assert.equal(await endOf(manyRoutes, [1, synced]), pollMs));
+    assert.equal(await endOf(minRoutesToDelay, [1, synced]), pollMs));
 
   it("gives up early if no Envoy connects, or only one that is too old", async () => {
-    assert.equal(await endOf(manyRoutes), connectMs);
-    assert.equal(await endOf(manyRoutes, [0, { ...loading, tooOld: "1.20.0" }]), connectMs);
+    assert.equal(await endOf(minRoutesToDelay), envoyReconnectMs);
+    assert.equal(await endOf(minRoutesToDelay, [0, { ...loading, tooOld: "1.20.0" }]), envoyReconnectMs);
   });
 
   it("ends when the last Envoy leaves", async () =>
-    assert.equal(await endOf(manyRoutes, [0, loading], [5_000]), 5_000));
+    assert.equal(await endOf(minRoutesToDelay, [0, loading], [5_000]), 5_000));
 
   it("gives up on an Envoy that never gets its configuration", async () =>
-    assert.equal(await endOf(manyRoutes, [0, synced, loading]), longestMs));
+    assert.equal(await endOf(minRoutesToDelay, [0, synced, loading]), maxStartDelayMs));
 });

@@ -4,11 +4,11 @@ import type { Clock } from "../../core/lib/index.ts";
 import type { ConnectedEnvoy } from "../../serve/ads/index.ts";
 
 /** The statuses of fewer routes take too little time to delay an Envoy. */
-export const manyRoutes = 1_000;
+export const minRoutesToDelay = 1_000;
 /** A disconnected Envoy reconnects within this time. Those that another replica serves do not come. */
-export const connectMs = 2_000;
+export const envoyReconnectMs = 2_000;
 /** No longer than the replicas wait for a leader that hangs. */
-export const longestMs = 15_000;
+export const maxStartDelayMs = 15_000;
 export const pollMs = 100;
 
 export type EnvoysFirstOptions = {
@@ -17,9 +17,12 @@ export type EnvoysFirstOptions = {
   readonly clock: Clock;
 };
 
-/** Resolves once the connected Envoys have their configuration, none has connected in time, or `longestMs` are over. */
+/**
+ * Resolves once the connected Envoys have their configuration, none has connected in time, or `maxStartDelayMs` have
+ * passed.
+ */
 export async function waitForEnvoysToSync({ routes, attendees, clock }: EnvoysFirstOptions): Promise<void> {
-  if (routes < manyRoutes) return;
+  if (routes < minRoutesToDelay) return;
   const { promise, resolve } = Promise.withResolvers<void>();
   let mayConnect = true;
   let cancelPoll: (() => void) | undefined;
@@ -29,8 +32,11 @@ export async function waitForEnvoysToSync({ routes, attendees, clock }: EnvoysFi
     if (isWaiting) cancelPoll = clock.after(pollMs, poll);
     else resolve();
   }
-  const bounds = [clock.after(connectMs, () => (mayConnect = false)), clock.after(longestMs, resolve)];
+  const deadlineTimers = [
+    clock.after(envoyReconnectMs, () => (mayConnect = false)),
+    clock.after(maxStartDelayMs, resolve),
+  ];
   poll();
   await promise;
-  for (const cancel of [cancelPoll, ...bounds]) cancel?.();
+  for (const cancel of [cancelPoll, ...deadlineTimers]) cancel?.();
 }

@@ -3,9 +3,9 @@ import type { ApiServer } from "../../cluster/kubernetes/index.ts";
 import { createFakeApiServer, createManualTime } from "../../cluster/kubernetes/testing/index.ts";
 import { fieldOf, fieldsOf, silentLogger } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
-import { createSecretKeeper, type KeptSecret } from "./generated-secret.ts";
-import { findSessionKey, sessionKeySecret } from "./session-key.ts";
-import { storePassword } from "./store-password.ts";
+import { createSecretKeeper, type WatchedSecret } from "./generated-secret.ts";
+import { ensureSessionKey, sessionKeySecret } from "./session-key.ts";
+import { valkeyPasswordSecret } from "./store-password.ts";
 
 /** A cluster with room for one Secret. */
 function createCluster() {
@@ -22,7 +22,7 @@ function createCluster() {
     },
   };
   const events = { tell: (_: unknown, { reason }: { readonly reason: string }) => void world.events.push(reason) };
-  const keep = (kept: KeptSecret) => {
+  const keep = (kept: WatchedSecret) => {
     const keeper = createSecretKeeper({ api, clock, events, namespace: "system", logger: silentLogger }, kept);
     return (kind: string, object?: unknown, namespace = "system") => {
       keeper.observe([{ kind, key: `${namespace}/${kept.name}`, object } as Change]);
@@ -30,7 +30,7 @@ function createCluster() {
     };
   };
   async function replica() {
-    const initial = await findSessionKey(api, "system");
+    const initial = await ensureSessionKey(api, "system");
     const state = { key: initial.value.reveal() };
     return { state, sees: keep({ ...sessionKeySecret, initial, onChange: (key) => (state.key = key.reveal()) }) };
   }
@@ -74,7 +74,7 @@ describe("createSecretKeeper()", () => {
 
   it("ignores a Secret and a Service of the same name in another namespace", async () => {
     const { world, keep } = createCluster();
-    const sees = keep(storePassword);
+    const sees = keep(valkeyPasswordSecret);
     const theirs = { data: { password: btoa("p".repeat(32)) } };
     await sees("Service", {}, "tenant");
     assert.equal(world.stored, undefined);
@@ -92,7 +92,7 @@ describe("createSecretKeeper()", () => {
 
   it("creates Valkey's password only while its Service exists, and restores the same", async () => {
     const { clock, world, keep } = createCluster();
-    const sees = keep(storePassword);
+    const sees = keep(valkeyPasswordSecret);
     const password = () => fieldOf(fieldOf(world.stored, "data"), "password");
     await clock.advance(60_000);
     assert.equal(password(), undefined);

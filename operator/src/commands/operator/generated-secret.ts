@@ -75,7 +75,7 @@ export type SecretKeeperOptions = {
   readonly clock: Clock;
 };
 
-export type KeptSecret = GeneratedSecret & {
+export type WatchedSecret = GeneratedSecret & {
   /** What the operator has read at its start. */
   readonly initial?: SecretValue;
   /** A Service in the operator's namespace. The Secret is needed only while that Service exists. */
@@ -91,18 +91,18 @@ export type SecretKeeper = {
 const retryMs = 5_000;
 
 /** Watches a Secret, and restores it when it is deleted. */
-export function createSecretKeeper(options: SecretKeeperOptions, kept: KeptSecret): SecretKeeper {
+export function createSecretKeeper(options: SecretKeeperOptions, watched: WatchedSecret): SecretKeeper {
   const { api, namespace, events, logger, clock } = options;
-  const secret = objectKey(namespace, kept.name);
-  const service = kept.neededBy && objectKey(namespace, kept.neededBy);
-  let last = kept.initial;
+  const secret = objectKey(namespace, watched.name);
+  const service = watched.neededBy && objectKey(namespace, watched.neededBy);
+  let last = watched.initial;
   let isNeeded = service === undefined;
   let isClosed = false;
   let work = Promise.resolve();
   let cancelRetry: (() => void) | undefined;
 
   function update(): void {
-    work = work.then(compare).catch((error: unknown) => {
+    work = work.then(reconcileSecret).catch((error: unknown) => {
       logger.error({ secret, err: error }, "the Secret cannot be used; its last value stays in effect");
       if (!isClosed) cancelRetry = clock.after(retryMs, update);
     });
@@ -110,17 +110,17 @@ export function createSecretKeeper(options: SecretKeeperOptions, kept: KeptSecre
 
   // Reads the Secret from the API server. A watch event only prompts this, because our watch drops the data of Secrets
   // that no object refers to.
-  async function compare(): Promise<void> {
+  async function reconcileSecret(): Promise<void> {
     cancelRetry?.();
     if (!isNeeded || isClosed) return;
     const before = last;
-    const found = await readOrCreateSecret(api, namespace, kept, before);
+    const found = await readOrCreateSecret(api, namespace, watched, before);
     if (found === before) return logger.warn({ secret }, "the Secret is deleted; its last value stays in effect");
     last = found;
     if (before === undefined) return;
     if (!found.value.equals(before.value)) {
       logger.warn({ secret }, "the Secret has a new value");
-      kept.onChange?.(found.value);
+      watched.onChange?.(found.value);
     } else if (found.isOurs && found.uid !== before.uid) reportRestored(found);
   }
 

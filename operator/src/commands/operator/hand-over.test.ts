@@ -5,7 +5,7 @@ import type { ViewFreshness } from "../../cluster/source/kubernetes/index.ts";
 import { Sensitive, silentLogger } from "../../core/lib/index.ts";
 import { createAdsServer } from "../../serve/ads/index.ts";
 import { createHandOver } from "./hand-over.ts";
-import { askPeer, viewMethods } from "./peer-view.ts";
+import { isPeerViewCurrent, peerViewHandlers } from "./peer-view.ts";
 
 describe("createHandOver()", () => {
   function replica() {
@@ -83,18 +83,18 @@ describe("askPeer()", () => {
       replicaCertificate: async () => ({ certificate: atob(certificate), privateKey: new Sensitive(atob(key)) }),
     };
     let isCurrent = true;
-    const ads = createAdsServer({ logger: silentLogger, methods: viewMethods(() => isCurrent) });
+    const ads = createAdsServer({ logger: silentLogger, methods: peerViewHandlers(() => isCurrent) });
     const peer = {
       address: `127.0.0.1:${await ads.listen("127.0.0.1:0", identity.credentials)}`,
       servername: "a.test",
     };
     try {
-      assert.deepEqual([await askPeer(peer, identity), await askPeer(peer, envoy)], [true, false]);
+      assert.deepEqual([await isPeerViewCurrent(peer, identity), await isPeerViewCurrent(peer, envoy)], [true, false]);
       isCurrent = false;
-      assert.equal(await askPeer(peer, identity), false);
+      assert.equal(await isPeerViewCurrent(peer, identity), false);
     } finally {
       await ads.close(0);
     }
-    assert.equal(await askPeer(peer, identity), false);
+    assert.equal(await isPeerViewCurrent(peer, identity), false);
   });
 });

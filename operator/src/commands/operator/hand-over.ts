@@ -21,7 +21,7 @@ export type HandOver = {
   readonly close: () => void;
 };
 
-const askAgainMs = 3_000;
+const peerPollMs = 3_000;
 /** A single query may miss the up-to-date replica by chance. */
 const maxMisses = 2;
 
@@ -34,22 +34,26 @@ export function createHandOver({ freshness, isPeerCurrent, onChange, clock, logg
   /** The current period with a stale view. Answers that arrive after it has ended are ignored. */
   let stalePeriod: { misses: number; cancel?: () => void } | undefined;
 
-  function set(now: string | undefined): void {
-    if ((now === undefined) === (reason === undefined)) return;
-    reason = now;
-    if (now === undefined) logger.info({}, "this replica serves Envoys again");
-    else logger.warn({ reason: now }, "handing the Envoys over to a replica whose view of the cluster is up to date");
-    onChange(now);
+  function setReason(newReason: string | undefined): void {
+    if ((newReason === undefined) === (reason === undefined)) return;
+    reason = newReason;
+    if (newReason === undefined) logger.info({}, "this replica serves Envoys again");
+    else
+      logger.warn(
+        { reason: newReason },
+        "handing the Envoys over to a replica whose view of the cluster is up to date",
+      );
+    onChange(newReason);
   }
 
-  async function ask(own: NonNullable<typeof stalePeriod>): Promise<void> {
+  async function pollPeers(period: NonNullable<typeof stalePeriod>): Promise<void> {
     const isCurrent = await isPeerCurrent();
     const view = freshness.view();
-    if (stalePeriod !== own || view.kind === "current") return;
-    own.misses = isCurrent ? 0 : own.misses + 1;
-    if (isCurrent) set(view.reason);
-    else if (own.misses >= maxMisses) set(undefined);
-    own.cancel = clock.after(askAgainMs, () => void ask(own));
+    if (stalePeriod !== period || view.kind === "current") return;
+    period.misses = isCurrent ? 0 : period.misses + 1;
+    if (isCurrent) setReason(view.reason);
+    else if (period.misses >= maxMisses) setReason(undefined);
+    period.cancel = clock.after(peerPollMs, () => void pollPeers(period));
   }
 
   function endStalePeriod(): void {
@@ -59,8 +63,8 @@ export function createHandOver({ freshness, isPeerCurrent, onChange, clock, logg
 
   freshness.onChange(() => {
     endStalePeriod();
-    if (freshness.view().kind === "current") set(undefined);
-    else void ask((stalePeriod = { misses: 0 }));
+    if (freshness.view().kind === "current") setReason(undefined);
+    else void pollPeers((stalePeriod = { misses: 0 }));
   });
 
   return { reason: () => reason, close: endStalePeriod };

@@ -1,5 +1,5 @@
-// Delays the rollout of a new Envoy image or environment (a runtime) to a Gateway, until its dynamic modules have
-// passed a trial with it: a test load in a separate Envoy.
+// Delays the rollout of a new Envoy image or environment (a runtime) to a Gateway, until a separate Envoy with that
+// runtime has test-loaded the Gateway's dynamic modules.
 import { defaultImage, withoutPatchedEnv } from "../../cluster/infra/index.ts";
 import { configurationOf, type GatewayKey, type Proxy } from "../../core/ir/index.ts";
 import type { Delivery } from "../../serve/delivery/index.ts";
@@ -13,25 +13,28 @@ export type HeldRuntimesOptions = {
 };
 
 export function createHeldRuntimes({ trials, podSpecOf, proxyImage = defaultImage }: HeldRuntimesOptions) {
-  const held = new Set<GatewayKey>();
+  const heldGateways = new Set<GatewayKey>();
   return {
-    /** Returns the proxy as it may be deployed now. */
+    /**
+     * Returns the proxy to deploy now: while the test load is pending, it keeps the image and environment that the
+     * cluster runs.
+     */
     apply: (gateway: GatewayKey, proxy: Proxy): Proxy => {
       const { image = proxyImage, env = {} } = proxy.deployment;
-      const waits = trials
+      const awaitsTestLoad = trials
         .heldBack()
         .some((each) => each.proxy === configurationOf(gateway) && each.isHeld({ image, env }));
-      const spec = waits ? podSpecOf(gateway) : undefined;
-      const current = spec === undefined ? undefined : runtimeOf(withoutPatchedEnv(spec, proxy));
-      if (current === undefined) return proxy;
-      held.add(gateway);
-      return { ...proxy, deployment: { ...proxy.deployment, ...current } };
+      const spec = awaitsTestLoad ? podSpecOf(gateway) : undefined;
+      const deployedRuntime = spec === undefined ? undefined : runtimeOf(withoutPatchedEnv(spec, proxy));
+      if (deployedRuntime === undefined) return proxy;
+      heldGateways.add(gateway);
+      return { ...proxy, deployment: { ...proxy.deployment, ...deployedRuntime } };
     },
     /** The Gateways that no longer wait. Each is returned once. */
     takeReleased: (): readonly GatewayKey[] => {
-      const waiting = new Set(held.size === 0 ? [] : trials.heldBack().map(({ proxy }) => proxy));
-      const released = [...held].filter((gateway) => !waiting.has(configurationOf(gateway)));
-      for (const gateway of released) held.delete(gateway);
+      const waiting = new Set(heldGateways.size === 0 ? [] : trials.heldBack().map(({ proxy }) => proxy));
+      const released = [...heldGateways].filter((gateway) => !waiting.has(configurationOf(gateway)));
+      for (const gateway of released) heldGateways.delete(gateway);
       return released;
     },
   };

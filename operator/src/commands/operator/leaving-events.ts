@@ -1,5 +1,5 @@
 import type { EventRecorder } from "../../cluster/writer/index.ts";
-import { describeLeaving, type Translation } from "../../gatewayapi/index.ts";
+import { describeMtlsDisabling, type Translation } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import { eventSubjectOf } from "./regarding.ts";
 
@@ -7,16 +7,16 @@ import { eventSubjectOf } from "./regarding.ts";
  * Emits an event on a Service for each step by which one of its ports switches mTLS off, since the ServicePolicy may be
  * gone by then. Returns the function to call after each reconciliation.
  */
-export function reportLeavingPorts(
+export function reportMtlsDisabling(
   { store, translation }: Pick<Reconciler, "store"> & { readonly translation: Pick<Translation, "enrolments"> },
   events: Pick<EventRecorder, "tell">,
 ): () => void {
-  const { ports, wanted } = translation.enrolments;
+  const { ports, wanted: desiredPorts } = translation.enrolments;
   const changed = ports.watch();
-  /** The ports that are leaving, each with the last event's note. */
-  const leaving = new Map<string, { readonly service: string; readonly port: number; readonly note: string }>();
+  /** The ports that are switching mTLS off, each with the last event's note. */
+  const disablingPorts = new Map<string, { readonly service: string; readonly port: number; readonly note: string }>();
 
-  function tell(key: string, type: "Normal", reason: string, note: string): void {
+  function recordEvent(key: string, type: "Normal", reason: string, note: string): void {
     const object = store.objects.Service.get(key);
     if (object === undefined) return;
     events.tell(eventSubjectOf(key, object), { type, action: "LeaveMTLS", reason, note });
@@ -24,13 +24,14 @@ export function reportLeavingPorts(
 
   return () => {
     for (const key of changed.take()) {
-      const [port, before] = [ports.get(key), leaving.get(key)];
-      leaving.delete(key);
-      if (port === undefined && before) tell(before.service, "Normal", "LeftMTLS", `port ${before.port} has left mTLS`);
-      if (port === undefined || wanted.get(key) !== undefined) continue;
-      const note = describeLeaving(port);
-      leaving.set(key, { ...port, note });
-      if (note !== before?.note) tell(port.service, "Normal", "LeavingMTLS", note);
+      const [port, before] = [ports.get(key), disablingPorts.get(key)];
+      disablingPorts.delete(key);
+      if (port === undefined && before)
+        recordEvent(before.service, "Normal", "LeftMTLS", `port ${before.port} has left mTLS`);
+      if (port === undefined || desiredPorts.get(key) !== undefined) continue;
+      const note = describeMtlsDisabling(port);
+      disablingPorts.set(key, { ...port, note });
+      if (note !== before?.note) recordEvent(port.service, "Normal", "LeavingMTLS", note);
     }
   };
 }

@@ -31,13 +31,13 @@ type AccessKind = RuleAccess["kind"];
  * How many rules of a route have each kind of access at one listener. Unlike indexes, counts survive a reordering of
  * rules.
  */
-type Counts = Readonly<Record<AccessKind, number>>;
+type AccessCounts = Readonly<Record<AccessKind, number>>;
 
 /** `counts` are from the last time that the route had lost no guard. */
-type GuardHistory = { readonly counts: Counts; readonly isLost: boolean };
+type GuardHistory = { readonly counts: AccessCounts; readonly isLost: boolean };
 
 /** The number of routes that fit into one ConfigMap. */
-const maxSaved = 500;
+const maxSavedRoutes = 500;
 
 const routeKinds = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"] as const;
 
@@ -56,25 +56,26 @@ export function createLostGuards(
   const changedObjects = routeKinds.map((kind) => ({ kind, changes: store.objects[kind].watch() }));
   /** The state of each route that has had a guard, by `routeKey` and then by listener. */
   const histories = new Map<string, ReadonlyMap<string, GuardHistory>>();
-  const lost = new Set<string>();
+  const routesWithLostGuard = new Set<string>();
   /** The copy that was last read. Another replica may write it after this one has started. */
-  let known: ConfigMapData | undefined;
+  let lastReadData: ConfigMapData | undefined;
   let isUnsaved = false;
 
-  function takeDue(): ReadonlySet<string> {
-    const due = new Set(changedRoutes.flatMap((each) => [...each.take()]));
+  function takeRoutesToCheck(): ReadonlySet<string> {
+    const routesToCheck = new Set(changedRoutes.flatMap((each) => [...each.take()]));
     // Adding a label changes no other table.
     for (const { kind, changes } of changedObjects)
-      for (const key of changes.take()) if (histories.has(routeKey(kind, key))) due.add(routeKey(kind, key));
+      for (const key of changes.take()) if (histories.has(routeKey(kind, key))) routesToCheck.add(routeKey(kind, key));
     const listeners = new Set(changedParents.flatMap((each) => [...(each?.take() ?? [])]));
     const isConcerned = ({ parent, gateway }: ParentView) =>
       [parent, gateway, `Gateway ${gateway}`].some((key) => listeners.has(key));
     if (listeners.size > 0)
-      for (const route of attachments.keys()) if (attachments.get(route)?.parents.some(isConcerned)) due.add(route);
-    return due;
+      for (const route of attachments.keys())
+        if (attachments.get(route)?.parents.some(isConcerned)) routesToCheck.add(route);
+    return routesToCheck;
   }
 
-  function check(route: string): void {
+  function checkRoute(route: string): void {
     const before = histories.get(route);
     const after = new Map<string, GuardHistory>();
     const losses = new Set<string>();
@@ -87,39 +88,43 @@ export function createLostGuards(
     for (const parent of attachments.get(route)?.parents ?? []) {
       const all = guards?.accessAt(route, parent) ?? [];
       if (before === undefined && !all.some(({ kind }) => kind === "guarded")) continue;
-      for (const [listener, own] of Map.groupBy(all, (each) => each.listener)) {
+      for (const [listener, entries] of Map.groupBy(all, (each) => each.listener)) {
         const id = `${parent.parent} ${listener}`;
-        const history = updateHistory(before?.get(id), own, openKinds);
+        const history = updateHistory(before?.get(id), entries, openKinds);
         if (history.counts.guarded > 0) after.set(id, history);
         if (!history.isLost || before?.get(id)?.isLost) continue;
-        const lacking = own.filter(({ kind }) => openKinds.includes(kind));
-        for (const loss of lossesAt(listener, parent, lacking)) losses.add(loss);
+        const openRules = entries.filter(({ kind }) => openKinds.includes(kind));
+        for (const loss of describeLosses(listener, parent, openRules)) losses.add(loss);
       }
     }
-    record(route, after);
-    if (losses.size > 0) tell(route, formatList([...losses], "; "), missesGuard);
+    storeHistories(route, after);
+    if (losses.size > 0) reportLoss(route, formatList([...losses], "; "), missesGuard);
   }
 
-  function record(route: string, own: ReadonlyMap<string, GuardHistory>): void {
-    if (own.size > 0) histories.set(route, own);
+  function storeHistories(route: string, entries: ReadonlyMap<string, GuardHistory>): void {
+    if (entries.size > 0) histories.set(route, entries);
     else histories.delete(route);
-    const isLost = own.values().some((each) => each.isLost);
-    isUnsaved ||= isLost || lost.has(route);
-    if (isLost) lost.add(route);
-    else lost.delete(route);
+    const isLost = entries.values().some((each) => each.isLost);
+    isUnsaved ||= isLost || routesWithLostGuard.has(route);
+    if (isLost) routesWithLostGuard.add(route);
+    else routesWithLostGuard.delete(route);
   }
 
-  function lossesAt(listener: string, { gateway }: ParentView, lacking: readonly RuleAccess[]): readonly string[] {
+  function describeLosses(
+    listener: string,
+    { gateway }: ParentView,
+    openRules: readonly RuleAccess[],
+  ): readonly string[] {
     const isRequired = guards?.requirements.get(gateway) !== undefined;
     const describeLoss = ({ kind }: RuleAccess) =>
       isRequired && kind === "unguarded" ? "closed" : "open to unauthenticated clients";
-    return [...Map.groupBy(lacking, describeLoss)].map(([fate, alike]) => {
+    return [...Map.groupBy(openRules, describeLoss)].map(([effect, alike]) => {
       const fields = formatList(alike.map(({ rule }) => `spec.rules[${rule}]`));
-      return `${fields} at listener ${listener} of Gateway ${gateway} is now ${fate}`;
+      return `${fields} at listener ${listener} of Gateway ${gateway} is now ${effect}`;
     });
   }
 
-  function tell(route: string, losses: string, missesGuard: boolean): void {
+  function reportLoss(route: string, losses: string, missesGuard: boolean): void {
     const { kind, key } = parseRouteKey(route);
     const object = store.objects[kind].get(key);
     if (object === undefined) return;
@@ -131,17 +136,17 @@ export function createLostGuards(
   }
 
   function restore(): void {
-    known = saved.stored.get("");
+    lastReadData = saved.stored.get("");
     isUnsaved = true;
-    for (const [route, own] of parseLosses(known)) {
+    for (const [route, entries] of parseLosses(lastReadData)) {
       if (histories.has(route)) continue;
-      histories.set(route, own);
-      check(route);
+      histories.set(route, entries);
+      checkRoute(route);
     }
   }
 
   function save(): void {
-    const routes = [...lost].toSorted().slice(0, maxSaved);
+    const routes = [...routesWithLostGuard].toSorted().slice(0, maxSavedRoutes);
     const losses = Object.fromEntries(routes.map((route) => [route, Object.fromEntries(histories.get(route) ?? [])]));
     saved.due.set("", routes.length === 0 ? undefined : splitText(JSON.stringify(losses)));
     saved.flush();
@@ -149,8 +154,8 @@ export function createLostGuards(
 
   return {
     update: () => {
-      if (saved.stored.get("") !== known) restore();
-      for (const route of takeDue()) check(route);
+      if (saved.stored.get("") !== lastReadData) restore();
+      for (const route of takeRoutesToCheck()) checkRoute(route);
       if (isUnsaved) save();
       isUnsaved = false;
     },
@@ -159,20 +164,23 @@ export function createLostGuards(
       help: "A route with a rule that has lost its last guard, and is neither guarded again nor declared public.",
       kind: "gauge",
       labels: ["kind", "object"],
-      read: () => [...lost].map(parseRouteKey).map(({ kind, key }) => ({ labels: { kind, object: key }, value: 1 })),
+      read: () =>
+        [...routesWithLostGuard]
+          .map(parseRouteKey)
+          .map(({ kind, key }) => ({ labels: { kind, object: key }, value: 1 })),
     },
   };
 }
 
-const noCounts: Counts = { guarded: 0, unguarded: 0, excepted: 0, declared: 0, "no-backend": 0 };
+const noCounts: AccessCounts = { guarded: 0, unguarded: 0, excepted: 0, declared: 0, "no-backend": 0 };
 
 const parseLosses = (data: ConfigMapData = {}) =>
   Object.entries(fieldsOf(parseJson(joinText(data)))).map(([route, listeners]) => {
-    const own = Object.entries(fieldsOf(listeners)).map(([id, history]): [string, GuardHistory] => {
+    const entries = Object.entries(fieldsOf(listeners)).map(([id, history]): [string, GuardHistory] => {
       const { counts, isLost } = fieldsOf(history);
       return [id, { counts: { ...noCounts, ...fieldsOf(counts) }, isLost: isLost === true }];
     });
-    return [route, new Map(own)] as const;
+    return [route, new Map(entries)] as const;
   });
 
 function updateHistory(
@@ -183,8 +191,8 @@ function updateHistory(
   const counts = { ...noCounts };
   for (const { kind } of rules) counts[kind]++;
   if (before === undefined || counts.guarded >= before.counts.guarded) return { counts, isLost: false };
-  const openIn = (all: Counts) => sumOf(openKinds, (kind) => all[kind]);
-  if (openIn(counts) > openIn(before.counts)) return { ...before, isLost: true };
+  const countOpenRules = (all: AccessCounts) => sumOf(openKinds, (kind) => all[kind]);
+  if (countOpenRules(counts) > countOpenRules(before.counts)) return { ...before, isLost: true };
   // A rule that returns 500 because its guard is missing may start to forward requests again, without a guard.
   return { counts: counts["no-backend"] > before.counts["no-backend"] ? before.counts : counts, isLost: false };
 }

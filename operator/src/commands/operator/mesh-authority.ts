@@ -4,7 +4,7 @@ import type { ApiServer, ServedKinds } from "../../cluster/kubernetes/index.ts";
 import type { LeaderElection } from "../../cluster/lease/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
 import { type Change, objectKey } from "../../core/store/index.ts";
-import { createRootsBundle } from "../../mesh/keys/index.ts";
+import { createRootsPublisher } from "../../mesh/keys/index.ts";
 import { type AuthorityKeeper, type AuthorityKeeperOptions, createAuthorityKeeper } from "./authority.ts";
 
 export type MeshAuthorityOptions = Pick<AuthorityKeeperOptions, "events" | "logger" | "clock"> & {
@@ -40,18 +40,18 @@ export function keepMeshAuthority(options: MeshAuthorityOptions): MeshAuthority 
   const { namespace, discovery, election, logger, clock } = options;
   const secret = objectKey(namespace, meshSecretName);
   const listeners = new Set<() => void>();
-  let opened: { readonly current: () => CaTrust; readonly keeper: AuthorityKeeper } | undefined;
+  let loadedCa: { readonly current: () => CaTrust; readonly keeper: AuthorityKeeper } | undefined;
   /** What the watch has reported while the Secret was being opened. */
   let earlyChanges: readonly Change[] = [];
   let isWanted: boolean | undefined;
   let cancelRetry: (() => void) | undefined;
   let isClosed = false;
 
-  const bundle = createRootsBundle({
+  const bundle = createRootsPublisher({
     ...options,
     kind: () => discovery.served().get("ClusterTrustBundle"),
-    roots: () => (isWanted === true ? opened?.current().bundle : undefined),
-    isLeader: () => election.isLeader() && opened !== undefined && isWanted !== undefined,
+    roots: () => (isWanted === true ? loadedCa?.current().bundle : undefined),
+    isLeader: () => election.isLeader() && loadedCa !== undefined && isWanted !== undefined,
   });
 
   function onChange(): void {
@@ -59,7 +59,7 @@ export function keepMeshAuthority(options: MeshAuthorityOptions): MeshAuthority 
     for (const listener of listeners) listener();
   }
 
-  async function open(): Promise<void> {
+  async function loadCa(): Promise<void> {
     earlyChanges = [];
     try {
       const identity = await openStoredTrust(
@@ -69,28 +69,28 @@ export function keepMeshAuthority(options: MeshAuthorityOptions): MeshAuthority 
       if (isClosed) return;
       const { isLeader } = election;
       const keeper = createAuthorityKeeper({ ...options, identity, secret, isLeader, onRenewed: () => undefined });
-      opened = { current: identity.current, keeper };
+      loadedCa = { current: identity.current, keeper };
       keeper.observe(earlyChanges);
     } catch (error) {
       logger.error({ secret, err: messageOf(error) }, "the mesh has no CA; trying again");
-      if (!isClosed) cancelRetry = clock.after(retryMs, () => void open());
+      if (!isClosed) cancelRetry = clock.after(retryMs, () => void loadCa());
       return;
     }
     onChange();
   }
 
-  const firstAttempt = open();
+  const firstAttempt = loadCa();
   discovery.onChange(bundle.update);
   election.onChange(() => {
-    opened?.keeper.update();
+    loadedCa?.keeper.update();
     bundle.update();
   });
   return {
-    current: () => opened?.current(),
+    current: () => loadedCa?.current(),
     onChange: (listener) => void listeners.add(listener),
     observe: (changes) => {
       bundle.observe(changes);
-      if (opened !== undefined) return opened.keeper.observe(changes);
+      if (loadedCa !== undefined) return loadedCa.keeper.observe(changes);
       earlyChanges = [...earlyChanges, ...changes.filter(({ kind, key }) => kind === "Secret" && key === secret)].slice(
         -1,
       );
@@ -104,7 +104,7 @@ export function keepMeshAuthority(options: MeshAuthorityOptions): MeshAuthority 
     close: () => {
       isClosed = true;
       cancelRetry?.();
-      opened?.keeper.close();
+      loadedCa?.keeper.close();
       bundle.close();
     },
   };

@@ -23,8 +23,8 @@ export type MetricSources = {
  */
 const roundBuckets = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10];
 
-const one = (value: number): readonly MetricSample[] => [{ value }];
-const flag = (is: boolean): readonly MetricSample[] => one(is ? 1 : 0);
+const singleSample = (value: number): readonly MetricSample[] => [{ value }];
+const booleanSample = (is: boolean): readonly MetricSample[] => singleSample(is ? 1 : 0);
 
 /** The operator's metrics. Their names are part of the interface: docs/reference/metrics.md lists them. */
 export function defineMetrics(metrics: Metrics, sources: MetricSources): void {
@@ -57,25 +57,30 @@ const pipelineMetrics = ({ version, reconciler }: MetricSources): readonly Metri
     name: "gatewright_computations_total",
     help: "Executed steps of translation: the amount of work, independent of the machine.",
     kind: "counter",
-    read: () => one(reconciler.computations()),
+    read: () => singleSample(reconciler.computations()),
   },
   {
     name: "gatewright_proxies",
     help: "Gateways served.",
     kind: "gauge",
-    read: () => one(reconciler.ir.proxies.size()),
+    read: () => singleSample(reconciler.ir.proxies.size()),
   },
   {
     name: "gatewright_problems",
     help: "Resources that could not be built and are replaced or left out.",
     kind: "gauge",
-    read: () => one(reconciler.xds.problems.size()),
+    read: () => singleSample(reconciler.xds.problems.size()),
   },
 ];
 
 function sourceMetrics({ source }: MetricSources): readonly MetricDefinition[] {
   type State = ReturnType<KubernetesSource["state"]> extends ReadonlyMap<string, infer S> ? S : never;
-  const ofKinds = (name: string, help: string, kind: MetricDefinition["kind"], read: (state: State) => number) => ({
+  const perKindMetric = (
+    name: string,
+    help: string,
+    kind: MetricDefinition["kind"],
+    read: (state: State) => number,
+  ) => ({
     name,
     help,
     kind,
@@ -87,25 +92,33 @@ function sourceMetrics({ source }: MetricSources): readonly MetricDefinition[] {
       name: "gatewright_source_current",
       help: "Whether this replica's view of the cluster is up to date.",
       kind: "gauge",
-      read: () => flag(source.isSynced() && source.freshness.view().kind === "current"),
+      read: () => booleanSample(source.isSynced() && source.freshness.view().kind === "current"),
     },
-    ofKinds("gatewright_source_objects", "Known objects of a kind.", "gauge", ({ objects }) => objects),
-    ofKinds("gatewright_source_listed", "Whether all objects of a kind have been read.", "gauge", ({ isListed }) =>
-      isListed ? 1 : 0,
+    perKindMetric("gatewright_source_objects", "Known objects of a kind.", "gauge", ({ objects }) => objects),
+    perKindMetric(
+      "gatewright_source_listed",
+      "Whether all objects of a kind have been read.",
+      "gauge",
+      ({ isListed }) => (isListed ? 1 : 0),
     ),
-    ofKinds("gatewright_source_troubled", "Whether reading a kind currently fails.", "gauge", ({ trouble }) =>
+    perKindMetric("gatewright_source_troubled", "Whether reading a kind currently fails.", "gauge", ({ trouble }) =>
       trouble === undefined ? 0 : 1,
     ),
-    ofKinds("gatewright_source_skipped", "Objects with fields that cannot be read.", "gauge", ({ skipped }) => skipped),
-    ofKinds("gatewright_source_lists_total", "Lists started.", "counter", ({ lists }) => lists),
-    ofKinds("gatewright_source_watches_total", "Watches started.", "counter", ({ watches }) => watches),
+    perKindMetric(
+      "gatewright_source_skipped",
+      "Objects with fields that cannot be read.",
+      "gauge",
+      ({ skipped }) => skipped,
+    ),
+    perKindMetric("gatewright_source_lists_total", "Lists started.", "counter", ({ lists }) => lists),
+    perKindMetric("gatewright_source_watches_total", "Watches started.", "counter", ({ watches }) => watches),
   ];
 }
 
 function adsMetrics({ ads }: MetricSources): readonly MetricDefinition[] {
   const { streams, types, failedHandshakes = [] } = ads.counters;
   type Counters = (typeof types)[keyof typeof types];
-  const ofTypes = (name: string, help: string, read: (counters: Counters) => number): MetricDefinition => ({
+  const perTypeCounter = (name: string, help: string, read: (counters: Counters) => number): MetricDefinition => ({
     name,
     help,
     kind: "counter",
@@ -117,19 +130,19 @@ function adsMetrics({ ads }: MetricSources): readonly MetricDefinition[] {
       name: "gatewright_ads_streams",
       help: "Connected Envoys.",
       kind: "gauge",
-      read: () => one(streams.open),
+      read: () => singleSample(streams.open),
     },
     {
       name: "gatewright_ads_streams_total",
       help: "Accepted xDS streams.",
       kind: "counter",
-      read: () => one(streams.total),
+      read: () => singleSample(streams.total),
     },
     {
       name: "gatewright_ads_streams_refused_total",
       help: "Rejected xDS streams.",
       kind: "counter",
-      read: () => one(streams.refused),
+      read: () => singleSample(streams.refused),
     },
     {
       name: "gatewright_ads_handshakes_failed_total",
@@ -142,20 +155,24 @@ function adsMetrics({ ads }: MetricSources): readonly MetricDefinition[] {
       name: "gatewright_ads_streams_stuck_total",
       help: "Envoys disconnected because they had stopped reading.",
       kind: "counter",
-      read: () => one(streams.stuck),
+      read: () => singleSample(streams.stuck),
     },
     {
       name: "gatewright_ads_streams_slow",
       help: "Envoys that currently take more than a second to read a response.",
       kind: "gauge",
-      read: () => one(ads.held().slow),
+      read: () => singleSample(ads.held().slow),
     },
-    ofTypes("gatewright_ads_responses_total", "Responses sent.", ({ responses }) => responses),
-    ofTypes("gatewright_ads_bytes_total", "Bytes of responses, before compression and framing.", ({ bytes }) => bytes),
-    ofTypes("gatewright_ads_resources_total", "Resources sent.", ({ resources }) => resources),
-    ofTypes("gatewright_ads_acks_total", "Responses that Envoys accepted.", ({ acks }) => acks),
-    ofTypes("gatewright_ads_nacks_total", "Responses that Envoys rejected.", ({ nacks }) => nacks),
-    ofTypes("gatewright_ads_refused_total", "Resources that Envoys rejected.", ({ refused }) => refused),
+    perTypeCounter("gatewright_ads_responses_total", "Responses sent.", ({ responses }) => responses),
+    perTypeCounter(
+      "gatewright_ads_bytes_total",
+      "Bytes of responses, before compression and framing.",
+      ({ bytes }) => bytes,
+    ),
+    perTypeCounter("gatewright_ads_resources_total", "Resources sent.", ({ resources }) => resources),
+    perTypeCounter("gatewright_ads_acks_total", "Responses that Envoys accepted.", ({ acks }) => acks),
+    perTypeCounter("gatewright_ads_nacks_total", "Responses that Envoys rejected.", ({ nacks }) => nacks),
+    perTypeCounter("gatewright_ads_refused_total", "Resources that Envoys rejected.", ({ refused }) => refused),
   ];
 }
 
@@ -164,13 +181,13 @@ const writerMetrics = ({ election, statuses, events, applier }: MetricSources): 
     name: "gatewright_leader",
     help: "Whether this replica is the leader, which writes to the cluster.",
     kind: "gauge",
-    read: () => flag(election.isLeader()),
+    read: () => booleanSample(election.isLeader()),
   },
   {
     name: "gatewright_leader_elections_total",
     help: "How often this replica became the leader.",
     kind: "counter",
-    read: () => one(election.stats().acquired),
+    read: () => singleSample(election.stats().acquired),
   },
   {
     name: "gatewright_status_writes_total",
@@ -186,7 +203,7 @@ const writerMetrics = ({ election, statuses, events, applier }: MetricSources): 
     kind: "gauge",
     read: () => {
       const { queued, inFlight, waiting } = statuses.stats();
-      return one(queued + inFlight + waiting);
+      return singleSample(queued + inFlight + waiting);
     },
   },
   {
@@ -207,12 +224,12 @@ const writerMetrics = ({ election, statuses, events, applier }: MetricSources): 
     name: "gatewright_infra_corrections_total",
     help: "Objects restored after an external change or deletion.",
     kind: "counter",
-    read: () => one(applier.stats().corrections),
+    read: () => singleSample(applier.stats().corrections),
   },
   {
     name: "gatewright_infra_troubled",
     help: "Gateways with an object that could not be applied.",
     kind: "gauge",
-    read: () => one(applier.stats().troubled),
+    read: () => singleSample(applier.stats().troubled),
   },
 ];

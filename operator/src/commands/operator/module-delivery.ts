@@ -3,16 +3,16 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import {
-  cachePath,
   createDelivery,
   type Delivery,
   type DeliveryOptions,
+  type EnvoyReport,
   getFromMirror,
+  mirrorCachePath,
   type OperatorAccess,
-  parseFailure,
+  parseAssignmentFailure,
   readArchitecture,
   readWithdrawal,
-  type EnvoyReport,
   type TryModule,
 } from "../../serve/delivery/index.ts";
 import { authorizeProxy, isReplicaCertificate, type OperatorIdentity } from "../../cluster/identity/index.ts";
@@ -57,26 +57,31 @@ export function createPeerCache(
   server: Pick<OperatorAccess, "address" | "servername">,
   identity: Pick<OperatorIdentity, "bundle" | "replicaCertificate" | "proxySecretData">,
 ) {
-  async function asReplica() {
+  async function replicaCredentials() {
     const { certificate, privateKey } = await identity.replicaCertificate();
     return { cert: Buffer.from(certificate), key: Buffer.from(privateKey.reveal()) };
   }
-  let earlier: ReturnType<OperatorIdentity["proxySecretData"]> | undefined;
+  let legacySecretData: ReturnType<OperatorIdentity["proxySecretData"]> | undefined;
   /** Returns the certificate by which replicas of earlier releases recognize each other. */
-  async function asEarlierReplica() {
-    earlier ??= identity.proxySecretData("replica", undefined);
-    const { "tls.crt": cert = "", "tls.key": key = "" } = await earlier;
+  async function legacyReplicaCredentials() {
+    legacySecretData ??= identity.proxySecretData("replica", undefined);
+    const { "tls.crt": cert = "", "tls.key": key = "" } = await legacySecretData;
     return { cert: Buffer.from(cert, "base64"), key: Buffer.from(key, "base64") };
   }
   return async (key: string, part: "record" | "file", signal: AbortSignal) => {
-    const get = async (pair: typeof asReplica) =>
-      getFromMirror({ ...server, ca: Buffer.from(identity.bundle()), ...(await pair()) }, cachePath(key, part), signal);
+    const get = async (getCredentials: typeof replicaCredentials) =>
+      getFromMirror(
+        { ...server, ca: Buffer.from(identity.bundle()), ...(await getCredentials()) },
+        mirrorCachePath(key, part),
+        signal,
+      );
     // Try twice, because during a rollout the Service may pick a replica that is just ending.
-    const ask = (pair: typeof asReplica) => get(pair).catch(() => get(pair));
-    let response = await ask(asReplica);
+    const getWithRetry = (getCredentials: typeof replicaCredentials) =>
+      get(getCredentials).catch(() => get(getCredentials));
+    let response = await getWithRetry(replicaCredentials);
     for (let attempt = 1; response.status === 404 && attempt < peerAttempts; attempt++) {
       response.body.resume();
-      response = await ask(attempt % 2 === 0 ? asReplica : asEarlierReplica);
+      response = await getWithRetry(attempt % 2 === 0 ? replicaCredentials : legacyReplicaCredentials);
     }
     return response;
   };
@@ -86,7 +91,7 @@ const peerAttempts = 12;
 
 /**
  * Wraps the reconciler, so that replicas share more than NACKs: also the versions of their Envoys, the failures of
- * their agents, and the modules that were rolled back (withdrawn).
+ * their agents, and the modules that were rolled back.
  */
 export const withEnvoyReports = (
   reconciler: Pick<Reconciler, "refusals" | "adopt" | "inherit">,
@@ -96,19 +101,19 @@ export const withEnvoyReports = (
 ): RejectionSharingOptions["reconciler"] => ({
   refusals: () => [
     ...reconciler.refusals(),
-    ...delivery.reports().map(entryOf),
-    ...delivery.trials.withdrawals().map(withdrawalEntry),
+    ...delivery.reports().map(reportToEntry),
+    ...delivery.trials.withdrawals().map(rollbackEntry),
   ],
   adopt: (replica, entries) => {
     reconciler.adopt(
       replica,
       entries?.filter((entry) => entry.of !== "proxy"),
     );
-    const own = entries?.filter(({ of }) => of === "proxy") ?? [];
-    delivery.adopt(replica, own.filter(({ key }) => key !== withdrawn).map(reportOf));
+    const proxyEntries = entries?.filter(({ of }) => of === "proxy") ?? [];
+    delivery.adopt(replica, proxyEntries.filter(({ key }) => key !== rollbackKey).map(entryToReport));
     delivery.trials.adopt(
       replica,
-      own.flatMap(({ key, message }) => (key === withdrawn && readWithdrawal(parseJson(message))) || []),
+      proxyEntries.flatMap(({ key, message }) => (key === rollbackKey && readWithdrawal(parseJson(message))) || []),
     );
   },
   inherit: (replica) => {
@@ -119,28 +124,28 @@ export const withEnvoyReports = (
 });
 
 /**
- * A withdrawal is shared as an entry with `of: "proxy"` and this key. No proxy has the key, so earlier releases ignore
- * the entry. A new value of `of` would make them reject the whole ConfigMap.
+ * A module's rollback is shared as an entry with `of: "proxy"` and this key. No proxy has the key, so earlier releases
+ * ignore the entry. A new value of `of` would make them reject the whole ConfigMap.
  */
-const withdrawn = "withdrawn";
+const rollbackKey = "withdrawn";
 
-const withdrawalEntry = (withdrawal: object): SharedEntry => ({
+const rollbackEntry = (withdrawal: object): SharedEntry => ({
   of: "proxy",
-  key: withdrawn,
+  key: rollbackKey,
   content: "",
   message: JSON.stringify(withdrawal),
 });
 
 /** The CPU architecture is in `message`, where earlier releases ignore it. They would take `content` for a version. */
-const entryOf = ({ proxy, envoyVersion, architecture, failure }: EnvoyReport): SharedEntry => ({
+const reportToEntry = ({ proxy, envoyVersion, architecture, failure }: EnvoyReport): SharedEntry => ({
   of: "proxy",
   key: proxy,
   content: envoyVersion,
   message: (failure ?? architecture) === undefined ? "" : JSON.stringify({ ...failure, architecture }),
 });
 
-function reportOf({ key, content, message }: SharedEntry): EnvoyReport {
-  const failure = parseFailure(message);
+function entryToReport({ key, content, message }: SharedEntry): EnvoyReport {
+  const failure = parseAssignmentFailure(message);
   const processor = readArchitecture(fieldOf(parseJson(message), "architecture"));
   return { proxy: key, envoyVersion: content, ...processor, ...(failure && { failure }) };
 }

@@ -21,11 +21,11 @@ export type ModuleRecords = {
 };
 
 /** The id of the ConfigMap with the hashes of all files. */
-const hashes = "";
+const hashesConfigMapId = "";
 /** The most that we put into one ConfigMap, safely below its limit of 1 MiB. */
 const maxBytes = 900_000;
 
-const idOf = (key: string): string => `-${hash("sha256", key).slice(0, 16)}`;
+const configMapIdOf = (key: string): string => `-${hash("sha256", key).slice(0, 16)}`;
 
 /**
  * With the hashes, a replica that cannot download a module still publishes the resources that Envoys run. Each
@@ -40,14 +40,14 @@ export function createModuleRecords(options: ModuleRecordsOptions): ModuleRecord
   function update(): void {
     if (!isLeader()) return;
     const records = [...modules.trials.records()];
-    const own = new Map(records.flatMap(([key, record]) => formatTrial(key, record)));
+    const perExtension = new Map(records.flatMap(([key, record]) => formatTestLoadRecord(key, record)));
     const data = Object.fromEntries([
       ...[...modules.records()].map(([id, record]) => [id, JSON.stringify(record)] as const),
-      ...formatCopies(records),
+      ...formatLegacyCopies(records),
     ]);
     for (const id of [...stored.keys(), ...due.keys()]) due.set(id, undefined);
-    for (const [id, each] of own) due.set(id, each);
-    if (Object.keys(data).length > 0) due.set(hashes, data);
+    for (const [id, each] of perExtension) due.set(id, each);
+    if (Object.keys(data).length > 0) due.set(hashesConfigMapId, data);
     flush();
   }
 
@@ -60,15 +60,18 @@ export function createModuleRecords(options: ModuleRecordsOptions): ModuleRecord
       for (const id of ids) {
         const data = stored.get(id);
         if (data === undefined) parsed.delete(id);
-        else parsed.set(id, parseTrials(id === hashes ? earlierText(data) : joinText(data)));
+        else parsed.set(id, parseTestLoadRecords(id === hashesConfigMapId ? joinLegacyCopies(data) : joinText(data)));
       }
-      if (!isServing()) modules.restore(new Map(Object.entries(stored.get(hashes) ?? {}).flatMap(parseRecord)));
-      const copies = parsed.get(hashes) ?? [];
-      const own = [...parsed].flatMap(([id, records]) => (id === hashes ? [] : records));
+      if (!isServing())
+        modules.restore(new Map(Object.entries(stored.get(hashesConfigMapId) ?? {}).flatMap(parseHashRecord)));
+      const legacyCopies = parsed.get(hashesConfigMapId) ?? [];
+      const perExtension = [...parsed].flatMap(([id, records]) => (id === hashesConfigMapId ? [] : records));
       // Later entries win, so an extension's own ConfigMap replaces its copy in the ConfigMap of hashes. The exception
       // is a copy without `edit`: only an earlier release writes those, so it was the last leader, and its copy is
       // newer.
-      modules.trials.restore(new Map([...copies, ...own, ...copies.filter(([, { edit }]) => edit === undefined)]));
+      modules.trials.restore(
+        new Map([...legacyCopies, ...perExtension, ...legacyCopies.filter(([, { edit }]) => edit === undefined)]),
+      );
       update();
     },
   };
@@ -78,38 +81,40 @@ export function createModuleRecords(options: ModuleRecordsOptions): ModuleRecord
  * Formats an extension's record for its ConfigMap, leaving out the oldest revisions if they do not fit. If nothing
  * fits, there is no record, and each replica tries the module by itself.
  */
-function formatTrial(key: string, record: TrialRecord): readonly (readonly [string, ConfigMapData])[] {
+function formatTestLoadRecord(key: string, record: TrialRecord): readonly (readonly [string, ConfigMapData])[] {
   const text = JSON.stringify({ [key]: record });
-  if (Buffer.byteLength(text) <= maxBytes) return [[idOf(key), splitText(text)]];
-  return record.served.length > 1 ? formatTrial(key, { ...record, served: record.served.slice(0, -1) }) : [];
+  if (Buffer.byteLength(text) <= maxBytes) return [[configMapIdOf(key), splitText(text)]];
+  return record.served.length > 1 ? formatTestLoadRecord(key, { ...record, served: record.served.slice(0, -1) }) : [];
 }
 
 /**
  * Copies as many records as fit into the ConfigMap with the hashes. Earlier releases read them there, so a rollback
  * needs them.
  */
-function formatCopies(records: readonly (readonly [string, TrialRecord])[]): readonly (readonly [string, string])[] {
-  const copies: Record<string, TrialRecord> = {};
+function formatLegacyCopies(
+  records: readonly (readonly [string, TrialRecord])[],
+): readonly (readonly [string, string])[] {
+  const legacyCopies: Record<string, TrialRecord> = {};
   let freeBytes = maxBytes;
   for (const [key, { isTrying: _, ...record }] of records) {
     const bytes = Buffer.byteLength(JSON.stringify({ [key]: record }));
     if (bytes > freeBytes) continue;
     freeBytes -= bytes;
-    copies[key] = record;
+    legacyCopies[key] = record;
   }
-  const pieces = freeBytes === maxBytes ? {} : splitText(JSON.stringify(copies));
+  const pieces = freeBytes === maxBytes ? {} : splitText(JSON.stringify(legacyCopies));
   return Object.entries(pieces).map(([at, piece]) => [`trials-${at}`, piece]);
 }
 
-const earlierText = (data: ConfigMapData): string =>
+const joinLegacyCopies = (data: ConfigMapData): string =>
   Object.keys(data)
     .map((_, at) => data[`trials-${at}`] ?? "")
     .join("");
 
-const parseTrials = (text: string) =>
+const parseTestLoadRecords = (text: string) =>
   Object.entries(fieldsOf(parseJson(text))).map(([key, record]) => [key, readTrialRecord(record)] as const);
 
-function parseRecord([id, text]: readonly [string, string]): readonly [string, ModuleRecord][] {
+function parseHashRecord([id, text]: readonly [string, string]): readonly [string, ModuleRecord][] {
   const { sha256, acceptsRouteConfig, startsThreads, verifiedUnder } = fieldsOf(parseJson(text));
   const record = {
     sha256: textOf(sha256),

@@ -7,10 +7,10 @@ import type { Reconciler } from "../../serve/reconcile/index.ts";
 type ObjectMetricSources = Pick<Reconciler, "statuses"> & { readonly translation?: Reconciler["translation"] };
 
 export const objectMetrics = (tables: ObjectMetricSources): readonly MetricDefinition[] => [
-  notServed(tables),
-  staleKeys(tables),
-  crashedPlugins(tables),
-  ...namespaceCosts(tables),
+  notServedMetric(tables),
+  staleKeysMetric(tables),
+  crashedPluginsMetric(tables),
+  ...namespaceCostMetrics(tables),
 ];
 
 /** Whether an accepted route has lost all its hosts to other listeners. */
@@ -20,7 +20,7 @@ function hasNoHost({ kind, key, problems }: DesiredStatus, translation: ObjectMe
   return attachment?.parents.every(({ listeners }) => listeners.every(({ hosts }) => hosts.length === 0)) === true;
 }
 
-const notServed = ({ statuses, translation }: ObjectMetricSources): MetricDefinition => ({
+const notServedMetric = ({ statuses, translation }: ObjectMetricSources): MetricDefinition => ({
   name: "gatewright_object_not_served",
   help: "An object that is not in effect, wholly or in part, with the reason of its first failed condition.",
   kind: "gauge",
@@ -35,7 +35,7 @@ const notServed = ({ statuses, translation }: ObjectMetricSources): MetricDefini
     }),
 });
 
-const staleKeys = ({ statuses }: ObjectMetricSources): MetricDefinition => ({
+const staleKeysMetric = ({ statuses }: ObjectMetricSources): MetricDefinition => ({
   name: "gatewright_httpfilter_keys_stale",
   help: "1 for each HTTPFilter whose keys could not be fetched from its provider, 0 for each whose keys are fresh.",
   kind: "gauge",
@@ -49,7 +49,7 @@ const staleKeys = ({ statuses }: ObjectMetricSources): MetricDefinition => ({
     }),
 });
 
-const crashedPlugins = ({ statuses }: ObjectMetricSources): MetricDefinition => ({
+const crashedPluginsMetric = ({ statuses }: ObjectMetricSources): MetricDefinition => ({
   name: "gatewright_plugin_crashed",
   help: "1 for each TrafficExtension whose wasm plugin has crashed within the last ten minutes.",
   kind: "gauge",
@@ -62,7 +62,7 @@ const crashedPlugins = ({ statuses }: ObjectMetricSources): MetricDefinition => 
     }),
 });
 
-function namespaceCosts({ translation }: ObjectMetricSources): readonly MetricDefinition[] {
+function namespaceCostMetrics({ translation }: ObjectMetricSources): readonly MetricDefinition[] {
   const costs = translation?.budgets?.costs;
   const gauge = (name: string, help: string, part: "cost" | "budget"): MetricDefinition => ({
     name,
@@ -102,14 +102,15 @@ const conditionsIn = (status: unknown): readonly unknown[] =>
     listAt(holder, "conditions"),
   );
 
-const failures: ReadonlyMap<unknown, string> = new Map([
+const failingStatusByType: ReadonlyMap<unknown, string> = new Map([
   ["Accepted", "False"],
   ["ResolvedRefs", "False"],
   ["Programmed", "False"],
   ["PartiallyInvalid", "True"],
 ]);
 
-const isFailure = (condition: unknown) => failures.get(fieldOf(condition, "type")) === fieldOf(condition, "status");
+const isFailure = (condition: unknown) =>
+  failingStatusByType.get(fieldOf(condition, "type")) === fieldOf(condition, "status");
 
 /** A metric of the stored HTTPFilters that a new release, or a new allow-list, no longer accepts. */
 export const rejectedFiltersMetric = ({

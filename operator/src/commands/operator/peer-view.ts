@@ -15,7 +15,7 @@ export type PeerAddress = {
 const timeoutMs = 3_000;
 
 /** Whether the replica that a new connection to this address reaches has a current view. It may be this replica. */
-export async function askPeer(
+export async function isPeerViewCurrent(
   { address, servername }: PeerAddress,
   identity: Pick<OperatorIdentity, "bundle" | "replicaCertificate">,
 ): Promise<boolean> {
@@ -29,7 +29,7 @@ export async function askPeer(
   // After a TLS alert, Node never closes the socket.
   session.on("connect", (_, socket) => socket.on("error", () => socket.destroy()));
   session
-    .request({ ":method": "POST", ":path": viewMethod, "content-type": "application/grpc" })
+    .request({ ":method": "POST", ":path": isCurrentMethodPath, "content-type": "application/grpc" })
     .on("trailers", (trailers) => resolve(trailers["grpc-status"] === "0"))
     .on("error", fail)
     .on("close", fail)
@@ -41,11 +41,11 @@ export async function askPeer(
   });
 }
 
-export const viewMethod = "/gatewright.v1.Replica/IsCurrent";
+export const isCurrentMethodPath = "/gatewright.v1.Replica/IsCurrent";
 
 /** The server's side. The gRPC status is the result. */
-export const viewMethods = (isCurrent: () => boolean) => ({
-  [viewMethod]: (call: GrpcCall): CallHandlers => ({
+export const peerViewHandlers = (isCurrent: () => boolean) => ({
+  [isCurrentMethodPath]: (call: GrpcCall): CallHandlers => ({
     onMessage: () => {
       if (!isReplicaCertificate(call.peer().certificate?.subjectaltname))
         call.end(grpcStatus.permissionDenied, "only for replicas");

@@ -4,8 +4,8 @@ import { manifest } from "../../../../test/support/manifest.ts";
 import type { ApiRequest, ApiResponse, ApiServer } from "../../cluster/kubernetes/index.ts";
 import { createFakeApiServer } from "../../cluster/kubernetes/testing/index.ts";
 import type { TrialCandidate } from "../../serve/delivery/index.ts";
-import { createPodTrials } from "./pod-trials.ts";
-import { crashesIn, runtimeOf } from "./proxy-crashes.ts";
+import { createPodTestLoader } from "./pod-trials.ts";
+import { findEnvoyCrashes, runtimeOf } from "./proxy-crashes.ts";
 
 const candidate: TrialCandidate = {
   use: "http",
@@ -44,7 +44,7 @@ describe("the pod of a trial", () => {
       queueMicrotask(action);
       return () => undefined;
     };
-    const tryModule = createPodTrials({
+    const tryModule = createPodTestLoader({
       api: { ...createFakeApiServer(), request },
       namespace: "system",
       controllerName: "ours",
@@ -170,7 +170,7 @@ describe("the pod of a trial", () => {
   });
 });
 
-describe("crashesIn()", () => {
+describe("findEnvoyCrashes()", () => {
   const finishedAt = "2026-01-01T00:00:00Z";
   const labels = { "gateway.networking.k8s.io/gateway-name": "gw" };
   const metadata = { namespace: "a", name: "pod", resourceVersion: "1", labels };
@@ -181,7 +181,7 @@ describe("crashesIn()", () => {
       const object = manifest("Pod", metadata, { spec, status });
       return { kind: "present", key: "a/pod", object } as const;
     });
-    return crashesIn(
+    return findEnvoyCrashes(
       events,
       () => ["b/gw", "a/gw"],
       (_, own) => runtimeOf(own),

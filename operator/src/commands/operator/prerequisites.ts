@@ -2,14 +2,14 @@ import { createDiscovery, type Discovery } from "../../cluster/discovery/index.t
 import type { OperatorIdentity } from "../../cluster/identity/index.ts";
 import type { ApiServer } from "../../cluster/kubernetes/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
-import { serverNameIn } from "../../serve/admission/index.ts";
+import { webhookServerName } from "../../serve/admission/index.ts";
 import { abortable } from "./abortable.ts";
 import { loadOperatorIdentity } from "./authority.ts";
 import { waitForCluster } from "./connect.ts";
 import type { SecretValue } from "./generated-secret.ts";
 import type { OperatorOptions } from "./options.ts";
 import { retryAtStart } from "./retry-at-start.ts";
-import { findSessionKey } from "./session-key.ts";
+import { ensureSessionKey } from "./session-key.ts";
 
 /** What the operator gets at its start, before it can create its other parts and watch the cluster. */
 export type Prerequisites = {
@@ -43,9 +43,9 @@ export async function loadPrerequisites(
   const discovered = discovery.start();
   try {
     onStep("reading the CA");
-    const serverNames = [...new Set([adsName, serverNameIn(namespace)])];
+    const serverNames = [...new Set([adsName, webhookServerName(namespace)])];
     const identity = await loadOperatorIdentity(options, api, { namespace, serverNames }, signal);
-    const sessionKey = await findSessionKey(retryAtStart(api, { logger: options.logger, signal }), namespace);
+    const sessionKey = await ensureSessionKey(retryAtStart(api, { logger: options.logger, signal }), namespace);
     onStep("discovering kinds");
     await abortable(discovered, signal);
     if (!signal.aborted) return { api, namespace, adsName, identity, sessionKey, discovery };

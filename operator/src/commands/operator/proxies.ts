@@ -2,18 +2,18 @@
 // them to the applier, which writes them to the cluster. A proxy is the set of one Gateway's Envoys.
 import { type OperatorIdentity, proxyRenewalPeriod, type SecretData } from "../../cluster/identity/index.ts";
 import {
-  addressServices,
+  addressRequestsByService,
   infraName,
-  isAsDeployed,
-  keepInternal,
   loadDesiredInfra,
+  matchesDeployedPodSpec,
+  preserveInternalAddresses,
   type ServiceContext,
   withoutPatchedEnv,
-  withSafeHttp3,
+  withServableHttp3Ports,
 } from "../../cluster/infra/index.ts";
 import { configurationOf, type GatewayKey, type Proxy } from "../../core/ir/index.ts";
-import { deepEqual, type DesiredObject, isDue, type Logger, type TimePeriod } from "../../core/lib/index.ts";
-import { patchRefusal } from "../../gatewayapi/index.ts";
+import { deepEqual, type DesiredObject, isRenewalDue, type Logger, type TimePeriod } from "../../core/lib/index.ts";
+import { invalidPatchMessage } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import type { Applier } from "../../cluster/writer/index.ts";
 import type { EnvoyRuntime } from "../../serve/delivery/index.ts";
@@ -59,23 +59,23 @@ export function createProxies(options: ProxiesOptions): Proxies {
   const { reconciler, applier, identity, isLeader, ads, logger } = options;
   const { proxies } = reconciler.ir;
   /** A sequence number for each Gateway. Issuing certificates is asynchronous, and only the latest update may apply. */
-  const serials = new Map<GatewayKey, number>();
+  const updateSerials = new Map<GatewayKey, number>();
   /** Issued certificates that may not be stored yet. */
-  const issued = new Map<GatewayKey, { readonly data: SecretData; period?: TimePeriod }>();
+  const issuedCertificates = new Map<GatewayKey, { readonly data: SecretData; period?: TimePeriod }>();
 
   function update(key: GatewayKey): void {
     if (proxies.get(key) === undefined) {
-      serials.delete(key);
-      issued.delete(key);
+      updateSerials.delete(key);
+      issuedCertificates.delete(key);
       // A `waiting` Gateway lacks valid parameters. Its objects are kept, and the applier still reports their
       // addresses.
       return applier.want(key, reconciler.waiting.get(key) ? { kind: "keep" } : undefined);
     }
     // Computing the objects includes issuing a certificate, which only the leader does.
     if (!isLeader()) return applier.want(key, { kind: "keep" });
-    const serial = (serials.get(key) ?? 0) + 1;
-    serials.set(key, serial);
-    applyObjects(key, () => serials.get(key) === serial).catch((error: unknown) =>
+    const serial = (updateSerials.get(key) ?? 0) + 1;
+    updateSerials.set(key, serial);
+    applyObjects(key, () => updateSerials.get(key) === serial).catch((error: unknown) =>
       logger.error({ gateway: key, err: error }, "a bug: computing the objects of a Gateway failed"),
     );
   }
@@ -86,18 +86,24 @@ export function createProxies(options: ProxiesOptions): Proxies {
     return image === undefined ? {} : { agent: { image, adsName: ads.name, ...host, adsPort: ads.port } };
   }
 
-  async function applyObjects(key: GatewayKey, isLast: () => boolean): Promise<void> {
+  async function applyObjects(key: GatewayKey, isLatestUpdate: () => boolean): Promise<void> {
     // Register the Gateway at once, so that its addresses are reported while its objects are computed.
     applier.want(key, { kind: "keep" });
     const [{ desiredInfra }] = await Promise.all([loadDesiredInfra(), applier.synced]);
-    const data = await identity.proxySecretData(configurationOf(key), applier.secretData(key) ?? issued.get(key)?.data);
+    const data = await identity.proxySecretData(
+      configurationOf(key),
+      applier.secretData(key) ?? issuedCertificates.get(key)?.data,
+    );
     const translated = proxies.get(key);
-    if (translated === undefined || !isLast()) return;
-    issued.set(key, { data });
+    if (translated === undefined || !isLatestUpdate()) return;
+    issuedCertificates.set(key, { data });
     const serviceOf = (name: string) => applier.service(`${translated.namespace}/${name}`);
     const main = serviceOf(infraName(translated));
-    const proxy = withSafeHttp3(await keepInternal(translated, main, options.crdHasRoutability), main);
-    if (!isLast()) return;
+    const proxy = withServableHttp3Ports(
+      await preserveInternalAddresses(translated, main, options.crdHasRoutability),
+      main,
+    );
+    if (!isLatestUpdate()) return;
     if (!deepEqual(proxy.addresses, translated.addresses))
       logger.warn(
         { gateway: key },
@@ -127,8 +133,8 @@ export function createProxies(options: ProxiesOptions): Proxies {
     applier.want(key, {
       kind: "objects",
       objects,
-      addressServices: addressServices(proxy, services),
-      heldKinds: heldKinds(proxy, objects),
+      addressServices: addressRequestsByService(proxy, services),
+      heldKinds: kindsWithInvalidPatch(proxy, objects),
     });
   }
 
@@ -142,25 +148,27 @@ export function createProxies(options: ProxiesOptions): Proxies {
     },
     renew: () => {
       if (!isLeader()) return;
-      for (const [key, each] of issued)
-        if (isDue((each.period ??= proxyRenewalPeriod(each.data)), Date.now())) update(key);
+      for (const [key, each] of issuedCertificates)
+        if (isRenewalDue((each.period ??= proxyRenewalPeriod(each.data)), Date.now())) update(key);
     },
     replaceKey: (key) => {
-      if (issued.delete(key)) update(key);
+      if (issuedCertificates.delete(key)) update(key);
     },
     runtimeOf: (key, spec) => {
       const proxy = proxies.get(key);
-      return proxy && isAsDeployed(spec, proxy, agentOf(proxy)) ? runtimeOf(withoutPatchedEnv(spec, proxy)) : undefined;
+      return proxy && matchesDeployedPodSpec(spec, proxy, agentOf(proxy))
+        ? runtimeOf(withoutPatchedEnv(spec, proxy))
+        : undefined;
     },
   };
 }
 
 /**
- * Leaves out the patches of `heldKinds`. Objects of these kinds are not written, but must keep their names, or they
- * would be deleted.
+ * Leaves out the patches of `kindsWithInvalidPatch`. Objects of these kinds are not written, but must keep their names,
+ * or they would be deleted.
  */
 function withValidPatches(proxy: Proxy): Proxy {
-  const patches = proxy.deployment.patches?.filter(({ kind }, _, all) => patchRefusal(all, kind) === undefined);
+  const patches = proxy.deployment.patches?.filter(({ kind }, _, all) => invalidPatchMessage(all, kind) === undefined);
   return patches ? { ...proxy, deployment: { ...proxy.deployment, patches } } : proxy;
 }
 
@@ -168,11 +176,11 @@ function withValidPatches(proxy: Proxy): Proxy {
  * The kinds of objects that have an invalid patch. They stay as the cluster has them, so nothing needs to be remembered
  * for a restart. If the pods are held, so is their ConfigMap, while the Secret still gets new certificates.
  */
-function heldKinds({ deployment }: Proxy, objects: readonly DesiredObject[]): ReadonlyMap<string, string> {
+function kindsWithInvalidPatch({ deployment }: Proxy, objects: readonly DesiredObject[]): ReadonlyMap<string, string> {
   return new Map(
     objects.flatMap(({ kind }) => {
       const cause = kind === "ConfigMap" ? (deployment.kind ?? "Deployment") : kind;
-      const refusal = patchRefusal(deployment.patches, cause);
+      const refusal = invalidPatchMessage(deployment.patches, cause);
       return refusal === undefined ? [] : [[kind, `the ${cause} is not written, because ${refusal}`]];
     }),
   );

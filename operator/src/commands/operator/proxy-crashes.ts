@@ -4,17 +4,17 @@ import type { ObjectEvent } from "../../cluster/kubernetes/index.ts";
 import { configurationOf, type GatewayKey } from "../../core/ir/index.ts";
 import { fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import type { Crash, EnvoyRuntime } from "../../serve/delivery/index.ts";
-import { crashOf } from "../../serve/envoy/index.ts";
+import { describeCrash } from "../../serve/envoy/index.ts";
 
 /**
  * The signals that end a container's first process when it calls `abort()`: SIGSEGV on x64, SIGTRAP on arm64. SIGABRT
  * cannot, because the kernel does not deliver it to process 1.
  */
-const failedAborts = ["SIGSEGV", "SIGTRAP"];
+const abortFallbackSignals = ["SIGSEGV", "SIGTRAP"];
 
 export type RuntimeOf = (gateway: GatewayKey, spec: unknown) => EnvoyRuntime | undefined;
 
-export function crashesIn(
+export function findEnvoyCrashes(
   events: readonly ObjectEvent[],
   gateways: () => Iterable<GatewayKey>,
   runtimeIn: RuntimeOf,
@@ -26,21 +26,21 @@ export function crashesIn(
     const { exitCode, startedAt, finishedAt } = fieldsOf(
       fieldOf(state, "terminated") ?? fieldOf(lastState, "terminated"),
     );
-    const signal = crashOf(Number(exitCode));
+    const signal = describeCrash(Number(exitCode));
     if (signal === undefined) return [];
     const isFirstProcess = fieldOf(event.object["spec"], "shareProcessNamespace") !== true;
-    const mayBeAbort = isFirstProcess && failedAborts.includes(signal);
-    const how = mayBeAbort ? `${signal} or SIGABRT` : signal;
+    const mayBeAbort = isFirstProcess && abortFallbackSignals.includes(signal);
+    const signalName = mayBeAbort ? `${signal} or SIGABRT` : signal;
     const { namespace, name, labels } = fieldsOf(event.object.metadata);
     const label = fieldOf(labels, "gateway.networking.k8s.io/gateway-name");
     const gateway = [...gateways()].find((key) => {
-      const [where, own = ""] = key.split("/");
-      return where === namespace && toLabelValue(own) === label;
+      const [gatewayNamespace, gatewayName = ""] = key.split("/");
+      return gatewayNamespace === namespace && toLabelValue(gatewayName) === label;
     });
     if (gateway === undefined) return [];
     // The time is rounded up, because Kubernetes drops the fraction of a second.
     const atMs = Date.parse(textOf(finishedAt)) + 999;
-    const message = `${how}; see kubectl logs --previous -n ${textOf(namespace)} ${textOf(name)}, which may show the credentials of a request`;
+    const message = `${signalName}; see kubectl logs --previous -n ${textOf(namespace)} ${textOf(name)}, which may show the credentials of a request`;
     const pod = {
       envoy: `${textOf(namespace)}/${textOf(name)}`,
       startedMs: Date.parse(textOf(startedAt)) || 0,
@@ -51,7 +51,7 @@ export function crashesIn(
 }
 
 /** The variables that the operator adds to the class's environment. */
-const ownVariables: ReadonlySet<unknown> = new Set(["POD_NAME", "POD_NAMESPACE", "GATEWRIGHT_MEMORY_LIMIT"]);
+const operatorEnvNames: ReadonlySet<unknown> = new Set(["POD_NAME", "POD_NAMESPACE", "GATEWRIGHT_MEMORY_LIMIT"]);
 
 /**
  * Reads Envoy's image and environment from the pod itself, which may be older than its Gateway's parameters. Undefined
@@ -62,7 +62,7 @@ export function runtimeOf(spec: unknown): EnvoyRuntime | undefined {
   const { image, command, env, envFrom } = containers.find(({ name }) => name === "envoy") ?? {};
   const variables = listOf(env)
     .map(fieldsOf)
-    .filter(({ name }) => !ownVariables.has(name));
+    .filter(({ name }) => !operatorEnvNames.has(name));
   if (command !== undefined || envFrom !== undefined || variables.some(({ valueFrom }) => valueFrom !== undefined))
     return undefined;
   return {

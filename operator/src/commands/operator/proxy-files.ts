@@ -1,5 +1,5 @@
 import { nodeClusterOf } from "../../cluster/identity/index.ts";
-import { agentSocket, bootstrapNeeds, containerMemory, proxyFolders } from "../../cluster/infra/index.ts";
+import { agentSocket, bootstrapRequirementsOf, containerMemory, proxyFolders } from "../../cluster/infra/index.ts";
 import type { Proxy } from "../../core/ir/index.ts";
 import { adsIdentityFiles, buildBootstrap, keyModuleFiles } from "../../xds/index.ts";
 
@@ -19,7 +19,7 @@ export function proxyFiles(
   { name, host = name, port, prefersIPv6 = false }: AdsLocation,
   hasAgent = false,
 ): Readonly<Record<string, string>> {
-  const { nodeCluster, admin, management, maxHeapBytes } = bootstrapNeeds(proxy);
+  const { nodeCluster, admin, management, maxHeapBytes } = bootstrapRequirementsOf(proxy);
   const identity = { ...proxyFolders, serverName: name };
   const files = {
     "bootstrap.json": buildBootstrap({

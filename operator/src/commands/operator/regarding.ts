@@ -1,4 +1,4 @@
-import type { Regarding } from "../../cluster/writer/index.ts";
+import type { EventRegarding } from "../../cluster/writer/index.ts";
 
 type StoredObjectMeta = {
   readonly apiVersion: string;
@@ -7,7 +7,7 @@ type StoredObjectMeta = {
 };
 
 /** Builds the `regarding` reference of a Kubernetes event from the object that the event is about. */
-export function eventSubjectOf(key: string, { apiVersion, kind, metadata }: StoredObjectMeta): Regarding {
+export function eventSubjectOf(key: string, { apiVersion, kind, metadata }: StoredObjectMeta): EventRegarding {
   const { uid = "", resourceVersion = "" } = metadata;
   return { apiVersion, kind, key, uid, resourceVersion };
 }

@@ -19,10 +19,10 @@ const maxRejections = 200;
  * The maximum length of an entry's text. It exceeds any name or message that a replica writes, but is below the size at
  * which the operator's watch drops the values of ConfigMaps.
  */
-const maxLength = 2_048;
+const maxEntryLength = 2_048;
 
 /** The name of a replica's ConfigMap. Not every hostname is a valid object name. */
-export const rejectionsName = (instance: string): string =>
+export const rejectionsConfigMapName = (instance: string): string =>
   `${rejectionsPrefix}${instance.toLowerCase().replaceAll(/[^a-z0-9-]/g, "-")}`.slice(0, 253).replace(/-+$/, "");
 
 export type RejectionDocument = {
@@ -36,7 +36,7 @@ export type RejectionDocument = {
 export function encodeRejections(refusals: readonly SharedEntry[]): RejectionDocument {
   const texts = refusals
     .map(({ of, key, content, message }) => JSON.stringify({ of, key, content, message }))
-    .filter((text) => text.length <= maxLength)
+    .filter((text) => text.length <= maxEntryLength)
     .toSorted()
     .slice(0, maxRejections);
   return {
@@ -56,14 +56,14 @@ export function decodeRejections({ data = {} }: Pick<ConfigMap, "data">): Decode
     return { kind: "unreadable", message: `it has ${texts.length} rejected resources, more than ${maxRejections}` };
   const refusals: SharedEntry[] = [];
   for (const [at, text] of texts) {
-    const refusal = text.length <= maxLength ? parse(text) : undefined;
+    const refusal = text.length <= maxEntryLength ? parseEntry(text) : undefined;
     if (refusal === undefined) return { kind: "unreadable", message: `data.${at} is not a rejected resource` };
     refusals.push(refusal);
   }
   return { kind: "refusals", refusals };
 }
 
-function parse(text: string): SharedEntry | undefined {
+function parseEntry(text: string): SharedEntry | undefined {
   const value = parseJson(text);
   return isSharedEntry(value) ? value : undefined;
 }

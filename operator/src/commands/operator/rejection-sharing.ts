@@ -14,8 +14,8 @@ import { type Change, objectKey } from "../../core/store/index.ts";
 import {
   decodeRejections,
   encodeRejections,
+  rejectionsConfigMapName,
   rejectionsLabel,
-  rejectionsName,
   rejectionsPrefix,
   renewedAnnotation,
   type SharedEntry,
@@ -59,7 +59,7 @@ export type RejectionSharing = {
 };
 
 /** Batches writes: a Gateway's Envoys reject the same resource in quick succession. */
-const gatherMs = 250;
+const writeBatchMs = 250;
 const retryMs = 5_000;
 const renewMs = 5 * 60_000;
 /** A ConfigMap that we have not seen renewed for this long belongs to a dead replica. */
@@ -69,13 +69,13 @@ type OtherReplica = { readonly object: ConfigMap; readonly cancel: () => void };
 
 export function createRejectionSharing(options: RejectionSharingOptions): RejectionSharing {
   const { api, namespace, reconciler, clock, logger } = options;
-  const name = rejectionsName(options.instance);
+  const name = rejectionsConfigMapName(options.instance);
   const collection = resourcePath({ group: "", version: "v1", plural: "configmaps", namespace });
-  const others = new Map<string, OtherReplica>();
+  const otherReplicas = new Map<string, OtherReplica>();
   /** The last known data of our ConfigMap; undefined if it does not exist. */
   let stored: Readonly<Record<string, string>> | undefined;
   /** Set while the entries of an earlier process with this name wait until all objects are known. */
-  let hasInherited = false;
+  let isInheritancePending = false;
   /** Whether this process has written its ConfigMap. From then on, the watch may be behind our own state. */
   let hasWritten = false;
   let isClosed = false;
@@ -83,21 +83,21 @@ export function createRejectionSharing(options: RejectionSharingOptions): Reject
   let cancelRenewal: (() => void) | undefined;
   let writing: Promise<void> = Promise.resolve();
 
-  function wanted(): Readonly<Record<string, string>> | undefined {
+  function desiredData(): Readonly<Record<string, string>> | undefined {
     const refusals = isClosed ? [] : reconciler.refusals();
     return refusals.length === 0 ? undefined : encodeRejections(refusals).data;
   }
 
   function update(): void {
-    if (hasInherited) {
-      hasInherited = false;
+    if (isInheritancePending) {
+      isInheritancePending = false;
       return reconciler.inherit(name);
     }
-    if (isClosed || cancelWrite !== undefined || deepEqual(wanted(), stored)) return;
-    writeIn(gatherMs);
+    if (isClosed || cancelWrite !== undefined || deepEqual(desiredData(), stored)) return;
+    scheduleWrite(writeBatchMs);
   }
 
-  function writeIn(delayMs: number): void {
+  function scheduleWrite(delayMs: number): void {
     cancelWrite?.();
     cancelWrite = clock.after(delayMs, () => {
       writing = writing.then(() => write(false));
@@ -107,7 +107,7 @@ export function createRejectionSharing(options: RejectionSharingOptions): Reject
   /** Writes the desired state. Calls are serialized. */
   async function write(isRenewal: boolean): Promise<void> {
     cancelWrite = undefined;
-    const data = wanted();
+    const data = desiredData();
     if (!isRenewal && deepEqual(data, stored)) return;
     try {
       const response = data === undefined ? await remove(name) : await put(data);
@@ -116,19 +116,19 @@ export function createRejectionSharing(options: RejectionSharingOptions): Reject
       stored = data;
       hasWritten = true;
       renewLater();
-      if (data !== undefined) logLimit();
+      if (data !== undefined) warnIfTruncated();
     } catch (error) {
       logger.warn(
         { configMap: objectKey(namespace, name), err: error },
         "rejected resources cannot be shared with other replicas",
       );
-      if (!isClosed) writeIn(retryMs);
+      if (!isClosed) scheduleWrite(retryMs);
       return;
     }
     update();
   }
 
-  function logLimit(): void {
+  function warnIfTruncated(): void {
     const { leftOut } = encodeRejections(reconciler.refusals());
     if (leftOut > 0) logger.warn({ leftOut }, "too many rejected resources to share all with other replicas");
   }
@@ -148,8 +148,8 @@ export function createRejectionSharing(options: RejectionSharingOptions): Reject
       ...(request.method !== "DELETE" && { query: { fieldManager: "gatewright" } }),
     });
 
-  const remove = (which: string): Promise<ApiResponse> =>
-    send({ method: "DELETE", path: `${collection}/${encodeURIComponent(which)}` });
+  const remove = (configMapName: string): Promise<ApiResponse> =>
+    send({ method: "DELETE", path: `${collection}/${encodeURIComponent(configMapName)}` });
 
   async function put(data: Readonly<Record<string, string>>): Promise<ApiResponse> {
     const labels = { "app.kubernetes.io/managed-by": "gatewright", [rejectionsLabel]: "true" };
@@ -198,65 +198,66 @@ export function createRejectionSharing(options: RejectionSharingOptions): Reject
     // We have not written yet, so a ConfigMap with our name was left by an earlier process.
     stored = object && (object.data ?? {});
     const decoded = object && isOfThisRelease(object) ? decodeRejections(object) : undefined;
-    const left = decoded?.kind === "refusals" ? decoded.refusals.filter(({ of }) => of === "object") : undefined;
-    hasInherited = left !== undefined;
-    reconciler.adopt(name, left);
+    const inheritedEntries =
+      decoded?.kind === "refusals" ? decoded.refusals.filter(({ of }) => of === "object") : undefined;
+    isInheritancePending = inheritedEntries !== undefined;
+    reconciler.adopt(name, inheritedEntries);
   }
 
   const isOfThisRelease = ({ metadata }: ConfigMap) => metadata.annotations?.[versionAnnotation] === options.version;
 
-  function leave(which: string, object: ConfigMap): void {
-    if (isOfThisRelease(object)) reconciler.inherit(which);
-    else reconciler.adopt(which, undefined);
+  function handleReplicaExit(configMapName: string, object: ConfigMap): void {
+    if (isOfThisRelease(object)) reconciler.inherit(configMapName);
+    else reconciler.adopt(configMapName, undefined);
   }
 
-  function observeOther(which: string, object: ConfigMap | undefined): void {
-    const before = others.get(which);
+  function observeOther(configMapName: string, object: ConfigMap | undefined): void {
+    const before = otherReplicas.get(configMapName);
     if (before !== undefined && object !== undefined && deepEqual(before.object, object)) return;
     before?.cancel();
-    others.delete(which);
+    otherReplicas.delete(configMapName);
     if (object === undefined) {
-      if (before !== undefined) leave(which, before.object);
+      if (before !== undefined) handleReplicaExit(configMapName, before.object);
       return;
     }
     const decoded = decodeRejections(object);
     if (decoded.kind === "unreadable")
       logger.warn(
-        { configMap: objectKey(namespace, which) },
+        { configMap: objectKey(namespace, configMapName) },
         `ignoring the rejected resources of another replica: ${decoded.message}`,
       );
-    reconciler.adopt(which, decoded.kind === "refusals" ? decoded.refusals : undefined);
-    others.set(which, { object, cancel: expire(which, object) });
+    reconciler.adopt(configMapName, decoded.kind === "refusals" ? decoded.refusals : undefined);
+    otherReplicas.set(configMapName, { object, cancel: startExpiryTimer(configMapName, object) });
   }
 
-  function expire(which: string, object: ConfigMap): () => void {
+  function startExpiryTimer(configMapName: string, object: ConfigMap): () => void {
     let cancel = clock.after(expiryMs, function gone() {
-      leave(which, object);
+      handleReplicaExit(configMapName, object);
       cancel = clock.after(expiryMs, gone);
       if (!options.isLeader()) return;
       logger.info(
-        { configMap: objectKey(namespace, which) },
+        { configMap: objectKey(namespace, configMapName) },
         "deleting the ConfigMap of a replica that no longer exists",
       );
-      remove(which).catch((error: unknown) =>
+      remove(configMapName).catch((error: unknown) =>
         logger.warn({ err: error }, "the ConfigMap of a former replica cannot be deleted"),
       );
     });
     return () => cancel();
   }
 
-  const ownNamespace = objectKey(namespace, rejectionsPrefix);
+  const keyPrefix = objectKey(namespace, rejectionsPrefix);
 
   return {
     observe: (changes) => {
       for (const { kind, key, object } of changes) {
-        if (kind !== "ConfigMap" || isClosed || !key.startsWith(ownNamespace)) continue;
-        const which = key.slice(namespace.length + 1);
+        if (kind !== "ConfigMap" || isClosed || !key.startsWith(keyPrefix)) continue;
+        const configMapName = key.slice(namespace.length + 1);
         const { labels = {}, annotations = {} } = object?.metadata ?? {};
         const isOfController = (annotations[controllerAnnotation] ?? options.controllerName) === options.controllerName;
-        const marked = labels[rejectionsLabel] === "true" && isOfController ? object : undefined;
-        if (which === name) observeOwn(object);
-        else observeOther(which, marked);
+        const sharedConfigMap = labels[rejectionsLabel] === "true" && isOfController ? object : undefined;
+        if (configMapName === name) observeOwn(object);
+        else observeOther(configMapName, sharedConfigMap);
       }
     },
     update,
@@ -264,8 +265,8 @@ export function createRejectionSharing(options: RejectionSharingOptions): Reject
       isClosed = true;
       cancelWrite?.();
       cancelRenewal?.();
-      for (const { cancel } of others.values()) cancel();
-      others.clear();
+      for (const { cancel } of otherReplicas.values()) cancel();
+      otherReplicas.clear();
       await writing;
       await write(false);
     },

@@ -22,9 +22,9 @@ export async function runOperator(options: OperatorOptions): Promise<OperatorEnd
   const metrics = createMetrics();
   const open: HttpEndpoints[] = [];
   try {
-    open.push(await listenOn("--health-port", () => serveHealth(options.healthPort, checksOf(progress))));
+    open.push(await listenOn("--health-port", () => serveHealth(options.healthPort, readinessChecksOf(progress))));
     open.push(await listenOn("--metrics-port", () => serveMetrics(options.metricsPort, metrics)));
-    await serveUntilAsked(withImagesInRegistry(options), { progress, metrics }, ending.signal);
+    await serveUntilShutdown(withImagesInRegistry(options), { progress, metrics }, ending.signal);
     return { kind: "ended" };
   } catch (error) {
     if (ending.signal.aborted) return { kind: "ended" };
@@ -49,7 +49,7 @@ function withImagesInRegistry(options: OperatorOptions): OperatorOptions {
 /** The state that the health endpoint reports. */
 type StartProgress = { doing: string; operator?: RunningOperator };
 
-async function serveUntilAsked(
+async function serveUntilShutdown(
   options: OperatorOptions,
   { progress, metrics }: { readonly progress: StartProgress; readonly metrics: Metrics },
   signal: AbortSignal,
@@ -65,9 +65,9 @@ async function serveUntilAsked(
   }
 }
 
-const checksOf = (progress: StartProgress): readonly ReadinessCheck[] => [
+const readinessChecksOf = (progress: StartProgress): readonly ReadinessCheck[] => [
   { name: "start", problem: () => (progress.operator === undefined ? progress.doing : undefined) },
-  { name: "objects", problem: () => unreadKinds(progress.operator) },
+  { name: "objects", problem: () => describeUnreadKinds(progress.operator) },
   { name: "view", problem: () => progress.operator?.handsOver() },
   {
     name: "xds",
@@ -75,7 +75,7 @@ const checksOf = (progress: StartProgress): readonly ReadinessCheck[] => [
   },
 ];
 
-function unreadKinds(operator: RunningOperator | undefined): string | undefined {
+function describeUnreadKinds(operator: RunningOperator | undefined): string | undefined {
   if (operator === undefined || operator.source.isSynced()) return undefined;
   const waiting = [...operator.source.state()].flatMap(([kind, { isListed, trouble }]) =>
     isListed ? [] : [trouble?.kind === "forbidden" ? `${kind} (${trouble.message})` : kind],

@@ -35,36 +35,36 @@ const retryMs = 5_000;
 
 /** All replicas read; the leader writes, one change at a time. Certificates go into Secrets, in Base64. */
 export function createSavedData(
-  what: "guards" | "certificates" | "keys" | "modules" | "settings" | "specs" | "losses",
+  topic: "guards" | "certificates" | "keys" | "modules" | "settings" | "specs" | "losses",
   options: SavedDataOptions,
   onWritten?: () => void,
 ): SavedData {
   const { api, namespace, controllerName, isLeader, logger, clock } = options;
-  const prefix = `gatewright-${what}-${hash("sha256", controllerName).slice(0, 8)}${what === "keys" ? "-" : ""}`;
-  const [savedKind, plural] = what === "certificates" ? ["Secret", "secrets"] : ["ConfigMap", "configmaps"];
+  const prefix = `gatewright-${topic}-${hash("sha256", controllerName).slice(0, 8)}${topic === "keys" ? "-" : ""}`;
+  const [savedKind, plural] = topic === "certificates" ? ["Secret", "secrets"] : ["ConfigMap", "configmaps"];
   const keyPrefix = objectKey(namespace, prefix);
   const stored = new Map<string, ConfigMapData>();
-  const due = new Map<string, ConfigMapData | undefined>();
+  const pendingWrites = new Map<string, ConfigMapData | undefined>();
   let isWriting = false;
   let isClosed = false;
 
-  function note(id: string, data: ConfigMapData | undefined): void {
+  function recordStored(id: string, data: ConfigMapData | undefined): void {
     if (data === undefined) stored.delete(id);
     else stored.set(id, data);
   }
 
   function flush(): void {
     if (isWriting || isClosed || !isLeader()) return;
-    for (const [id, data] of due) {
-      due.delete(id);
+    for (const [id, data] of pendingWrites) {
+      pendingWrites.delete(id);
       if (!deepEqual(data, stored.get(id))) return void write(id, data);
     }
   }
 
   async function write(id: string, data: ConfigMapData | undefined): Promise<void> {
     isWriting = true;
-    if (!(await attempt(id, data))) {
-      if (!due.has(id)) due.set(id, data);
+    if (!(await tryWrite(id, data))) {
+      if (!pendingWrites.has(id)) pendingWrites.set(id, data);
       await new Promise<void>((resolve) => clock.after(retryMs, resolve));
     }
     isWriting = false;
@@ -72,15 +72,15 @@ export function createSavedData(
     flush();
   }
 
-  async function attempt(id: string, data: ConfigMapData | undefined): Promise<boolean> {
+  async function tryWrite(id: string, data: ConfigMapData | undefined): Promise<boolean> {
     try {
       await send(prefix + id, data);
-      note(id, data);
+      recordStored(id, data);
       return true;
     } catch (error) {
       logger.warn(
         { [savedKind === "Secret" ? "secret" : "configMap"]: keyPrefix + id, err: error },
-        `${what} cannot be saved`,
+        `${topic} cannot be saved`,
       );
       return false;
     }
@@ -106,15 +106,15 @@ export function createSavedData(
 
   return {
     stored,
-    due,
+    due: pendingWrites,
     keyOf: (id) => keyPrefix + id,
     flush,
-    offer: attempt,
+    offer: tryWrite,
     observe: (changes) =>
       changes.flatMap(({ kind, key, object }) => {
         if ((kind !== "ConfigMap" && kind !== "Secret") || kind !== savedKind || !key.startsWith(keyPrefix)) return [];
         const id = key.slice(keyPrefix.length);
-        note(id, object && (object.data ?? {}));
+        recordStored(id, object && (object.data ?? {}));
         return [id];
       }),
     close: () => void (isClosed = true),

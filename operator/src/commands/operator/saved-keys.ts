@@ -20,18 +20,18 @@ export function createSavedKeys(options: SavedKeysOptions): SavedKeys {
   const { isWanted, isLeader, clock } = options;
   const { stored, due, flush, observe, close } = createSavedData("keys", options);
   /** The newest keys that this replica has fetched or read. */
-  const newest = new Map<string, string>();
-  let unwanted = new Set<string>();
+  const newestKeys = new Map<string, string>();
+  let unusedAtLastSweep = new Set<string>();
   let cancelSweep = clock.after(sweepMs, sweep);
 
   function sweep(): void {
-    const now = new Set([...stored.keys(), ...newest.keys()].filter((id) => !isWanted(id)));
-    for (const id of now.intersection(unwanted)) {
-      newest.delete(id);
+    const unusedNow = new Set([...stored.keys(), ...newestKeys.keys()].filter((id) => !isWanted(id)));
+    for (const id of unusedNow.intersection(unusedAtLastSweep)) {
+      newestKeys.delete(id);
       if (isLeader()) due.set(id, undefined);
       else due.delete(id);
     }
-    unwanted = now;
+    unusedAtLastSweep = unusedNow;
     cancelSweep = clock.after(sweepMs, sweep);
     flush();
   }
@@ -41,15 +41,15 @@ export function createSavedKeys(options: SavedKeysOptions): SavedKeys {
     return data && joinText(data);
   }
 
-  function compare(id: string): void {
-    const [text = "", known] = [read(id), newest.get(id)];
+  function reconcileSavedKeys(id: string): void {
+    const [text = "", known] = [read(id), newestKeys.get(id)];
     if (text === "") {
       if (known !== undefined && isWanted(id)) due.set(id, splitText(known));
     } else if (!isLeader() || known === undefined) {
       // Take the keys that the leader has saved, and drop our pending write: if this replica became the leader, it
       // would overwrite them with older keys.
       due.delete(id);
-      newest.set(id, text);
+      newestKeys.set(id, text);
     }
   }
 
@@ -57,13 +57,13 @@ export function createSavedKeys(options: SavedKeysOptions): SavedKeys {
     read,
     write: (id, text) => {
       due.set(id, splitText(text));
-      newest.set(id, text);
-      unwanted.delete(id);
+      newestKeys.set(id, text);
+      unusedAtLastSweep.delete(id);
       flush();
     },
     update: flush,
     observe: (changes) => {
-      for (const id of observe(changes)) compare(id);
+      for (const id of observe(changes)) reconcileSavedKeys(id);
       flush();
     },
     close: () => {

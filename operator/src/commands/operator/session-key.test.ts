@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { ApiServer } from "../../cluster/kubernetes/index.ts";
 import { createFakeApiServer } from "../../cluster/kubernetes/testing/index.ts";
-import { findSessionKey } from "./session-key.ts";
+import { ensureSessionKey } from "./session-key.ts";
 
 const storing = (stored?: unknown): ApiServer => ({
   ...createFakeApiServer(),
@@ -11,11 +11,11 @@ const storing = (stored?: unknown): ApiServer => ({
   },
 });
 
-describe("findSessionKey()", () => {
+describe("ensureSessionKey()", () => {
   it("gives one key to replicas that start together or later, and another to another cluster", async () => {
     const api = storing();
-    const keys = await Promise.all([findSessionKey(api, "system"), findSessionKey(api, "system")]);
-    const all = [...keys, await findSessionKey(api, "system"), await findSessionKey(storing(), "system")];
+    const keys = await Promise.all([ensureSessionKey(api, "system"), ensureSessionKey(api, "system")]);
+    const all = [...keys, await ensureSessionKey(api, "system"), await ensureSessionKey(storing(), "system")];
     assert.deepEqual(
       all.map((key) => key.value.equals(keys[0].value)),
       [true, true, true, false],
@@ -23,5 +23,5 @@ describe("findSessionKey()", () => {
   });
 
   it("rejects a short key", () =>
-    assert.rejects(findSessionKey(storing({ data: { key: btoa("short") } }), "system"), /at least 32 bytes/));
+    assert.rejects(ensureSessionKey(storing({ data: { key: btoa("short") } }), "system"), /at least 32 bytes/));
 });

@@ -15,7 +15,7 @@ export const sessionKeySecret: GeneratedSecret = {
 };
 
 /** Reads or creates the key. */
-export const findSessionKey = (api: ApiServer, namespace: string): Promise<SecretValue> =>
+export const ensureSessionKey = (api: ApiServer, namespace: string): Promise<SecretValue> =>
   readOrCreateSecret(api, namespace, sessionKeySecret).catch((error: unknown) => {
     throw new StartError(messageOf(error));
   });

@@ -21,7 +21,7 @@ import { createClassParts } from "./parts/classes.ts";
 import { createHealthPart } from "./parts/health.ts";
 import { createInputParts } from "./parts/input.ts";
 import { createSecretKeepers } from "./parts/keepers.ts";
-import { createPipeline, type LateParts } from "./parts/pipeline.ts";
+import { createPipeline, type LateBoundParts } from "./parts/pipeline.ts";
 import { createReplica } from "./parts/replica.ts";
 import { startServing } from "./parts/serving.ts";
 import { createSharedState } from "./parts/shared-state.ts";
@@ -51,7 +51,7 @@ export async function startOperator(
   const prerequisites = await loadPrerequisites(options, onStep, signal);
   if (prerequisites === undefined) return undefined;
   let isServing = false;
-  const later: LateParts = {
+  const lateBound: LateBoundParts = {
     isServing: () => isServing,
     isLeader: () => replica.election.isLeader(),
     runtimeOf: (gateway, spec) => workloads.proxies.runtimeOf(gateway, spec),
@@ -61,13 +61,13 @@ export async function startOperator(
     isViewUntroubled: () => input.source.freshness.isUntroubled(),
     meshEnvoys: () => workloads.nodes?.envoys() ?? [],
   };
-  const pipeline = await createPipeline(options, prerequisites, later);
+  const pipeline = await createPipeline(options, prerequisites, lateBound);
   const dashboard = await prepareDashboard(options, prerequisites, pipeline, () => health.behind());
   const replica = createReplica(options, prerequisites, pipeline);
-  const health = createHealthPart(options, replica, later);
-  const writers = createWriters(options, replica, health, later);
+  const health = createHealthPart(options, replica, lateBound);
+  const writers = createWriters(options, replica, health, lateBound);
   const workloads = createWorkloads(options, replica, writers);
-  const sharedState = createSharedState(options, replica, later);
+  const sharedState = createSharedState(options, replica, lateBound);
   const keepers = createSecretKeepers(options, replica, writers, workloads);
   const classes = createClassParts(options, replica, writers);
   const admission = createWebhook(options, replica, writers, metrics);
@@ -98,7 +98,7 @@ export async function startOperator(
 
   return {
     source: input.source,
-    isServing: later.isServing,
+    isServing: lateBound.isServing,
     handsOver: input.handOver.reason,
     failed: serving.started.then(() => new Promise<never>(() => undefined)),
     close: async () => {

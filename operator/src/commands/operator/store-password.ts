@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import type { KeptSecret } from "./generated-secret.ts";
+import type { WatchedSecret } from "./generated-secret.ts";
 
 const name = "gatewright-ratelimit-store";
 
@@ -7,7 +7,7 @@ const name = "gatewright-ratelimit-store";
  * The password of the Valkey that the chart installs. It is generated as hex, because the rate limit service would read
  * a password with a colon as `user:password`.
  */
-export const storePassword: KeptSecret = {
+export const valkeyPasswordSecret: WatchedSecret = {
   name,
   entry: "password",
   minBytes: 16,

@@ -1,29 +1,29 @@
 /**
- * Runs up to `width` jobs at a time. The owners of waiting jobs take turns, and each owner's jobs run in the order in
- * which they were queued.
+ * Runs up to `maxConcurrent` jobs at a time. The owners of waiting jobs take turns, and each owner's jobs run in the
+ * order in which they were queued.
  */
-export function createTrialQueue(width: number) {
+export function createFairJobQueue(maxConcurrent: number) {
   /** The waiting jobs of each owner, in the order of the owners' turns. No set is empty. */
   const waiting = new Map<string, Set<() => void>>();
   let running = 0;
 
-  function turn(owner: string, signal: AbortSignal): Promise<void> {
+  function waitForTurn(owner: string, signal: AbortSignal): Promise<void> {
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const own = waiting.get(owner) ?? new Set();
-    const leave = (): void => {
-      own.delete(start);
-      if (own.size === 0) waiting.delete(owner);
+    const ownerJobs = waiting.get(owner) ?? new Set();
+    const cancel = (): void => {
+      ownerJobs.delete(start);
+      if (ownerJobs.size === 0) waiting.delete(owner);
       reject(signal.reason);
     };
     const start = (): void => {
-      own.delete(start);
+      ownerJobs.delete(start);
       waiting.delete(owner);
-      if (own.size > 0) waiting.set(owner, own);
-      signal.removeEventListener("abort", leave);
+      if (ownerJobs.size > 0) waiting.set(owner, ownerJobs);
+      signal.removeEventListener("abort", cancel);
       resolve();
     };
-    waiting.set(owner, own.add(start));
-    signal.addEventListener("abort", leave);
+    waiting.set(owner, ownerJobs.add(start));
+    signal.addEventListener("abort", cancel);
     return promise;
   }
 
@@ -33,10 +33,10 @@ export function createTrialQueue(width: number) {
    */
   return async <T>(owner: string, job: () => Promise<T>, signal: AbortSignal, onQueued: () => void): Promise<T> => {
     signal.throwIfAborted();
-    if (running < width) running++;
+    if (running < maxConcurrent) running++;
     else {
       onQueued();
-      await turn(owner, signal);
+      await waitForTurn(owner, signal);
     }
     try {
       return await job();

@@ -1,7 +1,7 @@
 // Runs the operator's validating admission webhook, and keeps its ValidatingWebhookConfiguration registered.
 import {
   createAdmissionServer,
-  createChainFilters,
+  createChainFilterTracker,
   createExtensionRoots,
   createRegistration,
   createReviewer,
@@ -16,7 +16,7 @@ import type { Change } from "../../core/store/index.ts";
 import type { Metrics } from "../../core/telemetry/index.ts";
 import type { EventRecorder } from "../../cluster/writer/kubernetes/index.ts";
 import { type OperatorOptions, StartError } from "./options.ts";
-import { allowedAnywhere } from "../../gatewayapi/index.ts";
+import { filtersAllowedAnywhere } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 
 export type WebhookOptions = {
@@ -48,8 +48,8 @@ const buckets = [0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 
 export function createWebhookServer(options: WebhookOptions): Webhook {
   const { api, namespace, namespaces, identity, others, events, metrics, logger, webhookPort } = options;
   const common = { logger, clock: systemClock, now: Date.now };
-  const presented = createTrustedCredentials({ ...common, issued: identity.credentials });
-  const chainFilters = createChainFilters();
+  const servingCredentials = createTrustedCredentials({ ...common, issued: identity.credentials });
+  const chainFilters = createChainFilterTracker();
   const extensionRoots = createExtensionRoots();
   let allowedFilters: readonly string[] | undefined;
   const reviewer = createReviewer({
@@ -65,8 +65,8 @@ export function createWebhookServer(options: WebhookOptions): Webhook {
   const server = createAdmissionServer({
     ...common,
     reviewer,
-    credentials: presented.credentials,
-    onReviewed: countReviews(metrics),
+    credentials: servingCredentials.credentials,
+    onReviewed: createReviewCounter(metrics),
   });
   const registration = createRegistration({
     ...common,
@@ -77,7 +77,7 @@ export function createWebhookServer(options: WebhookOptions): Webhook {
     isLeader: options.election.isLeader,
     isFirst: () => others?.isFirst() ?? true,
     watched: namespaces.list,
-    onBelieved: presented.believe,
+    onBelieved: servingCredentials.believe,
     onRestored: ({ metadata: { name, uid, resourceVersion } }) =>
       events.tell(
         {
@@ -102,10 +102,10 @@ export function createWebhookServer(options: WebhookOptions): Webhook {
     read: () => [{ value: registration.isRegistered() ? 1 : 0 }],
   });
   const { translation, onRound } = options.reconciler;
-  const stops = [
+  const unsubscribers = [
     identity.onChange(registration.update),
     // A review may arrive while the reconciler runs and its tables must not be read, so the list is copied.
-    onRound(() => void (allowedFilters = allowedAnywhere(translation.classes, translation.mesh))),
+    onRound(() => void (allowedFilters = filtersAllowedAnywhere(translation.classes, translation.mesh))),
   ];
   others?.onChange(registration.update);
   namespaces.onChange(registration.update);
@@ -127,16 +127,16 @@ export function createWebhookServer(options: WebhookOptions): Webhook {
       }
     },
     close: async () => {
-      for (const stop of stops) stop();
+      for (const stop of unsubscribers) stop();
       registration.close();
       await server.close(graceMs);
-      presented.close();
+      servingCredentials.close();
       await reviewer.close();
     },
   };
 }
 
-function countReviews(metrics: Metrics) {
+function createReviewCounter(metrics: Metrics) {
   const counts = new Map<string, { readonly kind: string; readonly outcome: ReviewOutcome; value: number }>();
   metrics.define({
     name: "gatewright_admission_reviews_total",

@@ -31,7 +31,7 @@ export function createStatusBoard(context: RowContext): StatusBoard {
   const rows = new Map<string, Row>();
   const gatewayStatuses = new Map<string, DesiredStatus>();
 
-  function put(key: string, status: DesiredStatus | undefined): RowChange | undefined {
+  function updateRow(key: string, status: DesiredStatus | undefined): RowChange | undefined {
     const before = rows.get(key);
     const after = status === undefined ? undefined : statusToRow(status, context);
     if (after === undefined) rows.delete(key);
@@ -44,21 +44,23 @@ export function createStatusBoard(context: RowContext): StatusBoard {
     for (const [key, status] of statuses) {
       if (status?.kind === "Gateway" || status?.kind === "ListenerSet") gatewayStatuses.set(key, status);
       else gatewayStatuses.delete(key);
-      const change = put(key, status);
+      const change = updateRow(key, status);
       if (change !== undefined) changes.push(change);
     }
     return changes;
   }
 
-  const all = <K extends Row["kind"]>(kind: K): Extract<Row, { kind: K }>[] =>
+  const rowsOfKind = <K extends Row["kind"]>(kind: K): Extract<Row, { kind: K }>[] =>
     [...rows.values()].filter((row): row is Extract<Row, { kind: K }> => row.kind === kind);
 
   return {
     update,
     refreshGateways: () => update([...gatewayStatuses]),
-    gateways: () => all("gateway").toSorted(byGateway),
+    gateways: () => rowsOfKind("gateway").toSorted(byGateway),
     routes: () =>
-      all("route").toSorted((left, right) => Number(isHealthy(left)) - Number(isHealthy(right)) || byName(left, right)),
+      rowsOfKind("route").toSorted(
+        (left, right) => Number(isHealthy(left)) - Number(isHealthy(right)) || byName(left, right),
+      ),
     problems: () => [...rows.values()].flatMap(({ problems }) => problems),
     troubled: () => [...rows].flatMap(([key, { problems }]) => (problems.length > 0 ? [key] : [])),
   };
@@ -68,8 +70,8 @@ const isHealthy = (route: RouteRow): boolean => route.isAttached && route.proble
 
 function byGateway(left: GatewayRow, right: GatewayRow): number {
   if (left.gateway !== right.gateway) return compareText(left.gateway, right.gateway);
-  const isSet = ({ gateway, name }: GatewayRow) => Number(name !== gateway);
-  return isSet(left) - isSet(right) || byName(left, right);
+  const isListenerSet = ({ gateway, name }: GatewayRow) => Number(name !== gateway);
+  return isListenerSet(left) - isListenerSet(right) || byName(left, right);
 }
 
 const byName = (left: { readonly name: string }, right: { readonly name: string }): number =>

@@ -27,23 +27,25 @@ export function createLogDisplay(logger: Logger): Display {
   let fileProblems: ProblemsByKey = new Map();
 
   function showProblems(before: ProblemsByKey, after: ProblemsByKey): void {
-    const added = onlyIn(after, before);
+    const added = subtractProblems(after, before);
     const reworded = new Set(added.map(topicOf));
-    const solved = onlyIn(before, after).filter((problem) => !reworded.has(topicOf(problem)));
-    limited(added.map(formatDisplayedProblem), "problem", (line) => logger.warn({}, line), seeCheckHint);
-    limited(solved.map(formatDisplayedProblem), "solved problem", (line) => logger.info({}, `solved: ${line}`));
+    const solved = subtractProblems(before, after).filter((problem) => !reworded.has(topicOf(problem)));
+    logUpToLimit(added.map(formatDisplayedProblem), "problem", (line) => logger.warn({}, line), seeCheckHint);
+    logUpToLimit(solved.map(formatDisplayedProblem), "solved problem", (line) => logger.info({}, `solved: ${line}`));
   }
 
-  function limited(lines: readonly string[], what: string, say: (line: string) => void, hint = ""): void {
-    for (const line of lines.slice(0, maxLines)) say(line);
-    if (lines.length > maxLines) say(`… and ${more(lines.length - maxLines, what)}${hint}`);
+  function logUpToLimit(lines: readonly string[], what: string, log: (line: string) => void, hint = ""): void {
+    for (const line of lines.slice(0, maxLines)) log(line);
+    if (lines.length > maxLines) log(`… and ${more(lines.length - maxLines, what)}${hint}`);
   }
 
   return {
     show: (changes) => {
       // Scripts wait for the line with a Gateway's address, so it is never left out.
       for (const line of linesOf(changes.filter(isOfGateway))) logger.info({}, line);
-      limited(linesOf(changes.filter((change) => !isOfGateway(change))), "change", (line) => logger.info({}, line));
+      logUpToLimit(linesOf(changes.filter((change) => !isOfGateway(change))), "change", (line) =>
+        logger.info({}, line),
+      );
       showProblems(problemsIn(changes, "before"), problemsIn(changes, "after"));
     },
     showFileProblems: (problems) => {
@@ -79,7 +81,7 @@ const byProblemKey = (problems: readonly DisplayedProblem[]): ProblemsByKey =>
 const problemsIn = (changes: readonly RowChange[], side: "before" | "after"): ProblemsByKey =>
   byProblemKey(changes.flatMap((change) => change[side]?.problems ?? []));
 
-const onlyIn = (problems: ProblemsByKey, others: ProblemsByKey): readonly DisplayedProblem[] =>
+const subtractProblems = (problems: ProblemsByKey, others: ProblemsByKey): readonly DisplayedProblem[] =>
   [...problems].flatMap(([identity, problem]) => (others.has(identity) ? [] : [problem]));
 
 const isGateway = (row: Row | undefined): boolean => row?.kind === "gateway" && row.name === row.gateway;

@@ -63,20 +63,20 @@ export function createEnvoyFleet(options: FleetOptions): EnvoyFleet {
   const envoys = new Map<GatewayKey, EnvoyProcess>();
   const states = new Map<GatewayKey, ProxyState>();
   /** Envoys of deleted Gateways that are still draining. */
-  const leaving = new Map<GatewayKey, Promise<void>>();
+  const drainingEnvoys = new Map<GatewayKey, Promise<void>>();
   let plans: ReadonlyMap<GatewayKey, AddressPlan> = new Map();
-  let planned: readonly GatewaySocketNeeds[] = [];
-  let busy = new Map<string, string>();
+  let plannedNeeds: readonly GatewaySocketNeeds[] = [];
+  let unbindableSockets = new Map<string, string>();
   let retry: NodeJS.Timeout | undefined;
-  let started = 0;
+  let launchCount = 0;
   let isClosed = false;
   // Only one plan at a time, since planning probes sockets asynchronously.
   let work = Promise.resolve();
 
   function refresh(): void {
     const wants = options.wants();
-    if (isClosed || deepEqual(wants, planned)) return;
-    planned = wants;
+    if (isClosed || deepEqual(wants, plannedNeeds)) return;
+    plannedNeeds = wants;
     replan();
   }
 
@@ -88,17 +88,18 @@ export function createEnvoyFleet(options: FleetOptions): EnvoyFleet {
 
   async function plan(): Promise<void> {
     if (isClosed) return;
-    const wants = planned;
+    const wants = plannedNeeds;
     const next = await assignAddresses(wants);
     if (isClosed) return;
     const before = plans;
     plans = next;
     for (const key of before.keys()) if (!next.has(key)) removeGateway(key);
-    for (const [key, spot] of next) if (!deepEqual(before.get(key), spot)) applyPlan(key, spot, before.get(key));
+    for (const [key, addressPlan] of next)
+      if (!deepEqual(before.get(key), addressPlan)) applyPlan(key, addressPlan, before.get(key));
     clearTimeout(retry);
-    if (busy.size > 0)
+    if (unbindableSockets.size > 0)
       retry = setTimeout(() => {
-        busy = new Map();
+        unbindableSockets = new Map();
         replan();
       }, retryMs).unref();
     onChange();
@@ -106,32 +107,32 @@ export function createEnvoyFleet(options: FleetOptions): EnvoyFleet {
 
   /** Plans, probes new sockets, and plans again without those that cannot be bound. */
   async function assignAddresses(wants: readonly GatewaySocketNeeds[]): Promise<ReadonlyMap<GatewayKey, AddressPlan>> {
-    const held = new Set([...plans.values()].flatMap(socketsOf));
+    const checkedSockets = new Set([...plans.values()].flatMap(socketsOf));
     for (;;) {
-      const next = planPlacements({ wants, previous: plans, host, bindAddress, busy });
+      const next = planPlacements({ wants, previous: plans, host, bindAddress, busy: unbindableSockets });
       let hasChanged = false;
       for (const [address, port] of [...next.values()].flatMap(addressesOf)) {
         const socket = socketKey(address, port);
-        if (held.has(socket)) continue;
+        if (checkedSockets.has(socket)) continue;
         const state = await probe(address, port);
         if (state === "free") {
-          held.add(socket);
+          checkedSockets.add(socket);
           continue;
         }
-        busy.set(socket, describePortState(state, address, port));
+        unbindableSockets.set(socket, describePortState(state, address, port));
         hasChanged = true;
       }
       if (!hasChanged) return next;
     }
   }
 
-  function applyPlan(key: GatewayKey, spot: AddressPlan, before: AddressPlan | undefined): void {
+  function applyPlan(key: GatewayKey, addressPlan: AddressPlan, before: AddressPlan | undefined): void {
     // Log each new problem, but only at debug level, because the Gateway's status shows it too.
-    for (const problem of addressProblems(spot)) {
+    for (const problem of addressProblems(addressPlan)) {
       if (before === undefined || !addressProblems(before).includes(problem)) logger.debug({ gateway: key }, problem);
     }
-    place(key, toPlacement(spot, host));
-    if (spot.kind === "unplaced") stopEnvoy(key, "Gateway has no address");
+    place(key, toPlacement(addressPlan, host));
+    if (addressPlan.kind === "unplaced") stopEnvoy(key, "Gateway has no address");
     else if (!envoys.has(key)) start(key);
   }
 
@@ -141,7 +142,7 @@ export function createEnvoyFleet(options: FleetOptions): EnvoyFleet {
       if (isClosed || plans.get(key)?.kind !== "placed" || envoys.has(key)) return;
       const envoy = startEnvoyProcess({
         ...common,
-        folder: join(options.folder, `envoy-${started++}`),
+        folder: join(options.folder, `envoy-${launchCount++}`),
         bootstrap: (adminSocketPath) => bootstrap(key, adminSocketPath),
         logger: logger.child({ gateway: key }),
         onState: (state) => {
@@ -153,7 +154,7 @@ export function createEnvoyFleet(options: FleetOptions): EnvoyFleet {
     };
     // Wait for two things. If the Gateway was just recreated, its old Envoy must release the sockets. And the listeners
     // must be published, or the new Envoy would report itself ready without them.
-    void Promise.all([leaving.get(key), options.published()]).then(launch);
+    void Promise.all([drainingEnvoys.get(key), options.published()]).then(launch);
   }
 
   function setState(key: GatewayKey, state: ProxyState): void {
@@ -174,11 +175,11 @@ export function createEnvoyFleet(options: FleetOptions): EnvoyFleet {
     report(key, undefined);
     if (envoy === undefined) return;
     logger.info({ gateway: key }, `${why}; draining its Envoy`);
-    const left = envoy
+    const drained = envoy
       .stop(options.drainMs)
       .catch((error: unknown) => logger.error({ gateway: key, err: error }, "Envoy could not be stopped"))
-      .finally(() => leaving.delete(key));
-    leaving.set(key, left);
+      .finally(() => drainingEnvoys.delete(key));
+    drainingEnvoys.set(key, drained);
   }
 
   return {
@@ -186,11 +187,14 @@ export function createEnvoyFleet(options: FleetOptions): EnvoyFleet {
     planned: () => work,
     members: () =>
       new Map(
-        [...plans].map(([key, spot]): [GatewayKey, FleetMember] => {
+        [...plans].map(([key, addressPlan]): [GatewayKey, FleetMember] => {
           const envoy = envoys.get(key);
           const state = states.get(key) ?? { kind: "pending", message: "Envoy has not started" };
           const restarts = envoy?.restarts() ?? 0;
-          return [key, { spot, state, pid: envoy?.pid(), adminSocketPath: envoy?.admin.socketPath, restarts }];
+          return [
+            key,
+            { spot: addressPlan, state, pid: envoy?.pid(), adminSocketPath: envoy?.admin.socketPath, restarts },
+          ];
         }),
       ),
     close: async () => {
@@ -198,7 +202,7 @@ export function createEnvoyFleet(options: FleetOptions): EnvoyFleet {
       clearTimeout(retry);
       await work;
       const running = [...envoys.values()];
-      await Promise.all([...running.map((envoy) => envoy.stop(options.drainMs)), ...leaving.values()]);
+      await Promise.all([...running.map((envoy) => envoy.stop(options.drainMs)), ...drainingEnvoys.values()]);
     },
     kill: () => {
       isClosed = true;
@@ -207,20 +211,21 @@ export function createEnvoyFleet(options: FleetOptions): EnvoyFleet {
   };
 }
 
-const addressesOf = (spot: AddressPlan): [string, number][] =>
-  spot.kind === "unplaced"
+const addressesOf = (addressPlan: AddressPlan): [string, number][] =>
+  addressPlan.kind === "unplaced"
     ? []
-    : [...spot.ports.values()].flatMap((at): [string, number][] =>
-        at.kind === "bound" ? [[spot.address, at.port]] : [],
+    : [...addressPlan.ports.values()].flatMap((portPlan): [string, number][] =>
+        portPlan.kind === "bound" ? [[addressPlan.address, portPlan.port]] : [],
       );
 
-const socketsOf = (spot: AddressPlan): string[] => addressesOf(spot).map(([address, port]) => socketKey(address, port));
+const socketsOf = (addressPlan: AddressPlan): string[] =>
+  addressesOf(addressPlan).map(([address, port]) => socketKey(address, port));
 
 /** Problems of a Gateway's address and ports. */
-export const addressProblems = (spot: AddressPlan): readonly string[] =>
-  spot.kind === "unplaced"
-    ? [spot.reason]
-    : [...spot.ports.values()].flatMap((at) => (at.kind === "unavailable" ? [at.reason] : []));
+export const addressProblems = (addressPlan: AddressPlan): readonly string[] =>
+  addressPlan.kind === "unplaced"
+    ? [addressPlan.reason]
+    : [...addressPlan.ports.values()].flatMap((portPlan) => (portPlan.kind === "unavailable" ? [portPlan.reason] : []));
 
 function describePortState(state: Exclude<PortState, "free">, address: string, port: number): string {
   if (state === "noAddress") return `${address} is not an address of this host`;

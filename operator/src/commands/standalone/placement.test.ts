@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { HostNetwork } from "./host.ts";
-import { requestKey } from "../../core/ir/index.ts";
+import { requestedAddressKey } from "../../core/ir/index.ts";
 import { type AddressPlan, type GatewaySocketNeeds, planPlacements, socketKey, toPlacement } from "./placement.ts";
 
 const linux: HostNetwork = {
@@ -162,7 +162,7 @@ describe("placementOf()", () => {
       const [spot] = plan([want("a/one", [8080], entries)]).values();
       assert(spot !== undefined);
       const { unusableAddresses } = toPlacement(spot, linux);
-      const why = entries.map((entry) => unusableAddresses?.get(requestKey(entry)));
+      const why = entries.map((entry) => unusableAddresses?.get(requestedAddressKey(entry)));
       const words = [
         "there is no cluster",
         "it is not an address of this host",

@@ -5,7 +5,7 @@
 // takes the port between that probe and Envoy's bind, Envoy rejects the listener.
 import type { GatewaySpecAddress } from "@gatewright/crd-types/gateway/v1";
 import { addressRequest, type Placement } from "../../gatewayapi/index.ts";
-import { requestKey } from "../../core/ir/index.ts";
+import { requestedAddressKey } from "../../core/ir/index.ts";
 import { compareText, isAnyAddress } from "../../core/lib/index.ts";
 import type { HostNetwork } from "./host.ts";
 
@@ -28,7 +28,7 @@ export type AddressPlan =
     }
   | { readonly kind: "unplaced"; readonly reason: string; readonly unusable: UnusableAddresses };
 
-/** Requested addresses that are not available, by `requestKey`, with the reason. */
+/** Requested addresses that are not available, by `requestedAddressKey`, with the reason. */
 type UnusableAddresses = ReadonlyMap<string, string>;
 
 export type PortPlan =
@@ -54,7 +54,7 @@ export type PlanInput = {
 export const socketKey = (address: string, port: number): string => `${address} ${port}`;
 
 /** Added to a port that needs privileges which the user lacks: 80 becomes 10080. */
-const lowPortShift = 10_000;
+const privilegedPortOffset = 10_000;
 
 /**
  * Assigns an address to each Gateway. The first one gets the default address. If another needs the same port, it gets
@@ -67,68 +67,79 @@ export function planPlacements({
   bindAddress,
   busy,
 }: PlanInput): ReadonlyMap<string, AddressPlan> {
-  const owners = new Map<string, string>();
+  const gatewayBySocket = new Map<string, string>();
   const addresses = new Map<string, string>();
   const bound = new Map<string, Map<number, PortPlan>>();
   const plan = new Map<string, AddressPlan>();
   const sorted = wants.toSorted((left, right) => compareText(left.key, right.key));
 
-  const preferredPort = (port: number): number => (port < host.firstFreePort ? port + lowPortShift : port);
+  const preferredPort = (port: number): number => (port < host.firstFreePort ? port + privilegedPortOffset : port);
   const ownerOf = (address: string, port: number): string | undefined =>
-    owners.get(socketKey(address, port)) ?? [...owners].find(([key]) => overlaps(key, address, port))?.[1];
+    gatewayBySocket.get(socketKey(address, port)) ??
+    [...gatewayBySocket].find(([key]) => overlaps(key, address, port))?.[1];
 
-  const claim = (want: GatewaySocketNeeds, address: string, stated: number, spot: PortPlan): void => {
-    bound.get(want.key)?.set(stated, spot);
-    if (spot.kind === "bound") owners.set(socketKey(address, spot.port), want.key);
+  const claim = (gateway: GatewaySocketNeeds, address: string, listenerPort: number, assignment: PortPlan): void => {
+    bound.get(gateway.key)?.set(listenerPort, assignment);
+    if (assignment.kind === "bound") gatewayBySocket.set(socketKey(address, assignment.port), gateway.key);
   };
 
   // First, existing Gateways keep their address and the ports that they still need.
-  for (const want of sorted) {
-    const before = previous.get(want.key);
-    const requested = requestedAddress(want, host);
+  for (const gateway of sorted) {
+    const before = previous.get(gateway.key);
+    const requested = requestedAddress(gateway, host);
     if (requested.kind === "unusable") {
-      plan.set(want.key, { kind: "unplaced", reason: requested.reason, unusable: whyUnusable(want, host) });
+      plan.set(gateway.key, {
+        kind: "unplaced",
+        reason: requested.reason,
+        unusable: unusableAddressReasons(gateway, host),
+      });
       continue;
     }
     if (before?.kind !== "placed" || (requested.kind === "address" && requested.address !== before.address)) continue;
-    addresses.set(want.key, before.address);
-    bound.set(want.key, new Map());
-    for (const port of want.ports) {
-      const spot = before.ports.get(port);
-      if (spot?.kind === "bound" && !busy.has(socketKey(before.address, spot.port)))
-        claim(want, before.address, port, spot);
+    addresses.set(gateway.key, before.address);
+    bound.set(gateway.key, new Map());
+    for (const port of gateway.ports) {
+      const assignment = before.ports.get(port);
+      if (assignment?.kind === "bound" && !busy.has(socketKey(before.address, assignment.port)))
+        claim(gateway, before.address, port, assignment);
     }
   }
 
   // Then new Gateways choose an address with all their ports.
-  for (const want of sorted) {
-    if (plan.has(want.key)) continue;
-    const requested = requestedAddress(want, host);
+  for (const gateway of sorted) {
+    if (plan.has(gateway.key)) continue;
+    const requested = requestedAddress(gateway, host);
     const fixed = requested.kind === "address" ? requested.address : undefined;
-    const address = addresses.get(want.key) ?? fixed ?? chooseAddress(want);
-    addresses.set(want.key, address);
-    const portPlans = bound.get(want.key) ?? new Map<number, PortPlan>();
-    bound.set(want.key, portPlans);
+    const address = addresses.get(gateway.key) ?? fixed ?? chooseAddress(gateway);
+    addresses.set(gateway.key, address);
+    const portPlans = bound.get(gateway.key) ?? new Map<number, PortPlan>();
+    bound.set(gateway.key, portPlans);
     // Ports that need no shift come first, so that a shifted port never takes one that a listener names.
-    const byPreference = want.ports.toSorted(
+    const byPreference = gateway.ports.toSorted(
       (left, right) => preferredPort(left) - left - (preferredPort(right) - right) || left - right,
     );
     for (const port of byPreference)
-      if (!portPlans.has(port)) claim(want, address, port, choosePort(address, port, fixed !== undefined));
-    plan.set(want.key, { kind: "placed", address, ports: portPlans, unusable: whyUnusable(want, host) });
+      if (!portPlans.has(port)) claim(gateway, address, port, choosePort(address, port, fixed !== undefined));
+    plan.set(gateway.key, {
+      kind: "placed",
+      address,
+      ports: portPlans,
+      unusable: unusableAddressReasons(gateway, host),
+    });
   }
   return plan;
 
-  function chooseAddress(want: GatewaySocketNeeds): string {
-    const isFree = (address: string) => want.ports.every((port) => ownerOf(address, preferredPort(port)) === undefined);
+  function chooseAddress(gateway: GatewaySocketNeeds): string {
+    const isFree = (address: string) =>
+      gateway.ports.every((port) => ownerOf(address, preferredPort(port)) === undefined);
     if (!host.wholeLoopback || bindAddress !== "127.0.0.1" || isFree(bindAddress)) return bindAddress;
     for (let last = 2; last < 255; last++) if (isFree(`127.0.0.${last}`)) return `127.0.0.${last}`;
     return bindAddress;
   }
 
-  function choosePort(address: string, stated: number, isFixed: boolean): PortPlan {
-    const preferred = preferredPort(stated);
-    const shift = preferred === stated ? undefined : `port ${stated} needs privileges`;
+  function choosePort(address: string, listenerPort: number, isFixed: boolean): PortPlan {
+    const preferred = preferredPort(listenerPort);
+    const shift = preferred === listenerPort ? undefined : `port ${listenerPort} needs privileges`;
     const problem = busy.get(socketKey(address, preferred));
     if (problem !== undefined) return { kind: "unavailable", reason: problem };
     const owner = ownerOf(address, preferred);
@@ -159,7 +170,7 @@ function requestedAddress(
   | { readonly kind: "address"; readonly address: string }
   | { readonly kind: "unusable"; readonly reason: string } {
   if (requested.length === 0) return { kind: "none" };
-  const possible = requested.filter((entry) => whyAddressUnsupported(entry) === undefined);
+  const possible = requested.filter((entry) => unsupportedAddressReason(entry) === undefined);
   if (possible.length === 0) return { kind: "unusable", reason: requested.flatMap(formatAddressProblem).join("; ") };
   // An entry without a value requests any address of its type.
   const values = possible.filter(({ value = "" }) => value !== "");
@@ -170,19 +181,19 @@ function requestedAddress(
 }
 
 /** Why an address cannot exist outside of a cluster. */
-function whyAddressUnsupported(entry: GatewaySpecAddress): string | undefined {
+function unsupportedAddressReason(entry: GatewaySpecAddress): string | undefined {
   const request = addressRequest(entry);
   if (request.kind === "unsupported") return request.why;
   return request.routability === "Cluster" ? "there is no cluster" : undefined;
 }
 
 function formatAddressProblem(entry: GatewaySpecAddress): readonly string[] {
-  const why = whyAddressUnsupported(entry);
+  const why = unsupportedAddressReason(entry);
   return why === undefined ? [] : [`an address of routability ${entry.routability} cannot be assigned: ${why}`];
 }
 
 /** Why the Gateway would not get each requested address. Translation ignores the entry of the assigned one. */
-const whyUnusable = ({ requested }: GatewaySocketNeeds, host: HostNetwork): UnusableAddresses =>
+const unusableAddressReasons = ({ requested }: GatewaySocketNeeds, host: HostNetwork): UnusableAddresses =>
   new Map(
     requested.map((entry) => {
       const { type = "IPAddress", value = "" } = entry;
@@ -190,24 +201,24 @@ const whyUnusable = ({ requested }: GatewaySocketNeeds, host: HostNetwork): Unus
       const other = isForeign
         ? "it is not an address of this host"
         : "a Gateway can have only one address in standalone mode";
-      return [requestKey(entry), whyAddressUnsupported(entry) ?? other];
+      return [requestedAddressKey(entry), unsupportedAddressReason(entry) ?? other];
     }),
   );
 
 /** Converts the plan for a Gateway to a placement. Without an address, the status of the Gateway says why. */
-export function toPlacement(spot: AddressPlan, host: HostNetwork): Placement {
-  const { unusable: unusableAddresses } = spot;
-  if (spot.kind === "unplaced")
+export function toPlacement(assignment: AddressPlan, host: HostNetwork): Placement {
+  const { unusable: unusableAddresses } = assignment;
+  if (assignment.kind === "unplaced")
     return { addresses: [], unusableAddresses, bind: (port) => ({ address: "127.0.0.1", port }) };
-  const { address, ports } = spot;
-  const unavailable = [...ports].flatMap(([port, at]): [number, string][] =>
-    at.kind === "unavailable" ? [[port, at.reason]] : [],
+  const { address, ports } = assignment;
+  const unavailable = [...ports].flatMap(([port, portPlan]): [number, string][] =>
+    portPlan.kind === "unavailable" ? [[port, portPlan.reason]] : [],
   );
   return {
     addresses: [{ type: "IPAddress", value: isAnyAddress(address) ? host.mainAddress : address }],
     bind: (port) => {
-      const at = ports.get(port);
-      return { address, port: at?.kind === "bound" ? at.port : port };
+      const portPlan = ports.get(port);
+      return { address, port: portPlan?.kind === "bound" ? portPlan.port : port };
     },
     unusableAddresses,
     unavailablePorts: new Map(unavailable),

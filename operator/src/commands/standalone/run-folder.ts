@@ -7,7 +7,7 @@ import { join } from "node:path";
 const maxSocketPath = 103;
 
 /** The length of `/gatewright-XXXXXX/envoy-12345/admin.sock`. */
-const innerLength = 42;
+const longestSuffixLength = 42;
 
 /** Creates a folder that only this user can access, which also protects the sockets in it. */
 export async function createRunFolder(env: NodeJS.ProcessEnv = process.env): Promise<string> {
@@ -16,7 +16,7 @@ export async function createRunFolder(env: NodeJS.ProcessEnv = process.env): Pro
     (folder) => folder !== "" && !folder.startsWith("/run/user/"),
   );
   for (const parent of candidates) {
-    if (Buffer.byteLength(parent) + innerLength > maxSocketPath) continue;
+    if (Buffer.byteLength(parent) + longestSuffixLength > maxSocketPath) continue;
     try {
       // mkdtemp creates it with mode 0700.
       return await mkdtemp(join(parent, "gatewright-"));

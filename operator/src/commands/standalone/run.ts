@@ -13,17 +13,17 @@ import {
   printable,
   printableLines,
 } from "../../core/lib/index.ts";
-import { type TranslationSettings, withInvalidObjects } from "../../gatewayapi/index.ts";
+import { rewordMissingAsInvalid, type TranslationSettings } from "../../gatewayapi/index.ts";
 import {
-  assumedDefaults,
+  appendUnprotectedRoutes,
+  assumedDefaultsNote,
   createDanglingReferences,
   createFileLocator,
   type DisplayedProblem,
   invalidObjects,
-  lacksClass,
+  lacksOwnGatewayClass,
   problemsOfFiles,
   withDefaultClass,
-  withOpenRoutes,
 } from "../../inspect/overview/index.ts";
 import { byLine, createWatchdog, type OnLines, outputPaths, resolveSupportedEnvoy } from "../../serve/envoy/index.ts";
 import type { StatusBoard } from "./board.ts";
@@ -32,7 +32,7 @@ import { createLogDisplay, type Display } from "./display.ts";
 import { probePort } from "./host.ts";
 import { createRunFolder, removeRunFolder } from "./run-folder.ts";
 import { type Session, type StandaloneSessionOptions, startSession } from "./session.ts";
-import { keepStatusFiles } from "./status-files.ts";
+import { startStatusFileWriter } from "./status-files.ts";
 import { createTerminalDisplay, type Terminal } from "./terminal-display.ts";
 
 export type StandaloneOptions = {
@@ -131,7 +131,7 @@ async function serve(
   sessionOptions: Omit<StandaloneSessionOptions, "place">,
 ): Promise<StandaloneEnd> {
   const { paths, gatewayClass, settings, statusFolder } = options;
-  const fallback = withDefaultClass(gatewayClass, settings.controllerName);
+  const defaultClass = withDefaultClass(gatewayClass, settings.controllerName);
   let limitExceeded: string | undefined;
   let isServing = false;
   let hasForeignPolicy = false;
@@ -144,15 +144,15 @@ async function serve(
     onChanges: (changes) => {
       if (!isServing) limitExceeded ??= memoryProblem(changes);
       if (limitExceeded !== undefined) return;
-      assumesDefaults &&= lacksClass(changes, settings.controllerName);
-      const all = fallback.apply(changes);
+      assumesDefaults &&= lacksOwnGatewayClass(changes, settings.controllerName);
+      const all = defaultClass.apply(changes);
       session.reconciler.apply(all);
-      dangling.apply(all);
-      if (dangling.problems() !== shown || hasForeignPolicy) showProblems();
+      danglingReferences.apply(all);
+      if (danglingReferences.problems() !== shownDangling || hasForeignPolicy) showProblems();
     },
     onMoved: () => {
       session.refreshPlaces();
-      dangling.refreshPlaces();
+      danglingReferences.refreshPlaces();
       showProblems();
     },
     onProblems: (problems) => {
@@ -160,8 +160,10 @@ async function serve(
       showProblems();
     },
   });
-  const dangling = createDanglingReferences(settings.controllerName, createFileLocator(source), { hasNodes: false });
-  let shown = dangling.problems();
+  const danglingReferences = createDanglingReferences(settings.controllerName, createFileLocator(source), {
+    hasNodes: false,
+  });
+  let shownDangling = danglingReferences.problems();
   const outputs = {
     ...sessionOptions.outputs,
     ...(options.dashboard && { requests: byLine((line) => dashboard?.addRequest(line)) }),
@@ -169,12 +171,12 @@ async function serve(
   const session = await startSession({ ...sessionOptions, outputs, place: createFileLocator(source) });
   const { reconciler } = session;
   const statusFiles =
-    statusFolder === undefined ? undefined : keepStatusFiles(reconciler, statusFolder, settings, logger);
-  reconciler.apply([fallback.initial]);
-  dangling.apply([fallback.initial]);
+    statusFolder === undefined ? undefined : startStatusFileWriter(reconciler, statusFolder, settings, logger);
+  reconciler.apply([defaultClass.initial]);
+  danglingReferences.apply([defaultClass.initial]);
 
   function showProblems(): void {
-    shown = dangling.problems();
+    shownDangling = danglingReferences.problems();
     hasForeignPolicy = source.problems().some(({ policy }) => policy !== undefined);
     const show = () => {
       session.display.showFileProblems(fileProblems());
@@ -189,10 +191,12 @@ async function serve(
   function fileProblems(): readonly DisplayedProblem[] {
     const served = { attachments: reconciler.translation.attachments, store: reconciler.store };
     const ofFiles = problemsOfFiles(
-      source.problems().map((each) => ({ ...each, message: withOpenRoutes(each.message, each.policy, served) })),
+      source
+        .problems()
+        .map((each) => ({ ...each, message: appendUnprotectedRoutes(each.message, each.policy, served) })),
     );
     const invalid = invalidObjects(ofFiles);
-    return [...ofFiles, ...withInvalidObjects(shown, (name) => invalid.has(name))];
+    return [...ofFiles, ...rewordMissingAsInvalid(shownDangling, (name) => invalid.has(name))];
   }
 
   const isAskedToEnd = request.first.then(() => true);
@@ -204,13 +208,13 @@ async function serve(
     }
     if (await Promise.race([source.start().then(() => false), isAskedToEnd])) return { kind: "ended" };
     if (limitExceeded !== undefined) return { kind: "failed", message: limitExceeded };
-    const unread = unreadGuard(source);
+    const unread = unreadableGuardError(source);
     if (unread !== undefined) {
       logger.error({}, unread);
       return { kind: "problems" };
     }
     isServing = true;
-    if (assumesDefaults) logger.info({}, assumedDefaults);
+    if (assumesDefaults) logger.info({}, assumedDefaultsNote);
     reconciler.synced();
     void session.settled().then(() => {
       statusFiles?.open();
@@ -230,7 +234,7 @@ async function serve(
   }
 }
 
-function unreadGuard(source: FileSource): string | undefined {
+function unreadableGuardError(source: FileSource): string | undefined {
   const [first] = problemsOfFiles(source.problems().filter(({ hidesGuard }) => hidesGuard));
   const what = first?.object ?? "a guard";
   return (
@@ -260,9 +264,9 @@ async function findStartupProblem(options: StandaloneOptions): Promise<string | 
   const { paths, bindAddress, statusFolder, settings } = options;
   const missing = paths.filter((path) => !isFileOrFolder(path));
   if (missing.length > 0) return `no such file or folder: ${missing.join(", ")}`;
-  const around = statusFolder === undefined ? undefined : paths.find((path) => isInside(statusFolder, path));
-  if (around !== undefined)
-    return `--status-dir ${statusFolder}: it must not be in ${around}, or statuses would be read as manifests`;
+  const enclosingPath = statusFolder === undefined ? undefined : paths.find((path) => isInside(statusFolder, path));
+  if (enclosingPath !== undefined)
+    return `--status-dir ${statusFolder}: it must not be in ${enclosingPath}, or statuses would be read as manifests`;
   if (isIP(bindAddress) === 0) return `--bind ${bindAddress}: it must be an IP address`;
   if ((await probePort(bindAddress, 0)) !== "free") return `--bind ${bindAddress}: it is not an address of this host`;
   if (options.dashboard && (await probePort("127.0.0.1", options.dashboard.port)) !== "free")

@@ -10,7 +10,7 @@ import { type ListenerView, parentKey, type TranslationSettings } from "../../ga
 import { createListenerLookup, type RowContext } from "../../inspect/overview/index.ts";
 import { hostArchitecture, userStoreOptions } from "../../modules/index.ts";
 import { createProviderStore } from "../../providers/index.ts";
-import { type AdsServer, createAdsServer, keyMethods } from "../../serve/ads/index.ts";
+import { type AdsServer, createAdsServer, createJwksMethods } from "../../serve/ads/index.ts";
 import { createDelivery } from "../../serve/delivery/index.ts";
 import { callAdmin, type Outputs, tryModule, type Watchdog } from "../../serve/envoy/index.ts";
 import { createReconciler, type Reconciler } from "../../serve/reconcile/index.ts";
@@ -20,7 +20,7 @@ import { createBoardFeed, createStatusBoard, type StatusBoard } from "./board.ts
 import type { Display } from "./display.ts";
 import { createEnvoyFleet, type EnvoyFleet } from "./fleet.ts";
 import { inspectHostNetwork } from "./host.ts";
-import { keepModuleRecords } from "./module-records.ts";
+import { persistTrialRecords } from "./module-records.ts";
 import type { GatewaySocketNeeds } from "./placement.ts";
 import { createFolderKeeper, type FolderKeeper } from "./run-folder.ts";
 
@@ -84,7 +84,7 @@ export async function startSession(options: StandaloneSessionOptions): Promise<S
       return tryModule(options.envoy, candidate, { signal, watchdog: options.guard });
     },
   });
-  const methods = { ...modules.serving.methods, ...keyMethods((id) => providers.fetchKeys(id)) };
+  const methods = { ...modules.serving.methods, ...createJwksMethods((id) => providers.fetchKeys(id)) };
   const ads = createAdsServer({
     logger: demoteInfoToDebug(logger),
     ...modules.serving,
@@ -93,21 +93,21 @@ export async function startSession(options: StandaloneSessionOptions): Promise<S
     getsCompactForms: () => true,
   });
   const adsPath = join(folder, "ads.sock");
-  const keeper = createFolderKeeper(folder);
+  const folderKeeper = createFolderKeeper(folder);
   const keyModule = keyModuleFiles();
   const outbound = findOutbound();
   const files = new Map<string, string | Uint8Array>(keyModule);
   if (!outbound.hasUsualAuthorities) files.set(caFile, outbound.authorities());
-  await keeper.keep(async () => {
+  await folderKeeper.keep(async () => {
     if (!existsSync(adsPath)) await ads.listen(`unix:${adsPath}`);
     // The file is never overwritten, since that would change the code while an Envoy runs it.
     for (const [name, bytes] of files) if (!existsSync(join(folder, name))) writeFileSync(join(folder, name), bytes);
   });
   const cache = userCacheFolder(options.env ?? process.env);
-  const renewRecords = options.identity && keepModuleRecords(modules, cache, options.identity, logger);
+  const startPersistingRecords = options.identity && persistTrialRecords(modules, cache, options.identity, logger);
   const sessionKey = readOrCreateSessionKey(cache, logger);
-  const memory = createFileCache(join(cache, "keys"), logger, "keys cannot be saved");
-  const providers = createProviderStore({ logger: demoteInfoToDebug(logger), memory, allowsLoopback: true });
+  const keyCache = createFileCache(join(cache, "keys"), logger, "keys cannot be saved");
+  const providers = createProviderStore({ logger: demoteInfoToDebug(logger), memory: keyCache, allowsLoopback: true });
   const reconciler = createReconciler({
     logger,
     settings: {
@@ -130,7 +130,7 @@ export async function startSession(options: StandaloneSessionOptions): Promise<S
   });
   const stopRenewing = reconciler.onRound(() => {
     stopRenewing();
-    renewRecords?.();
+    startPersistingRecords?.();
   });
   reconciler.countMeshNodes({ kind: "none", message: "standalone mode has no mesh" });
   const board = createStatusBoard(rowContext(reconciler, () => fleet, options.place));
@@ -152,7 +152,7 @@ export async function startSession(options: StandaloneSessionOptions): Promise<S
       verbose: options.verbose,
       logsCode: options.logsCode,
       guard: options.guard,
-      prepare: keeper.check,
+      prepare: folderKeeper.check,
       ...(options.stdout === undefined ? {} : { stdout: options.stdout }),
       outputs: options.outputs ?? {},
       bootstrap: (gateway, adminPath) =>
@@ -190,7 +190,7 @@ export async function startSession(options: StandaloneSessionOptions): Promise<S
   });
 
   /** Whether an Envoy is starting for the first time. Those that have exited are not waited for. */
-  const isBusy = () =>
+  const isAnyEnvoyStarting = () =>
     [...fleet.members().values()].some(
       ({ spot, state, restarts }) => spot.kind === "placed" && state.kind === "pending" && restarts === 0,
     );
@@ -199,7 +199,8 @@ export async function startSession(options: StandaloneSessionOptions): Promise<S
     await reconciler.settled();
     await fleet.planned();
     await Promise.all([modules.settled(), providers.settled()]);
-    while (isBusy()) await new Promise<void>((resolve) => waiting.add(resolve)).finally(() => waiting.clear());
+    while (isAnyEnvoyStarting())
+      await new Promise<void>((resolve) => waiting.add(resolve)).finally(() => waiting.clear());
     await reconciler.settled();
     await feed.settled();
   }
@@ -210,14 +211,14 @@ export async function startSession(options: StandaloneSessionOptions): Promise<S
     display,
     members: fleet.members,
     clients: ads.clients,
-    keepFile: keeper.keep,
+    keepFile: folderKeeper.keep,
     refreshPlaces: () => feed.push(board.troubled()),
     settled,
     close: async () => {
       stopRounds();
       adminPorts?.close();
       await fleet.close();
-      await keeper.close();
+      await folderKeeper.close();
       for (const name of files.keys()) rmSync(join(folder, name), { force: true });
       await reconciler.close();
       providers.close();
@@ -227,7 +228,7 @@ export async function startSession(options: StandaloneSessionOptions): Promise<S
     },
     kill: () => {
       fleet.kill();
-      void keeper.close();
+      void folderKeeper.close();
     },
   };
 }
@@ -308,18 +309,18 @@ function createIgnoredSettingsWarner(logger: Logger) {
  */
 function readOrCreateSessionKey(folder: string, logger: Logger): Sensitive {
   const file = join(folder, "session-key");
-  const made = randomBytes(32).toString("base64");
+  const generatedKey = randomBytes(32).toString("base64");
   try {
     mkdirSync(folder, { recursive: true });
-    writeFileSync(file, made, { flag: "wx", mode: 0o600 });
+    writeFileSync(file, generatedKey, { flag: "wx", mode: 0o600 });
   } catch {
     // Either the file already exists, or the read below reports the failure.
   }
   try {
     const stored = readFileSync(file, "utf8").trim();
-    if (stored.length >= made.length) return new Sensitive(stored);
+    if (stored.length >= generatedKey.length) return new Sensitive(stored);
   } catch (error) {
     logger.debug({ file, err: error }, "the session key cannot be saved");
   }
-  return new Sensitive(made);
+  return new Sensitive(generatedKey);
 }

@@ -5,9 +5,9 @@ import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import type { DesiredStatus } from "../../gatewayapi/index.ts";
 import { createGraph, silentLogger } from "../../core/lib/index.ts";
 import type { Round } from "../../serve/reconcile/index.ts";
-import { keepStatusFiles } from "./status-files.ts";
+import { startStatusFileWriter } from "./status-files.ts";
 
-describe("keepStatusFiles()", () => {
+describe("startStatusFileWriter()", () => {
   let folder: string;
   beforeEach(async () => {
     folder = temporaryFolder("status");
@@ -28,7 +28,7 @@ describe("keepStatusFiles()", () => {
       return () => true;
     };
     const settings = { controllerName: "c", rootNamespace: "r" };
-    const files = keepStatusFiles({ onRound, statuses }, folder, settings, silentLogger, clock);
+    const files = startStatusFileWriter({ onRound, statuses }, folder, settings, silentLogger, clock);
     const say = (name: string, generation: number) => {
       const key = `HTTPFilter demo/${name}`;
       statuses.set(key, { kind: "HTTPFilter", key: `demo/${name}`, generation, status: { conditions: [] } });

@@ -14,7 +14,7 @@ export type StatusFileKeeper = Pick<StatusFiles, "close"> & {
 const maxWaitMs = 10_000;
 
 /** Sets the status files of the last run aside, and writes changed statuses to files once it is opened. */
-export function keepStatusFiles(
+export function startStatusFileWriter(
   { onRound, statuses }: Pick<Reconciler, "onRound" | "statuses">,
   directory: string,
   { controllerName }: TranslationSettings,
@@ -30,22 +30,22 @@ export function keepStatusFiles(
     logger,
   });
   files.setAside();
-  const waiting = new Set<string>();
+  const pendingKeys = new Set<string>();
   let isOpen = false;
   const write = (keys: Iterable<string>) => files.write([...keys].map((key) => [key, statuses.get(key)] as const));
 
   function open(): void {
     if (isOpen) return;
     isOpen = true;
-    write(waiting);
-    waiting.clear();
+    write(pendingKeys);
+    pendingKeys.clear();
     // Objects may have been deleted since the last run.
     void files.prune(new Set(statuses.keys()));
   }
 
   onRound(({ statuses: changed }) => {
     if (isOpen) write(changed);
-    else for (const key of changed) waiting.add(key);
+    else for (const key of changed) pendingKeys.add(key);
   });
   const cancel = clock.after(maxWaitMs, open);
   return {

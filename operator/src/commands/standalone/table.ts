@@ -24,23 +24,27 @@ type Style = Parameters<typeof styleText>[0];
 export function renderTable({ title, gateways, routes, problems, size, color }: TableInput): readonly string[] {
   const paint = (style: Style, text: string) =>
     color ? styleText(style, printable(text), { validateStream: false }) : printable(text);
-  const state = (isGood: boolean, text: string) => paint(isGood ? "green" : "yellow", text);
+  const paintState = (isGood: boolean, text: string) => paint(isGood ? "green" : "yellow", text);
 
   const hasFilters = gateways.some(({ listeners }) => listeners.some(({ filters }) => filters !== undefined));
   const filterColumn = (text: string) => (hasFilters ? [printable(text)] : []);
-  const gatewayLines = gateways.flatMap(({ name, listeners, isServing, state: words }) =>
+  const gatewayLines = gateways.flatMap(({ name, listeners, isServing, state: stateText }) =>
     listeners.length === 0
-      ? [[printable(name), "", "", "", "", ...filterColumn(""), state(isServing, words)]]
+      ? [[printable(name), "", "", "", "", ...filterColumn(""), paintState(isServing, stateText)]]
       : listeners.map((listener, index) => [
           ...[index === 0 ? name : "", listener.name, listener.url ?? "-", listener.hostname].map(printable),
           String(listener.routes),
           ...filterColumn(listener.filters?.join(", ") ?? "-"),
-          state(listener.isServing, listenerState(listener, words)),
+          paintState(listener.isServing, listenerState(listener, stateText)),
         ]),
   );
-  const routeLines = routes.map(({ name, gateways: parents, hostnames, isAttached, problems: own }) => [
+  const routeLines = routes.map(({ name, gateways: parents, hostnames, isAttached, problems: routeProblems }) => [
     ...[name, parents.join(", "), hostnames.length === 0 ? "*" : hostnames.join(", ")].map(printable),
-    !isAttached ? state(false, "not attached") : own.length > 0 ? state(false, "in part") : state(true, "attached"),
+    !isAttached
+      ? paintState(false, "not attached")
+      : routeProblems.length > 0
+        ? paintState(false, "in part")
+        : paintState(true, "attached"),
   ]);
   const problemLines = problems.map(
     (problem) =>
@@ -49,9 +53,9 @@ export function renderTable({ title, gateways, routes, problems, size, color }: 
 
   // The lines that are left for rows, after the title and each part's heading and blank lines.
   const room = Math.max(6, size.rows - 9 - (problems.length > 0 ? 2 : 0));
-  const forProblems = Math.min(problemLines.length, Math.max(2, Math.floor(room / 3)));
-  const forGateways = Math.min(gatewayLines.length, Math.max(2, Math.floor((room - forProblems) / 2)));
-  const forRoutes = Math.max(1, room - forProblems - forGateways);
+  const problemRows = Math.min(problemLines.length, Math.max(2, Math.floor(room / 3)));
+  const gatewayRows = Math.min(gatewayLines.length, Math.max(2, Math.floor((room - problemRows) / 2)));
+  const routeRows = Math.max(1, room - problemRows - gatewayRows);
 
   const head = (names: readonly string[]) => names.map((name) => paint("dim", name));
   const lines = [
@@ -60,56 +64,60 @@ export function renderTable({ title, gateways, routes, problems, size, color }: 
     ...(gatewayLines.length === 0
       ? [paint("dim", "no Gateways yet")]
       : [
-          ...columns([
+          ...alignColumns([
             head(["GATEWAY", "LISTENER", "ADDRESS", "HOST", "ROUTES", ...filterColumn("FILTERS"), "STATE"]),
-            ...gatewayLines.slice(0, forGateways),
+            ...gatewayLines.slice(0, gatewayRows),
           ]),
-          ...hidden(gatewayLines.length - forGateways, "listener"),
+          ...overflowLine(gatewayLines.length - gatewayRows, "listener"),
         ]),
     "",
     ...(routeLines.length === 0
       ? [paint("dim", "no routes yet")]
       : [
-          ...columns([head(["ROUTE", "GATEWAY", "HOST NAMES", "STATE"]), ...routeLines.slice(0, forRoutes)]),
-          ...hidden(routeLines.length - forRoutes, "route"),
+          ...alignColumns([head(["ROUTE", "GATEWAY", "HOST NAMES", "STATE"]), ...routeLines.slice(0, routeRows)]),
+          ...overflowLine(routeLines.length - routeRows, "route"),
         ]),
     ...(problemLines.length === 0
       ? []
       : [
           "",
           paint("dim", `PROBLEMS (${problems.length})`),
-          ...problemLines.slice(0, forProblems),
-          ...hidden(problemLines.length - forProblems, "problem", ": see `gatewright check`"),
+          ...problemLines.slice(0, problemRows),
+          ...overflowLine(problemLines.length - problemRows, "problem", ": see `gatewright check`"),
         ]),
   ];
-  return lines.map((line) => cut(line, size.columns));
+  return lines.map((line) => truncateLine(line, size.columns));
 
-  function hidden(count: number, what: string, hint = ""): string[] {
+  function overflowLine(count: number, what: string, hint = ""): string[] {
     return count > 0 ? [paint("dim", `… and ${more(count, what)}${hint}`)] : [];
   }
 }
 
 function listenerState({ isServing, note, url }: GatewayRow["listeners"][number], gatewayState: string): string {
-  const words = isServing ? "serving" : gatewayState === "serving" || url === undefined ? "not serving" : gatewayState;
-  return note === undefined ? words : `${words}; ${note}`;
+  const stateText = isServing
+    ? "serving"
+    : gatewayState === "serving" || url === undefined
+      ? "not serving"
+      : gatewayState;
+  return note === undefined ? stateText : `${stateText}; ${note}`;
 }
 
-function columns(rows: readonly (readonly string[])[]): string[] {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => width(row[column] ?? ""))));
+function alignColumns(rows: readonly (readonly string[])[]): string[] {
+  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => visibleWidth(row[column] ?? ""))));
   return rows.map((row) =>
     row
       .map((cell, column) =>
-        column === row.length - 1 ? cell : cell + " ".repeat((widths[column] ?? 0) - width(cell)),
+        column === row.length - 1 ? cell : cell + " ".repeat((widths[column] ?? 0) - visibleWidth(cell)),
       )
       .join("  ")
       .trimEnd(),
   );
 }
 
-const width = (text: string): number => stripVTControlCharacters(text).length;
+const visibleWidth = (text: string): number => stripVTControlCharacters(text).length;
 
 /** Truncates a line, because a wrapped line would break the redrawing. */
-function cut(line: string, columnCount: number): string {
-  if (width(line) <= columnCount) return line;
+function truncateLine(line: string, columnCount: number): string {
+  if (visibleWidth(line) <= columnCount) return line;
   return `${stripVTControlCharacters(line).slice(0, Math.max(1, columnCount - 1))}…`;
 }

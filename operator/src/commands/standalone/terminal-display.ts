@@ -27,7 +27,7 @@ export type TerminalDisplayOptions = {
 };
 
 const clearBelow = "\u001B[0J";
-const up = (lines: number) => (lines > 0 ? `\u001B[${lines}A` : "");
+const cursorUp = (lines: number) => (lines > 0 ? `\u001B[${lines}A` : "");
 
 /** Draws a table that is updated in place; log lines scroll above it. */
 export function createTerminalDisplay({
@@ -37,13 +37,13 @@ export function createTerminalDisplay({
   color,
   intervalMs = 100,
 }: TerminalDisplayOptions): TerminalDisplay {
-  let drawn = 0;
+  let drawnLines = 0;
   let timer: NodeJS.Timeout | undefined;
   let fileProblems: readonly DisplayedProblem[] = [];
 
   function erase(): string {
-    const text = `${up(drawn)}\r${clearBelow}`;
-    drawn = 0;
+    const text = `${cursorUp(drawnLines)}\r${clearBelow}`;
+    drawnLines = 0;
     return text;
   }
 
@@ -56,7 +56,7 @@ export function createTerminalDisplay({
       size: { columns: terminal.columns, rows: terminal.rows },
       color,
     });
-    drawn = lines.length + 1;
+    drawnLines = lines.length + 1;
     return `\n${lines.join("\n")}\n`;
   }
 
@@ -81,7 +81,7 @@ export function createTerminalDisplay({
       schedule();
     },
     log: (line) => {
-      const hadTable = drawn > 0;
+      const hadTable = drawnLines > 0;
       const before = erase();
       terminal.write(before + line + (hadTable ? table() : ""));
     },
@@ -89,7 +89,7 @@ export function createTerminalDisplay({
       terminal.off("resize", schedule);
       if (timer !== undefined) draw();
       // Later output appears below the last table.
-      drawn = 0;
+      drawnLines = 0;
     },
   };
 }

@@ -43,12 +43,12 @@ export function writeApp<S extends ManifestSource>(
     ],
     targetKey,
   );
-  const hasDefinitions = sources.some((source) => identityOf(source).kind === "CustomResourceDefinition");
+  const hasCrds = sources.some((source) => identityOf(source).kind === "CustomResourceDefinition");
 
   function chartOf(namespace: string | undefined): Variable {
     const known = charts.get(namespace);
     if (known !== undefined) return known;
-    const main = hasDefinitions && namespace !== undefined ? chartOf(undefined) : undefined;
+    const main = hasCrds && namespace !== undefined ? chartOf(undefined) : undefined;
     const id = names.id("app", namespace ?? "main");
     const props = namespace === undefined ? [] : [{ namespace }];
     const chart = new Variable(names.variable(namespace ?? "main", "Chart"), new Chart(root, id, ...props));
@@ -63,14 +63,14 @@ export function writeApp<S extends ManifestSource>(
     return chart;
   }
 
-  function write(source: S, depth: number): LinkedTarget | undefined {
+  function writeObject(source: S, depth: number): LinkedTarget | undefined {
     if (targets.has(source) || depth > maxDepth) return targets.get(source);
     targets.set(source, undefined);
     const { kind, name, namespace } = identityOf(source);
-    const find = (wanted: ReferenceTarget) => {
-      const named = (byName.get(targetKey(wanted)) ?? []).filter(({ group }) => isInGroup(group, wanted));
+    const find = (reference: ReferenceTarget) => {
+      const named = (byName.get(targetKey(reference)) ?? []).filter(({ group }) => isInGroup(group, reference));
       const target = named.find((each) => each.source.file === source.file) ?? named[0];
-      return target && write(target.source, depth + 1);
+      return target && writeObject(target.source, depth + 1);
     };
     const written = writeConstruct(source.manifest, {
       chartOf,
@@ -87,7 +87,7 @@ export function writeApp<S extends ManifestSource>(
   }
 
   const rank = (source: S) => ["Namespace", "CustomResourceDefinition"].indexOf(identityOf(source).kind);
-  for (const source of sources.toSorted((left, right) => rank(right) - rank(left))) write(source, 0);
+  for (const source of sources.toSorted((left, right) => rank(right) - rank(left))) writeObject(source, 0);
   const variables = [...targets.values()].flatMap((target) => target?.variable ?? []);
   const acknowledgements = hasErrors && failed.length === 0 ? acknowledgementsIn(root, variables) : [];
   return { text: printApp([...statements, ...acknowledgements]), failed };
@@ -131,8 +131,8 @@ const targetKey = ({ kind, name, namespace = "default" }: ReferenceTarget): stri
 
 /** A reference without a group means the core kind, never a kind of the same name such as Knative's Service. */
 function isInGroup(found: string, { group, kind }: ReferenceTarget): boolean {
-  const stated = group ?? (findKindInGroup("", kind) === undefined ? undefined : "");
-  return stated === undefined || stated === found;
+  const expectedGroup = group ?? (findKindInGroup("", kind) === undefined ? undefined : "");
+  return expectedGroup === undefined || expectedGroup === found;
 }
 
 function printApp(statements: readonly AppStatement[]): string {
@@ -142,10 +142,10 @@ function printApp(statements: readonly AppStatement[]): string {
     const above = comment === undefined ? "" : `\n// ${comment}\n`;
     return `${above}${name === undefined ? "" : "\n"}${head}${printCode(code, head.length)};`;
   });
-  const ofCdk8s = ["ApiObject", "App", "Chart", "JsonPatch"].filter((name) => name === "App" || used.has(name));
+  const cdk8sImports = ["ApiObject", "App", "Chart", "JsonPatch"].filter((name) => name === "App" || used.has(name));
   return [
     ...(used.has("gw") ? ['import * as gw from "@gatewright/constructs";'] : []),
-    `import { ${ofCdk8s.join(", ")} } from "cdk8s";`,
+    `import { ${cdk8sImports.join(", ")} } from "cdk8s";`,
     "",
     "export const app = new App();",
     ...body,

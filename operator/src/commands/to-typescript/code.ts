@@ -61,7 +61,7 @@ const maxWidth = 120;
 
 /** Prints code that begins `used` characters into a line with this indentation. It breaks only what does not fit. */
 export function printCode(code: Code, used = 0, indent = ""): string {
-  const line = inOneLine(code, maxWidth - used - 1);
+  const line = printOnOneLine(code, maxWidth - used - 1);
   if (line !== undefined) return line;
   const inner = `${indent}  `;
   const lines = (open: string, items: readonly string[], close: string) =>
@@ -88,7 +88,7 @@ export function printCode(code: Code, used = 0, indent = ""): string {
       code.map((item) => printCode(item, inner.length, inner)),
       "]",
     );
-  if (hasLines(code)) return `${lines("[", code.split("\n").map(quoted), "]")}.join("\\n")`;
+  if (isMultilineText(code)) return `${lines("[", code.split("\n").map(quoted), "]")}.join("\\n")`;
   if (!isObjectLiteral(code)) return printScalar(code);
   const members = Object.entries(code).map(([key, value]) => {
     const head = `${printKey(key)}: `;
@@ -98,12 +98,12 @@ export function printCode(code: Code, used = 0, indent = ""): string {
 }
 
 /** Prints code in at most `room` characters of one line, or returns undefined. */
-function inOneLine(code: Code, room: number): string | undefined {
+function printOnOneLine(code: Code, room: number): string | undefined {
   const joined = (open: string, parts: readonly (readonly [string, Code])[], close: string) => {
     let text = open;
     for (const [index, [head, part]] of parts.entries()) {
       text += index === 0 ? head : `, ${head}`;
-      const printed = inOneLine(part, room - text.length - close.length);
+      const printed = printOnOneLine(part, room - text.length - close.length);
       if (printed === undefined) return undefined;
       text += printed;
     }
@@ -127,7 +127,7 @@ function inOneLine(code: Code, room: number): string | undefined {
     return members.length === 0 ? "{}" : joined("{ ", members, " }");
   }
   const text = printScalar(code);
-  return text.length > room || hasLines(code) ? undefined : text;
+  return text.length > room || isMultilineText(code) ? undefined : text;
 }
 
 function printScalar(code: Code): string {
@@ -138,7 +138,7 @@ function printScalar(code: Code): string {
 /**
  * Such text is printed as a list of quoted lines. In a template literal, a user's line could be interpreted as code.
  */
-const hasLines = (code: Code): code is string => typeof code === "string" && code.trimEnd().includes("\n");
+const isMultilineText = (code: Code): code is string => typeof code === "string" && code.trimEnd().includes("\n");
 
 const quoted = (text: string): string => printable(JSON.stringify(text));
 

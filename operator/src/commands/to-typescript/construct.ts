@@ -21,22 +21,22 @@ export type WrittenConstruct = {
 type ConstructClass = { readonly name: string; readonly type: unknown };
 
 /** Our constructs by kind. The package exports the one with options if there is one, and in `api` the generated one. */
-const classes: ReadonlyMap<string, ConstructClass> = new Map(
+const constructClassesByKind: ReadonlyMap<string, ConstructClass> = new Map(
   Object.entries(gw.api).flatMap(([name, generated]) => {
     const exported: unknown = Reflect.get(gw, name);
-    const own =
+    const typedClass =
       typeof exported === "function"
         ? { name: `gw.${name}`, type: exported }
         : { name: `gw.api.${name}`, type: generated };
-    return "kind" in generated ? [[generated.kind, own] as const] : [];
+    return "kind" in generated ? [[generated.kind, typedClass] as const] : [];
   }),
 );
 
-const anyKind: ConstructClass = { name: "ApiObject", type: ApiObject };
+const genericApiObjectClass: ConstructClass = { name: "ApiObject", type: ApiObject };
 
 const classOf = ({ whole, misfit }: PreparedManifest): ConstructClass | undefined =>
   misfit === undefined
-    ? classes.get(findKind(textOf(whole["apiVersion"]), textOf(whole["kind"]))?.kind ?? "")
+    ? constructClassesByKind.get(findKind(textOf(whole["apiVersion"]), textOf(whole["kind"]))?.kind ?? "")
     : undefined;
 
 export type ConstructScope = {
@@ -51,25 +51,27 @@ export function writeConstruct(
   manifest: PreparedManifest,
   { chartOf, idIn, find }: ConstructScope,
 ): WrittenConstruct | undefined {
-  const { apiVersion, kind, metadata: stated, ...content } = manifest.props;
-  const known = findKind(textOf(apiVersion), textOf(kind));
-  const own = classOf(manifest);
-  const { namespace: _, ...local } = fieldsOf(stated);
-  const namespace = textOf(fieldsOf(stated)["namespace"]) || undefined;
-  const linking = { namespace, find };
+  const { apiVersion, kind, metadata: sourceMetadata, ...content } = manifest.props;
+  const knownKind = findKind(textOf(apiVersion), textOf(kind));
+  const typedClass = classOf(manifest);
+  const { namespace: _, ...metadataWithoutNamespace } = fieldsOf(sourceMetadata);
+  const namespace = textOf(fieldsOf(sourceMetadata)["namespace"]) || undefined;
+  const linkContext = { namespace, find };
   // A Namespace goes into the chart of that namespace, ahead of the objects in it.
   const chart = chartOf(
-    kind === "Namespace" && own !== undefined && namespace === undefined ? textOf(local["name"]) : namespace,
+    kind === "Namespace" && typedClass !== undefined && namespace === undefined
+      ? textOf(metadataWithoutNamespace["name"])
+      : namespace,
   );
   const id = idIn(chart);
   const metadata = linkByConvention(
-    namespace === undefined || known?.scope === "Cluster" ? stated : local,
+    namespace === undefined || knownKind?.scope === "Cluster" ? sourceMetadata : metadataWithoutNamespace,
     "metadata",
-    linking,
+    linkContext,
   );
-  const patches = manifest.patches.map(({ pointer, value }) => patch("add", pointer, value));
+  const patches = manifest.patches.map(({ pointer, value }) => jsonPatchCall("add", pointer, value));
 
-  function attempt(
+  function tryConstruct(
     { name, type }: ConstructClass,
     props: Fields,
     allPatches: readonly CallExpression[],
@@ -91,21 +93,25 @@ export function writeConstruct(
   }
 
   // A construct writes the newest version of its kind, which the user's cluster may not have.
-  const withVersion =
-    known?.apiVersion === apiVersion ? patches : [patch("replace", "/apiVersion", apiVersion), ...patches];
-  if (own !== undefined)
-    for (const form of formsOf(textOf(kind), content, linking)) {
-      const written = attempt(own, { metadata, ...form }, withVersion);
+  const patchesWithVersion =
+    knownKind?.apiVersion === apiVersion ? patches : [jsonPatchCall("replace", "/apiVersion", apiVersion), ...patches];
+  if (typedClass !== undefined)
+    for (const candidateProps of candidatePropsOf(textOf(kind), content, linkContext)) {
+      const written = tryConstruct(typedClass, { metadata, ...candidateProps }, patchesWithVersion);
       if (written !== undefined) return written;
     }
-  return attempt(anyKind, { apiVersion, kind, metadata, ...fieldsOf(linkByConvention(content, "", linking)) }, patches);
+  return tryConstruct(
+    genericApiObjectClass,
+    { apiVersion, kind, metadata, ...fieldsOf(linkByConvention(content, "", linkContext)) },
+    patches,
+  );
 }
 
 /** The props of one of our constructs, apart from the metadata, from the most readable form to the plainest. */
-function formsOf(kind: string, content: Fields, linking: LinkContext): readonly Fields[] {
+function candidatePropsOf(kind: string, content: Fields, linkContext: LinkContext): readonly Fields[] {
   const shape = shapes[kind];
   const linked = fieldsOf(
-    shape === undefined ? linkByConvention(content, "", linking) : linkByShape(content, shape, linking),
+    shape === undefined ? linkByConvention(content, "", linkContext) : linkByShape(content, shape, linkContext),
   );
   if (!isObjectLiteral(linked["spec"])) return [linked];
   const spec = withFactories(kind, linked["spec"]);
@@ -113,5 +119,5 @@ function formsOf(kind: string, content: Fields, linking: LinkContext): readonly 
   return [...(options === undefined ? [] : [options]), { ...linked, spec }, linked];
 }
 
-const patch = (operation: "add" | "replace", pointer: string, value: unknown): CallExpression =>
+const jsonPatchCall = (operation: "add" | "replace", pointer: string, value: unknown): CallExpression =>
   new CallExpression(`JsonPatch.${operation}`, [pointer, value], () => JsonPatch[operation](pointer, value));

@@ -11,7 +11,7 @@ import { decodeLeniently } from "@gatewright/crd-types/text";
 import { fieldsOf } from "../../core/lib/index.ts";
 import { check, type CheckResult, type Finding, type Input, sortAndDeduplicate } from "../../inspect/check/index.ts";
 import { writeApp } from "./app.ts";
-import { hugeIntegerIn, prepareManifest } from "./manifest.ts";
+import { findUnsafeIntegerPath, prepareManifest } from "./manifest.ts";
 
 export type TypescriptConversion = {
   /** The app. Undefined if it would lack a part of the input. */
@@ -40,11 +40,13 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
     nowMs,
   } as const;
   const checked = check(inputs, settings);
-  const read = new Set(checked.objects.map(({ document }) => document.file));
-  const skipped = inputs.filter(({ name, isFound }) => isFound && !read.has(name));
+  const parsedFiles = new Set(checked.objects.map(({ document }) => document.file));
+  const skipped = inputs.filter(({ name, isFound }) => isFound && !parsedFiles.has(name));
   // In a folder, `check` skips a broken file unless it has a kind that Gatewright serves. The app needs all kinds.
-  const ofSkipped = check(skipped.flatMap(asManifest), settings).findings.filter(({ rule }) => rule === "yaml");
-  const stop = (findings: readonly Finding[]): TypescriptConversion => ({
+  const skippedFileFindings = check(skipped.flatMap(asManifest), settings).findings.filter(
+    ({ rule }) => rule === "yaml",
+  );
+  const failWith = (findings: readonly Finding[]): TypescriptConversion => ({
     text: undefined,
     result: { ...checked, findings: sortAndDeduplicate(findings) },
     notes: [],
@@ -54,7 +56,7 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
   );
   const readFindings = [
     ...checked.findings.filter(({ rule }) => fileLevelRules.has(rule)),
-    ...ofSkipped,
+    ...skippedFileFindings,
     ...kustomizations.map((object) =>
       findingAt(
         object,
@@ -76,7 +78,7 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
         ),
       ),
   ];
-  if (objects.length === 0 || readFindings.some(isError)) return stop(readFindings);
+  if (objects.length === 0 || readFindings.some(isError)) return failWith(readFindings);
 
   const sources = objects.map((object) => ({
     object,
@@ -85,11 +87,11 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
   }));
   const errors = [
     ...checked.findings.filter((finding) => isError(finding) && finding.rule !== "duplicate-object"),
-    ...duplicatesIn(objects),
+    ...duplicateFindings(objects),
   ];
   const { text, failed } = writeApp(sources, { hasErrors: errors.length > 0 });
   if (failed.length > 0)
-    return stop(
+    return failWith(
       failed.map(({ object }) =>
         findingAt(
           object,
@@ -102,7 +104,7 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
     );
 
   const warnings = sources.flatMap(({ object, manifest: { misfit, whole } }) => {
-    const huge = hugeIntegerIn(whole);
+    const unsafeIntegerPath = findUnsafeIntegerPath(whole);
     return [
       ...unquotedNumbersIn(whole).map((path) => findingAt(object, path, "warning", "yaml", unquotedNumberMessage)),
       ...(misfit
@@ -116,11 +118,11 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
             ),
           ]
         : []),
-      ...(huge
+      ...(unsafeIntegerPath
         ? [
             findingAt(
               object,
-              huge,
+              unsafeIntegerPath,
               "warning",
               "yaml",
               "JavaScript may round an integer of this size; compare it with the app's",
@@ -160,7 +162,7 @@ function asManifest(input: Input): readonly Input[] {
 }
 
 /** `check` tolerates duplicates in folders that are applied separately. Within one app, every duplicate is an error. */
-const duplicatesIn = (objects: readonly CheckedObject[]): readonly Finding[] =>
+const duplicateFindings = (objects: readonly CheckedObject[]): readonly Finding[] =>
   [
     ...Map.groupBy(objects, ({ group, kind, namespace, name }) =>
       JSON.stringify([group, kind, namespace, name]),

@@ -13,21 +13,21 @@ const factories = {
 };
 
 const literalOf = (code: Code): Fields => (isObjectLiteral(code) ? code : {});
-const hasOnly = (code: Code, ...keys: readonly string[]) =>
+const hasOnlyKeys = (code: Code, ...keys: readonly string[]) =>
   isObjectLiteral(code) && Object.keys(code).every((key) => keys.includes(key));
-const defined = (fields: Fields): Fields =>
+const omitUndefined = (fields: Fields): Fields =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined));
 
 /** Calls a factory. Options at the end are left out if they are empty. */
-function call(owner: keyof typeof factories, name: string, ...args: readonly Code[]): CallExpression {
-  const given = isObjectLiteral(args.at(-1)) && hasOnly(args.at(-1)) ? args.slice(0, -1) : args;
-  return new CallExpression(`gw.${owner}.${name}`, given, (...values) =>
+function factoryCall(owner: keyof typeof factories, name: string, ...args: readonly Code[]): CallExpression {
+  const trimmedArgs = isObjectLiteral(args.at(-1)) && hasOnlyKeys(args.at(-1)) ? args.slice(0, -1) : args;
+  return new CallExpression(`gw.${owner}.${name}`, trimmedArgs, (...values) =>
     Reflect.apply(Reflect.get(factories[owner], name), undefined, values),
   );
 }
 
 /** The first proposal that has the same value as `code`, or else `code`. */
-const shortest = (code: Code, ...proposals: readonly CallExpression[]): Code =>
+const firstEquivalent = (code: Code, ...proposals: readonly CallExpression[]): Code =>
   proposals.find((proposal) => {
     try {
       return deepEqual(evaluateCode(proposal), evaluateCode(code));
@@ -36,7 +36,7 @@ const shortest = (code: Code, ...proposals: readonly CallExpression[]): Code =>
     }
   }) ?? code;
 
-const byName = (list: Code): Fields | undefined =>
+const nameValueListToObject = (list: Code): Fields | undefined =>
   list === undefined
     ? undefined
     : Object.fromEntries(
@@ -45,47 +45,55 @@ const byName = (list: Code): Fields | undefined =>
           .map(({ name, value }) => [textOf(name), value]),
       );
 
-function httpMatch(match: Code): Code {
+function shortenHttpMatch(match: Code): Code {
   const { path, method, headers, queryParams } = literalOf(match);
-  const options = defined({ method, headers: byName(headers), queryParams: byName(queryParams) });
-  const withPath = ["prefix", "exact", "regex"].map((name) => call("Match", name, literalOf(path)["value"], options));
-  return shortest(match, ...(path === undefined ? [call("Match", "request", options)] : withPath));
+  const options = omitUndefined({
+    method,
+    headers: nameValueListToObject(headers),
+    queryParams: nameValueListToObject(queryParams),
+  });
+  const withPath = ["prefix", "exact", "regex"].map((name) =>
+    factoryCall("Match", name, literalOf(path)["value"], options),
+  );
+  return firstEquivalent(match, ...(path === undefined ? [factoryCall("Match", "request", options)] : withPath));
 }
 
-function grpcMatch(match: Code): Code {
+function shortenGrpcMatch(match: Code): Code {
   const { service, method } = literalOf(literalOf(match)["method"]);
-  const headers = byName(literalOf(match)["headers"]);
+  const headers = nameValueListToObject(literalOf(match)["headers"]);
   const proposal =
     service === undefined
-      ? call("GrpcMatch", "headers", headers)
-      : call("GrpcMatch", "service", service, defined({ method, headers }));
-  return shortest(match, proposal);
+      ? factoryCall("GrpcMatch", "headers", headers)
+      : factoryCall("GrpcMatch", "service", service, omitUndefined({ method, headers }));
+  return firstEquivalent(match, proposal);
 }
 
-function filter(code: Code): Code {
+function shortenFilter(code: Code): Code {
   const { type, ...members } = literalOf(code);
   const [settings = {}] = Object.values(members).map(literalOf);
   const { set, add, remove, hostname, path, backendRef, ...others } = settings;
-  const changes = defined({ set: byName(set), add: byName(add), remove });
+  const changes = omitUndefined({ set: nameValueListToObject(set), add: nameValueListToObject(add), remove });
   switch (type) {
     case "RequestHeaderModifier":
-      return shortest(code, call("Filter", "requestHeaders", changes));
+      return firstEquivalent(code, factoryCall("Filter", "requestHeaders", changes));
     case "ResponseHeaderModifier":
-      return shortest(code, call("Filter", "responseHeaders", changes));
+      return firstEquivalent(code, factoryCall("Filter", "responseHeaders", changes));
     case "RequestRedirect":
-      return shortest(code, call("Filter", "redirect", settings));
+      return firstEquivalent(code, factoryCall("Filter", "redirect", settings));
     case "CORS":
-      return shortest(code, call("Filter", "cors", settings));
+      return firstEquivalent(code, factoryCall("Filter", "cors", settings));
     case "URLRewrite":
-      return shortest(
+      return firstEquivalent(
         code,
-        call("Filter", "rewritePrefix", literalOf(path)["replacePrefixMatch"]),
-        call("Filter", "rewritePath", literalOf(path)["replaceFullPath"]),
-        call("Filter", "rewriteHostname", hostname),
+        factoryCall("Filter", "rewritePrefix", literalOf(path)["replacePrefixMatch"]),
+        factoryCall("Filter", "rewritePath", literalOf(path)["replaceFullPath"]),
+        factoryCall("Filter", "rewriteHostname", hostname),
       );
     case "RequestMirror":
-      return hasOnly(members, "requestMirror") && hasOnly(settings, "backendRef", "percent") && backendRef !== undefined
-        ? call("Filter", "mirror", backendRef, others)
+      return hasOnlyKeys(members, "requestMirror") &&
+        hasOnlyKeys(settings, "backendRef", "percent") &&
+        backendRef !== undefined
+        ? factoryCall("Filter", "mirror", backendRef, others)
         : code;
     default:
       return code;
@@ -96,35 +104,36 @@ function filter(code: Code): Code {
 export function withFactories(kind: string, spec: Fields): Fields {
   if (kind !== "HTTPRoute" && kind !== "GRPCRoute") return spec;
   const lists = new Map([
-    ["rules", within],
-    ["backendRefs", within],
-    ["filters", filter],
-    ["matches", kind === "HTTPRoute" ? httpMatch : grpcMatch],
+    ["rules", shortenNestedLists],
+    ["backendRefs", shortenNestedLists],
+    ["filters", shortenFilter],
+    ["matches", kind === "HTTPRoute" ? shortenHttpMatch : shortenGrpcMatch],
   ]);
-  function within(code: Code): Code {
+  function shortenNestedLists(code: Code): Code {
     if (!isObjectLiteral(code)) return code;
     return mapFields(code, (value, key) => {
       const shorten = lists.get(key);
       return shorten === undefined ? value : listOf(value).map(shorten);
     });
   }
-  return literalOf(within(spec));
+  return literalOf(shortenNestedLists(spec));
 }
 
-function listener(named: Fields): Code {
+function shortenListener(named: Fields): Code {
   const { name: _, ...whole } = named;
   const { protocol, port, tls, ...options } = whole;
   const { certificateRefs: certificates, mode } = literalOf(tls);
-  const unless = (usual: number) => (port === usual ? {} : { port });
-  const ends = hasOnly(tls, "certificateRefs") && certificates !== undefined;
-  if (!hasOnly(options, "hostname", "allowedRoutes")) return whole;
-  if (protocol === "HTTP" && tls === undefined) return call("Listener", "http", { ...unless(80), ...options });
-  if ((protocol === "HTTPS" || protocol === "TLS") && ends)
-    return call("Listener", protocol.toLowerCase(), { ...unless(443), ...options, certificates });
-  if (protocol === "TLS" && hasOnly(tls, "mode") && mode === "Passthrough")
-    return call("Listener", "tlsPassthrough", { ...unless(443), ...options });
-  if ((protocol === "TCP" || protocol === "UDP") && tls === undefined && hasOnly(options, "allowedRoutes"))
-    return call("Listener", protocol.toLowerCase(), { port, ...options });
+  const portUnlessDefault = (defaultPort: number) => (port === defaultPort ? {} : { port });
+  const terminatesTls = hasOnlyKeys(tls, "certificateRefs") && certificates !== undefined;
+  if (!hasOnlyKeys(options, "hostname", "allowedRoutes")) return whole;
+  if (protocol === "HTTP" && tls === undefined)
+    return factoryCall("Listener", "http", { ...portUnlessDefault(80), ...options });
+  if ((protocol === "HTTPS" || protocol === "TLS") && terminatesTls)
+    return factoryCall("Listener", protocol.toLowerCase(), { ...portUnlessDefault(443), ...options, certificates });
+  if (protocol === "TLS" && hasOnlyKeys(tls, "mode") && mode === "Passthrough")
+    return factoryCall("Listener", "tlsPassthrough", { ...portUnlessDefault(443), ...options });
+  if ((protocol === "TCP" || protocol === "UDP") && tls === undefined && hasOnlyKeys(options, "allowedRoutes"))
+    return factoryCall("Listener", protocol.toLowerCase(), { port, ...options });
   return whole;
 }
 
@@ -132,42 +141,44 @@ const listenersOf = (list: Code): Fields =>
   Object.fromEntries(
     listOf(list)
       .map(literalOf)
-      .map((each) => [textOf(each["name"]), listener(each)]),
+      .map((each) => [textOf(each["name"]), shortenListener(each)]),
   );
 
-const renamed = (fields: Fields, from: string, to: string): Fields =>
+const renameKey = (fields: Fields, from: string, to: string): Fields =>
   Object.fromEntries(Object.entries(fields).map(([key, value]) => [key === from ? to : key, value]));
 
-const withTargets = (spec: Fields): Fields => renamed(spec, "targetRefs", "targets");
+const withTargets = (spec: Fields): Fields => renameKey(spec, "targetRefs", "targets");
 
-const requestRoute = ({ parentRefs: parents, rules, ...others }: Fields): Fields => ({
+const requestRouteOptions = ({ parentRefs: parents, rules, ...others }: Fields): Fields => ({
   parents,
   ...others,
   rules:
-    rules === undefined ? undefined : listOf(rules).map((rule) => renamed(literalOf(rule), "backendRefs", "backends")),
+    rules === undefined
+      ? undefined
+      : listOf(rules).map((rule) => renameKey(literalOf(rule), "backendRefs", "backends")),
 });
 
-const connectionRoute = ({ parentRefs: parents, rules, ...others }: Fields): Fields => ({
+const connectionRouteOptions = ({ parentRefs: parents, rules, ...others }: Fields): Fields => ({
   parents,
   ...others,
   backends: literalOf(listOf(rules)[0])["backendRefs"],
 });
 
-function httpFilter(spec: Fields): Fields | undefined {
+function httpFilterOptions(spec: Fields): Fields | undefined {
   const form = Object.keys(spec).find((key) => key !== "of" && Object.hasOwn(gw.FilterConfig, key));
   if (form === undefined) return undefined;
   const { [form]: settings, ...others } = spec;
   const args = form === "headerToMetadata" ? listOf(literalOf(settings)["rules"]) : [settings];
-  const { callee, run } = call("FilterConfig", form);
+  const { callee, run } = factoryCall("FilterConfig", form);
   return { filter: new CallExpression(callee, args, run), ...withTargets(others) };
 }
 
-function backendTlsPolicy({ targetRefs: targets, validation, ...others }: Fields): Fields {
+function backendTlsPolicyOptions({ targetRefs: targets, validation, ...others }: Fields): Fields {
   const { hostname, caCertificateRefs: trust, subjectAltNames } = literalOf(validation);
   return { targets, hostname, trust, subjectAltNames, ...others };
 }
 
-function xBackend(spec: Fields): Fields {
+function xBackendOptions(spec: Fields): Fields {
   const { type: _, externalHostname, endpointSelector, port, ...others } = spec;
   const [hostname, podLabels] = [literalOf(externalHostname)["hostname"], literalOf(endpointSelector)["matchLabels"]];
   return {
@@ -179,7 +190,7 @@ function xBackend(spec: Fields): Fields {
 
 const optionsByKind: ReadonlyMap<string, (spec: Fields) => Fields | undefined> = new Map(
   Object.entries({
-    BackendTLSPolicy: backendTlsPolicy,
+    BackendTLSPolicy: backendTlsPolicyOptions,
     Gateway: ({ gatewayClassName, listeners, ...others }: Fields) => ({
       className: gatewayClassName === "gatewright" ? undefined : gatewayClassName,
       listeners: listenersOf(listeners),
@@ -190,19 +201,19 @@ const optionsByKind: ReadonlyMap<string, (spec: Fields) => Fields | undefined> =
       settings,
       ...others,
     }),
-    GRPCRoute: requestRoute,
-    HTTPFilter: httpFilter,
-    HTTPRoute: requestRoute,
+    GRPCRoute: requestRouteOptions,
+    HTTPFilter: httpFilterOptions,
+    HTTPRoute: requestRouteOptions,
     ListenerSet: ({ parentRef: gateway, listeners }: Fields) => ({ gateway, listeners: listenersOf(listeners) }),
     MeshConfig: (spec: Fields) => spec,
     ReferenceGrant: (spec: Fields) => spec,
     ServicePolicy: withTargets,
-    TCPRoute: connectionRoute,
-    TLSRoute: connectionRoute,
+    TCPRoute: connectionRouteOptions,
+    TLSRoute: connectionRouteOptions,
     // The type of its options allows exactly one kind of code.
     TrafficExtension: (spec: Fields) =>
       ["lua", "wasm", "dynamicModule"].filter((form) => form in spec).length === 1 ? withTargets(spec) : undefined,
-    XBackend: xBackend,
+    XBackend: xBackendOptions,
     XBackendTrafficPolicy: withTargets,
     XTelemetryPolicy: withTargets,
   }),
@@ -211,5 +222,5 @@ const optionsByKind: ReadonlyMap<string, (spec: Fields) => Fields | undefined> =
 /** The options that stand for a spec, if the kind's construct has options. */
 export function constructOptionsFor(kind: string, spec: Fields): Fields | undefined {
   const options = optionsByKind.get(kind)?.(spec);
-  return options && defined(options);
+  return options && omitUndefined(options);
 }

@@ -25,43 +25,43 @@ export type LinkContext = {
 };
 
 /** Links the fields that `shape` describes. The constructs generate it from the Go types. */
-export function linkByShape(value: unknown, shape: Shape, linking: LinkContext): Code {
-  if (Array.isArray(value)) return value.map((item) => linkByShape(item, shape, linking));
+export function linkByShape(value: unknown, shape: Shape, linkContext: LinkContext): Code {
+  if (Array.isArray(value)) return value.map((item) => linkByShape(item, shape, linkContext));
   if (shape.form === "name" && typeof value === "string") {
-    const target = find({ name: value }, shape.kinds[0], linking);
+    const target = findTarget({ name: value }, shape.kinds[0], linkContext);
     if (target === undefined) return value;
-    return target.isReferable && resolvesTo(target.variable, value, shape, linking)
+    return target.isReferable && resolvesTo(target.variable, value, shape, linkContext)
       ? target.variable
       : nameExpression(target, value);
   }
   if (!isFields(value)) return value;
-  if (shape.form === "reference") return linkReference(value, shape, linking);
-  if (shape.form === "map") return mapFields(value, (item) => linkByShape(item, shape.values, linking));
+  if (shape.form === "reference") return linkReference(value, shape, linkContext);
+  if (shape.form === "map") return mapFields(value, (item) => linkByShape(item, shape.values, linkContext));
   if (shape.form !== "struct") return value;
   const linked = mapFields(value, (item, key) => {
     const inner = Object.hasOwn(shape.fields, key) ? shape.fields[key] : undefined;
-    return inner === undefined ? item : linkByShape(item, inner, linking);
+    return inner === undefined ? item : linkByShape(item, inner, linkContext);
   });
   // A construct can stand for a whole union, such as `{ type: "ExtensionRef", extensionRef: filter }`.
   const member = linked[shape.members?.find(({ type }) => type === value["type"])?.field ?? ""];
-  return member instanceof Variable && resolvesTo(member, value, shape, linking) ? member : linked;
+  return member instanceof Variable && resolvesTo(member, value, shape, linkContext) ? member : linked;
 }
 
 /**
  * Links a reference to the construct, with the fewest extra fields that reproduce the reference exactly. If none do, it
  * uses the construct's name.
  */
-function linkReference(value: Fields, shape: ReferenceShape, linking: LinkContext): Code {
-  const own = shape.struct === undefined ? value : linkByShape(value, shape.struct, linking);
-  const target = find(value, shape.defaultKind, linking);
-  if (target === undefined || !isObjectLiteral(own)) return own;
-  const { name: _, ...others } = own;
+function linkReference(value: Fields, shape: ReferenceShape, linkContext: LinkContext): Code {
+  const linkedFields = shape.struct === undefined ? value : linkByShape(value, shape.struct, linkContext);
+  const target = findTarget(value, shape.defaultKind, linkContext);
+  if (target === undefined || !isObjectLiteral(linkedFields)) return linkedFields;
+  const { name: _, ...others } = linkedFields;
   let code: Fields = { name: target.variable, ...others };
-  if (!target.isReferable || !resolvesTo(code, value, shape, linking))
-    return { ...own, name: nameExpression(target, value["name"]) };
+  if (!target.isReferable || !resolvesTo(code, value, shape, linkContext))
+    return { ...linkedFields, name: nameExpression(target, value["name"]) };
   for (const implied of [["group", "kind"], ["namespace"], ["port"]]) {
     const shorter = Object.fromEntries(Object.entries(code).filter(([key]) => !implied.includes(key)));
-    if (Object.keys(shorter).length < Object.keys(code).length && resolvesTo(shorter, value, shape, linking))
+    if (Object.keys(shorter).length < Object.keys(code).length && resolvesTo(shorter, value, shape, linkContext))
       code = shorter;
   }
   return Object.keys(code).length === 1 ? target.variable : code;
@@ -78,24 +78,28 @@ function nameExpression(target: LinkedTarget | undefined, name: unknown): Code {
 /** Whether the constructs turn `code` into exactly `value`, without a warning. */
 function resolvesTo(code: Code, value: unknown, shape: Shape, { namespace }: LinkContext): boolean {
   const resolved = resolve(shape, evaluateCode(code), "", { namespace, takesAnyKind: false });
-  return resolved.problems.length === 0 && deepEqual(produced(resolved.value), value);
+  return resolved.problems.length === 0 && deepEqual(resolveLazyValues(resolved.value), value);
 }
 
-function produced(value: unknown): unknown {
+function resolveLazyValues(value: unknown): unknown {
   if (value instanceof Lazy) return value.produce();
-  if (Array.isArray(value)) return value.map(produced);
-  return isFields(value) ? mapFields(value, produced) : value;
+  if (Array.isArray(value)) return value.map(resolveLazyValues);
+  return isFields(value) ? mapFields(value, resolveLazyValues) : value;
 }
 
-function find(reference: Fields, defaultKind: string | undefined, linking: LinkContext): LinkedTarget | undefined {
+function findTarget(
+  reference: Fields,
+  defaultKind: string | undefined,
+  linkContext: LinkContext,
+): LinkedTarget | undefined {
   const { group, kind = defaultKind, name, namespace } = reference;
   if (typeof kind !== "string" || typeof name !== "string") return undefined;
   const wanted = { kind, name, group: typeof group === "string" ? group : undefined };
-  return linking.find({ ...wanted, namespace: textOf(namespace) || linking.namespace });
+  return linkContext.find({ ...wanted, namespace: textOf(namespace) || linkContext.namespace });
 }
 
 /** The kinds that fields refer to by Kubernetes' conventions, with `{ name }` or with the bare name. */
-const conventions: readonly (readonly [field: RegExp, kind: string, form: "object" | "string"])[] = [
+const referenceConventions: readonly (readonly [field: RegExp, kind: string, form: "object" | "string"])[] = [
   [/^configMap(?:Ref|KeyRef)?$/, "ConfigMap", "object"],
   [/^(?:secret(?:Ref|KeyRef)?|imagePullSecrets|certificateRefs)$/, "Secret", "object"],
   [/^(?:service|backendRefs?)$/, "Service", "object"],
@@ -110,11 +114,11 @@ const conventions: readonly (readonly [field: RegExp, kind: string, form: "objec
 ];
 
 /** Links an object that has no shape. Its fields take no constructs, so they get the names of the constructs. */
-export function linkByConvention(value: unknown, field: string, linking: LinkContext): Code {
-  if (Array.isArray(value)) return value.map((item) => linkByConvention(item, field, linking));
-  const kind = conventions.find(([pattern, , form]) => form === typeof value && pattern.test(field))?.[1];
-  if (!isFields(value)) return nameExpression(find({ name: value }, kind, linking), value);
-  const linked = mapFields(value, (item, key) => linkByConvention(item, key, linking));
-  const target = find(value, kind, linking);
+export function linkByConvention(value: unknown, field: string, linkContext: LinkContext): Code {
+  if (Array.isArray(value)) return value.map((item) => linkByConvention(item, field, linkContext));
+  const kind = referenceConventions.find(([pattern, , form]) => form === typeof value && pattern.test(field))?.[1];
+  if (!isFields(value)) return nameExpression(findTarget({ name: value }, kind, linkContext), value);
+  const linked = mapFields(value, (item, key) => linkByConvention(item, key, linkContext));
+  const target = findTarget(value, kind, linkContext);
   return target === undefined ? linked : { ...linked, name: nameExpression(target, value["name"]) };
 }

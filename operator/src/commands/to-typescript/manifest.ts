@@ -27,7 +27,7 @@ export type PreparedManifest = {
   readonly misfit: SchemaProblem | undefined;
 };
 
-const setByCluster = new Set([
+const serverSetMetadataFields = new Set([
   "creationTimestamp",
   "deletionGracePeriodSeconds",
   "deletionTimestamp",
@@ -37,14 +37,14 @@ const setByCluster = new Set([
   "selfLink",
   "uid",
 ]);
-const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
+const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
 
 const schemasById: ReadonlyMap<string, Schema> = new Map(Object.entries(schemas));
 
 const isEmpty = (value: unknown): boolean =>
   value === undefined || value === null || (typeof value === "object" && Object.keys(value).length === 0);
 
-const without = (fields: Fields, isLeftOut: (value: unknown, key: string) => boolean): Fields =>
+const omitFields = (fields: Fields, isLeftOut: (value: unknown, key: string) => boolean): Fields =>
   Object.fromEntries(Object.entries(fields).filter(([key, value]) => !isLeftOut(value, key)));
 
 export function prepareManifest({ status, ...object }: Fields): PreparedManifest {
@@ -52,18 +52,18 @@ export function prepareManifest({ status, ...object }: Fields): PreparedManifest
   const known = findKind(apiVersion, kind);
   const schema = schemasById.get(known?.id ?? "");
   const isBuiltIn = known?.source === "kubernetes" || /^[^.]*$|\.k8s\.io$/.test(groupOf(apiVersion));
-  const stated = fieldsOf(withoutNulls(object["metadata"], {}));
-  const { [lastApplied]: applied, ...annotations } = fieldsOf(stated["annotations"]);
-  const metadata = without(
-    { ...stated, ...(applied !== undefined && { annotations }) },
-    (value, key) => setByCluster.has(key) || isEmpty(value),
+  const declared = fieldsOf(withoutNulls(object["metadata"], {}));
+  const { [lastAppliedAnnotation]: applied, ...annotations } = fieldsOf(declared["annotations"]);
+  const metadata = omitFields(
+    { ...declared, ...(applied !== undefined && { annotations }) },
+    (value, key) => serverSetMetadataFields.has(key) || isEmpty(value),
   );
   const content = withoutNulls(object, schema ?? (isBuiltIn ? {} : undefined));
-  const whole = { ...fieldsOf(known?.source === "kubernetes" ? withQuantities(content, []) : content), metadata };
+  const whole = { ...fieldsOf(known?.source === "kubernetes" ? stringifyQuantities(content, []) : content), metadata };
   const patches: JsonPatchValue[] = [];
-  const props = fieldsOf(splitOff(whole, [], patches));
+  const props = fieldsOf(extractPatches(whole, [], patches));
   const wasStored =
-    !isEmpty(status) || applied !== undefined || Object.keys(stated).some((key) => setByCluster.has(key));
+    !isEmpty(status) || applied !== undefined || Object.keys(declared).some((key) => serverSetMetadataFields.has(key));
   return { whole, props, patches, wasStored, misfit: schema && firstTypeError(schema, props) };
 }
 
@@ -72,9 +72,9 @@ export function prepareManifest({ status, ...object }: Fields): PreparedManifest
  * has in Helm's values.
  */
 function withoutNulls(value: unknown, schema: Schema | undefined): unknown {
-  const isFree = schema === undefined || schema["x-kubernetes-preserve-unknown-fields"] === true;
-  const inner = (stated: Schema | boolean | undefined) =>
-    typeof stated === "object" ? stated : isFree ? undefined : {};
+  const isSchemaless = schema === undefined || schema["x-kubernetes-preserve-unknown-fields"] === true;
+  const inner = (declared: Schema | boolean | undefined) =>
+    typeof declared === "object" ? declared : isSchemaless ? undefined : {};
   if (Array.isArray(value)) return value.map((item) => withoutNulls(item, inner(schema?.items)));
   if (!isFields(value)) return value;
   const { properties = {}, additionalProperties } = schema ?? {};
@@ -82,16 +82,16 @@ function withoutNulls(value: unknown, schema: Schema | undefined): unknown {
   // Go writes `creationTimestamp: null` into every template.
   const isUnset = (item: unknown, key: string) =>
     item === null && (schemaAt(key) !== undefined || key === "creationTimestamp");
-  return mapFields(without(value, isUnset), (item, key) => withoutNulls(item, schemaAt(key)));
+  return mapFields(omitFields(value, isUnset), (item, key) => withoutNulls(item, schemaAt(key)));
 }
 
 const quantityPath =
   /\.(?:(?:limits|requests|overhead|capacity)\.[^ ]+|sizeLimit|divisor|target\.(?:value|averageValue))$/;
 
 /** Turns `cpu: 1` into `cpu: "1"`, which is what the API server stores and what the types allow. */
-function withQuantities(value: unknown, path: Path): unknown {
-  if (Array.isArray(value)) return value.map((item) => withQuantities(item, path));
-  if (isFields(value)) return mapFields(value, (item, key) => withQuantities(item, [...path, key]));
+function stringifyQuantities(value: unknown, path: Path): unknown {
+  if (Array.isArray(value)) return value.map((item) => stringifyQuantities(item, path));
+  if (isFields(value)) return mapFields(value, (item, key) => stringifyQuantities(item, [...path, key]));
   return typeof value === "number" && quantityPath.test(path.join(".")) ? String(value) : value;
 }
 
@@ -108,39 +108,39 @@ function needsPatch(value: unknown, path: Path): boolean {
   );
 }
 
-function splitOff(value: unknown, path: Path, patches: JsonPatchValue[]): unknown {
-  if (Array.isArray(value)) return value.map((item, index) => splitOff(item, [...path, index], patches));
+function extractPatches(value: unknown, path: Path, patches: JsonPatchValue[]): unknown {
+  if (Array.isArray(value)) return value.map((item, index) => extractPatches(item, [...path, index], patches));
   if (!isFields(value)) return value;
-  const kept = without(value, (item, key) => {
+  const kept = omitFields(value, (item, key) => {
     const isPatched = needsPatch(item, [...path, key]);
-    if (isPatched) patches.push({ pointer: pointerOf([...path, key]), value: item });
+    if (isPatched) patches.push({ pointer: jsonPointerOf([...path, key]), value: item });
     return isPatched;
   });
-  return mapFields(kept, (item, key) => splitOff(item, [...path, key], patches));
+  return mapFields(kept, (item, key) => extractPatches(item, [...path, key], patches));
 }
 
 /** https://www.rfc-editor.org/rfc/rfc6901 */
-const pointerOf = (path: Path): string =>
+const jsonPointerOf = (path: Path): string =>
   path.map((part) => `/${String(part).replaceAll("~", "~0").replaceAll("/", "~1")}`).join("");
 
 const typeSchemas = new Map<Schema, Schema>();
 
 /** What the compiler knows of a schema: names, types, enums and required fields, but no formats, limits or unions. */
-function typesOf(schema: Schema): Schema {
+function typeLevelSchemaOf(schema: Schema): Schema {
   const { format: _format, oneOf: _oneOf, anyOf: _anyOf, allOf: _allOf, not: _not, ...kept } = schema;
   const { items, properties, additionalProperties: values } = schema;
   return {
     ...kept,
-    ...(items && { items: typesOf(items) }),
-    ...(typeof values === "object" && { additionalProperties: typesOf(values) }),
+    ...(items && { items: typeLevelSchemaOf(items) }),
+    ...(typeof values === "object" && { additionalProperties: typeLevelSchemaOf(values) }),
     ...(properties && {
-      properties: Object.fromEntries(Object.entries(properties).map(([key, each]) => [key, typesOf(each)])),
+      properties: Object.fromEntries(Object.entries(properties).map(([key, each]) => [key, typeLevelSchemaOf(each)])),
     }),
   };
 }
 
 function firstTypeError(schema: Schema, object: Fields): SchemaProblem | undefined {
-  const types = typeSchemas.get(schema) ?? typesOf(schema);
+  const types = typeSchemas.get(schema) ?? typeLevelSchemaOf(schema);
   typeSchemas.set(schema, types);
   return [...unknownFields(types, object), ...validate(types, applyDefaults(types, object))].find(({ kind }) =>
     ["unknownField", "type", "unsupported", "required"].includes(kind),
@@ -148,11 +148,11 @@ function firstTypeError(schema: Schema, object: Fields): SchemaProblem | undefin
 }
 
 /** The path of the first integer that is too large for JavaScript's numbers, and so may have been rounded. */
-export function hugeIntegerIn(value: unknown): Path | undefined {
+export function findUnsafeIntegerPath(value: unknown): Path | undefined {
   if (typeof value === "number") return Math.abs(value) > Number.MAX_SAFE_INTEGER ? [] : undefined;
   if (typeof value !== "object" || value === null) return undefined;
   for (const [key, item] of Object.entries(value)) {
-    const path = hugeIntegerIn(item);
+    const path = findUnsafeIntegerPath(item);
     if (path !== undefined) return [Array.isArray(value) ? Number(key) : key, ...path];
   }
   return undefined;

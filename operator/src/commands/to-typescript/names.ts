@@ -16,7 +16,7 @@ export function createNameAllocator(): NameAllocator {
   const counts = new Map<string, number>();
 
   /** Takes the first candidate that is free, or else the last one with a number. */
-  function take(scope: string, candidates: readonly string[], separator: string): string {
+  function allocateName(scope: string, candidates: readonly string[], separator: string): string {
     const last = candidates.at(-1) ?? "";
     let name = candidates.find((candidate) => !taken.has(`${scope} ${candidate}`)) ?? last;
     while (taken.has(`${scope} ${name}`)) {
@@ -29,17 +29,17 @@ export function createNameAllocator(): NameAllocator {
 
   return {
     variable: (name, kind, qualifier = "") =>
-      take(
+      allocateName(
         "",
         [name, `-${name}-`.includes(`-${qualifier}-`) ? name : `${qualifier} ${name}`].map((text) =>
-          identifier(withKind(text, kind)),
+          toIdentifier(wordsWithKind(text, kind)),
         ),
         "",
       ),
     id: (scope, name, kind = "") =>
-      take(
+      allocateName(
         `${scope}/`,
-        [wordsOf(name), withKind(name, kind)].map((words) => words.join("-") || "object"),
+        [wordsOf(name), wordsWithKind(name, kind)].map((words) => words.join("-") || "object"),
         "-",
       ),
   };
@@ -53,25 +53,27 @@ const shortKinds: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** The words of the name and of the kind. A name that has its kind, such as `gateway` or `route-a`, does not get it twice. */
-function withKind(name: string, kind: string): readonly string[] {
-  const [own, ofKind] = [wordsOf(name), wordsOf(shortKinds.get(kind) ?? kind)];
+function wordsWithKind(name: string, kind: string): readonly string[] {
+  const [nameWords, kindWords] = [wordsOf(name), wordsOf(shortKinds.get(kind) ?? kind)];
   const hasKind =
-    own.join("").endsWith(ofKind.join("")) ||
-    `-${own.join("-")}-`.replaceAll(/\d+-/g, "-").includes(`-${ofKind.join("-")}-`);
-  return own.length > 0 && hasKind ? own : [...own, ...ofKind];
+    nameWords.join("").endsWith(kindWords.join("")) ||
+    `-${nameWords.join("-")}-`.replaceAll(/\d+-/g, "-").includes(`-${kindWords.join("-")}-`);
+  return nameWords.length > 0 && hasKind ? nameWords : [...nameWords, ...kindWords];
 }
 
 /** The single words that are known to be neither keywords nor names that the app itself uses. */
-const freeWords = /(gateway|route|service|secret|filter|extension|deployment|namespace|chart|certificate|policy|role)$/;
+const safeSingleWords =
+  /(gateway|route|service|secret|filter|extension|deployment|namespace|chart|certificate|policy|role)$/;
 
 /**
- * The result begins with a lower-case letter. It also contains an upper-case letter, unless it is one of `freeWords`.
+ * The result begins with a lower-case letter. It also contains an upper-case letter, unless it is one of
+ * `safeSingleWords`.
  */
-function identifier(words: readonly string[]): string {
+function toIdentifier(words: readonly string[]): string {
   const [first = "", ...others] = words;
   const text = first + others.map(capitalized).join("");
   if (!/^[a-z]/.test(text)) return `myObject${capitalized(text)}`;
-  return /[A-Z\d]/.test(text) || freeWords.test(text) ? text : `my${capitalized(text)}`;
+  return /[A-Z\d]/.test(text) || safeSingleWords.test(text) ? text : `my${capitalized(text)}`;
 }
 
 const capitalized = (word: string): string => word.charAt(0).toUpperCase() + word.slice(1);

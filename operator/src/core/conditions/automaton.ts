@@ -41,15 +41,15 @@ function automatonOf(pattern: string): Automaton {
 
 function createAutomaton(pattern: string): Automaton {
   const program: RegexProgram = compileCached(pattern).re2().prog;
-  return { start: createStates(program, pattern), groups: groupBytes(program) };
+  return { start: createStates(program, pattern), groups: byteEquivalenceClasses(program) };
 }
 
-function groupBytes({ inst }: RegexProgram): readonly number[] {
-  const readers = new Map(
+function byteEquivalenceClasses({ inst }: RegexProgram): readonly number[] {
+  const consumingInstructions = new Map(
     inst.filter((step) => step.op >= op.rune).map((step) => [`${step.arg} ${step.runes.join()}`, step]),
   );
   const keys = Array.from({ length: 256 }, (_, code) =>
-    [...readers.values()].map((step) => Number(step.matchRune(code))).join(""),
+    [...consumingInstructions.values()].map((step) => Number(step.matchRune(code))).join(""),
   );
   return keys.map((key) => keys.indexOf(key));
 }
@@ -59,7 +59,7 @@ function createStates({ inst, start }: RegexProgram, pattern: string): Automaton
   const states = new Map<string, AutomatonState>();
 
   /** The instructions that read a character or accept, reached from `from` at a position that has the flags `at`. */
-  function closure(from: readonly number[], at: number): readonly Instruction[] {
+  function epsilonClosure(from: readonly number[], at: number): readonly Instruction[] {
     const reached = new Set(from);
     const found: Instruction[] = [];
     for (const index of reached) {
@@ -75,17 +75,17 @@ function createStates({ inst, start }: RegexProgram, pattern: string): Automaton
   }
 
   function createState(from: readonly number[], at: number): AutomatonState {
-    const readers = closure(from, at).filter((step) => step.op !== op.match);
+    const consumingInstructions = epsilonClosure(from, at).filter((step) => step.op !== op.match);
     const known = new Map<number, AutomatonState | undefined>();
     function follow(code: number): AutomatonState | undefined {
-      const outs = readers.filter((step) => step.matchRune(code)).map(({ out }) => out);
+      const outs = consumingInstructions.filter((step) => step.matchRune(code)).map(({ out }) => out);
       const next = [...new Set(outs)].toSorted((left, right) => left - right);
       if (next.length > 0 && !states.has(next.join())) states.set(next.join(), createState(next, 0));
       return states.get(next.join());
     }
     return {
       id: at === 0 ? states.size : -1,
-      accepts: closure(from, at | flags.end).some((step) => step.op === op.match),
+      accepts: epsilonClosure(from, at | flags.end).some((step) => step.op === op.match),
       after: (code) => {
         if (!known.has(code)) known.set(code, follow(code));
         return known.get(code);
@@ -107,59 +107,68 @@ export type SearchBudget = { steps: number };
 /** The most steps of one search that has a budget. */
 const maxSteps = 400_000;
 
-const tooComplex = "regular expressions that are too complex to compare";
+const tooComplexMessage = "regular expressions that are too complex to compare";
 
 export function spendSteps(budget: SearchBudget | undefined, steps: number): void {
   if (budget === undefined) return;
   budget.steps -= steps;
-  if (budget.steps < 0) throw new CannotSay(tooComplex);
+  if (budget.steps < 0) throw new CannotSay(tooComplexMessage);
 }
 
 /**
- * The shortest text that matches all of `wanted` and none of `unwanted`. Undefined if there is none. `alphabet` has a
- * character for each byte that the text may have, the preferred ones first.
+ * The shortest text that matches all of `mustMatch` and none of `mustNotMatch`. Undefined if there is none. `alphabet`
+ * has a character for each byte that the text may have, the preferred ones first.
  */
-export function findText(
-  wanted: readonly string[],
-  unwanted: readonly string[],
+export function findShortestMatchingText(
+  mustMatch: readonly string[],
+  mustNotMatch: readonly string[],
   alphabet: string,
   budget?: SearchBudget,
 ): string | undefined {
-  const key = JSON.stringify([wanted.toSorted(), unwanted.toSorted(), alphabet, budget === undefined]);
-  if (results.size >= maxResults) results.clear();
-  const result = results.get(key) ?? search(wanted, unwanted, alphabet, budget ? maxSteps : Infinity);
-  results.set(key, result);
+  const key = JSON.stringify([mustMatch.toSorted(), mustNotMatch.toSorted(), alphabet, budget === undefined]);
+  if (searchCache.size >= maxResults) searchCache.clear();
+  const result =
+    searchCache.get(key) ?? searchProductAutomaton(mustMatch, mustNotMatch, alphabet, budget ? maxSteps : Infinity);
+  searchCache.set(key, result);
   // A known result costs as much as a new one, so that the result does not depend on earlier searches.
   spendSteps(budget, result.steps);
-  if (result.isCutOff) throw new CannotSay(tooComplex);
+  if (result.isCutOff) throw new CannotSay(tooComplexMessage);
   return result.text;
 }
 
 type SearchResult = { readonly steps: number; readonly text?: string; readonly isCutOff?: true };
 
 /** Caches searches, since the hosts and ports of a route, and the classes of a host, repeat them. */
-const results = new Map<string, SearchResult>();
+const searchCache = new Map<string, SearchResult>();
 const maxResults = 10_000;
 
-function search(wanted: readonly string[], unwanted: readonly string[], alphabet: string, limit: number): SearchResult {
-  const patterns = [...wanted, ...unwanted];
+function searchProductAutomaton(
+  mustMatch: readonly string[],
+  mustNotMatch: readonly string[],
+  alphabet: string,
+  limit: number,
+): SearchResult {
+  const patterns = [...mustMatch, ...mustNotMatch];
   // The operator searches with a limit, and must not keep the states of every regex that it has seen.
   const all = patterns.map(limit === Infinity ? automatonOf : createAutomaton);
   const size = sumOf(patterns, (pattern) => compileCached(pattern).programSize());
   let steps = 256 * size;
-  const mayGoOn = () => (steps += size) <= limit;
-  const alike = Map.groupBy(alphabet, (character) => all.map(({ groups }) => groups[character.charCodeAt(0)]).join());
-  const characters = [...alike.values()].flatMap((group) => group.slice(0, 1));
+  const spendStep = () => (steps += size) <= limit;
+  const charactersByClass = Map.groupBy(alphabet, (character) =>
+    all.map(({ groups }) => groups[character.charCodeAt(0)]).join(),
+  );
+  const characters = [...charactersByClass.values()].flatMap((group) => group.slice(0, 1));
   const first = all.map(({ start }, index): AutomatonRun => ({ index, state: start }));
   const queue = [{ text: "", runs: first }];
   const seen = new Set<string>();
-  const acceptsAll = createFinalTest(characters, mayGoOn);
+  const acceptsAll = createAcceptsAllTest(characters, spendStep);
   for (const { text, runs } of queue) {
-    if (runs.every(({ index, state }) => state.accepts === index < wanted.length)) return { steps, text };
+    if (runs.every(({ index, state }) => state.accepts === index < mustMatch.length)) return { steps, text };
     for (const character of characters) {
-      if (!mayGoOn() || seen.size > maxStates) return { steps: Math.min(steps, limit), isCutOff: true };
-      const next = advance(runs, character.charCodeAt(0), wanted.length);
-      if (next === undefined || next.some(({ index, state }) => index >= wanted.length && acceptsAll(state))) continue;
+      if (!spendStep() || seen.size > maxStates) return { steps: Math.min(steps, limit), isCutOff: true };
+      const next = advanceRuns(runs, character.charCodeAt(0), mustMatch.length);
+      if (next === undefined || next.some(({ index, state }) => index >= mustMatch.length && acceptsAll(state)))
+        continue;
       const key = next.map(({ index, state }) => `${index}:${state.id}`).join();
       if (!seen.has(key)) queue.push({ text: text + character, runs: next });
       seen.add(key);
@@ -172,27 +181,30 @@ function search(wanted: readonly string[], unwanted: readonly string[], alphabet
  * Returns a test for whether a state accepts every continuation. A string that reaches such a state always matches the
  * regex.
  */
-function createFinalTest(characters: readonly string[], mayGoOn: () => boolean): (state: AutomatonState) => boolean {
+function createAcceptsAllTest(
+  characters: readonly string[],
+  spendStep: () => boolean,
+): (state: AutomatonState) => boolean {
   const known = new Map<AutomatonState, boolean>();
-  function isFinal(first: AutomatonState): boolean {
+  function acceptsAllSuffixes(first: AutomatonState): boolean {
     const reached = new Set([first]);
     for (const state of reached)
       for (const character of known.get(state) ? [] : characters) {
         const next = state.after(character.charCodeAt(0));
-        if (!next?.accepts || known.get(next) === false || reached.size > maxStates || !mayGoOn()) return false;
+        if (!next?.accepts || known.get(next) === false || reached.size > maxStates || !spendStep()) return false;
         reached.add(next);
       }
     for (const state of reached) known.set(state, true);
     return true;
   }
   return (state) => {
-    if (!known.has(state)) known.set(state, state.accepts && isFinal(state));
+    if (!known.has(state)) known.set(state, state.accepts && acceptsAllSuffixes(state));
     return known.get(state) === true;
   };
 }
 
 /** Drops the runs that can no longer match. Undefined if one of the first `required` is among them. */
-function advance(runs: readonly AutomatonRun[], code: number, required: number): AutomatonRun[] | undefined {
+function advanceRuns(runs: readonly AutomatonRun[], code: number, required: number): AutomatonRun[] | undefined {
   const next: AutomatonRun[] = [];
   for (const { index, state: before } of runs) {
     const state = before.after(code);

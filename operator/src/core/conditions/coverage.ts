@@ -10,30 +10,38 @@ export function holdsForMatch(condition: RequestCondition, match: RouteMatch): b
     const inner = holdsForMatch(condition.of, match);
     return inner === undefined ? undefined : !inner;
   }
-  const decisive = condition.kind === "any";
+  const shortCircuitValue = condition.kind === "any";
   const parts = condition.of.map((part) => holdsForMatch(part, match));
-  return parts.includes(decisive) ? decisive : parts.includes(undefined) ? undefined : !decisive;
+  return parts.includes(shortCircuitValue)
+    ? shortCircuitValue
+    : parts.includes(undefined)
+      ? undefined
+      : !shortCircuitValue;
 }
 
 /** The strings that equal `exact`, or start with `start`. */
 type StringSet = { readonly exact?: string; readonly start?: string };
 
-const segments = (path: string): readonly StringSet[] => [{ exact: path }, { start: `${path}/` }];
+const segmentPrefixSets = (path: string): readonly StringSet[] => [{ exact: path }, { start: `${path}/` }];
 
 function testHoldsFor({ on, by, value }: PartTest, { path, method }: RouteMatch): boolean | undefined {
   if (on === "method") return by === "exact" && method !== undefined ? method === value : undefined;
   if (on !== "path" || (by !== "exact" && by !== "prefix" && by !== "segments")) return undefined;
-  const wanted = by === "segments" ? segments(value) : [by === "exact" ? { exact: value } : { start: value }];
-  const matched = {
+  const testedPaths =
+    by === "segments" ? segmentPrefixSets(value) : [by === "exact" ? { exact: value } : { start: value }];
+  const matchedPaths = {
     exact: () => [{ exact: path.value }],
-    prefix: () => (path.value === "/" ? [{ start: "/" }] : segments(path.value)),
+    prefix: () => (path.value === "/" ? [{ start: "/" }] : segmentPrefixSets(path.value)),
     regex: () => [{ start: literalPrefix(path.value) || "/" }],
   }[path.kind]();
-  if (matched.every((own) => wanted.some((other) => includes(other, own)))) return true;
-  return matched.some((own) => wanted.some((other) => includes(other, own) || includes(own, other)))
+  if (matchedPaths.every((matchedSet) => testedPaths.some((testedSet) => isSuperset(testedSet, matchedSet))))
+    return true;
+  return matchedPaths.some((matchedSet) =>
+    testedPaths.some((testedSet) => isSuperset(testedSet, matchedSet) || isSuperset(matchedSet, testedSet)),
+  )
     ? undefined
     : false;
 }
 
-const includes = (outer: StringSet, { exact, start }: StringSet): boolean =>
+const isSuperset = (outer: StringSet, { exact, start }: StringSet): boolean =>
   outer.start === undefined ? exact === outer.exact : (exact ?? start ?? "").startsWith(outer.start);

@@ -8,8 +8,8 @@ export {
   conditionOfPath,
   conditionOfRule,
   conditionOfString,
+  corsPreflightCondition,
   pathPrefix,
-  preflight,
 } from "./matchers.ts";
 export { acceptsValue, holdsForSample, type SampleRequest, testsIn } from "./sample.ts";
 export { findRequest, hostRequestSpace, type RequestSpace, tryFindRequest } from "./search.ts";

@@ -18,24 +18,26 @@ export function conditionOfString(on: RequestPart, matcher: StringMatcher | unde
   if (pattern.case === undefined || pattern.case === "custom") throw new CannotSay("a custom matcher");
   if (!ignoreCase && (pattern.case === "exact" || pattern.case === "prefix"))
     return test(on, pattern.case, pattern.value);
-  const around = { exact: ["", ""], prefix: ["", ".*"], suffix: [".*", ""], contains: [".*", ".*"] }[pattern.case];
-  return test(on, "regex", (ignoreCase ? "(?i)" : "") + around.join(escapeRegex(pattern.value)));
+  const wildcardsAround = { exact: ["", ""], prefix: ["", ".*"], suffix: [".*", ""], contains: [".*", ".*"] }[
+    pattern.case
+  ];
+  return test(on, "regex", (ignoreCase ? "(?i)" : "") + wildcardsAround.join(escapeRegex(pattern.value)));
 }
 
 /**
  * The header `:path` includes the query. That does not matter here: only our own patterns match this header, and they
  * accept any query.
  */
-const subjects: Readonly<Record<string, RequestPart>> = { ":path": "path", ":method": "method" };
+const partsByPseudoHeader: Readonly<Record<string, RequestPart>> = { ":path": "path", ":method": "method" };
 
 export function conditionOfHeader(matcher: HeaderMatcher): RequestCondition {
-  const { name, headerMatchSpecifier: wanted, invertMatch, treatMissingHeaderAsEmpty } = matcher;
-  const isAlwaysPresent = Object.hasOwn(subjects, name);
-  const on = (isAlwaysPresent && subjects[name]) || `header ${name.toLowerCase()}`;
+  const { name, headerMatchSpecifier: specifier, invertMatch, treatMissingHeaderAsEmpty } = matcher;
+  const isAlwaysPresent = Object.hasOwn(partsByPseudoHeader, name);
+  const on = (isAlwaysPresent && partsByPseudoHeader[name]) || `header ${name.toLowerCase()}`;
   const present = test(on, "present");
-  if (wanted.case === "presentMatch") return wanted.value === invertMatch ? not(present) : present;
-  if (wanted.case !== "stringMatch") throw new CannotSay(`a matcher of the header ${name}`);
-  const matches = conditionOfString(on, wanted.value);
+  if (specifier.case === "presentMatch") return specifier.value === invertMatch ? not(present) : present;
+  if (specifier.case !== "stringMatch") throw new CannotSay(`a matcher of the header ${name}`);
+  const matches = conditionOfString(on, specifier.value);
   if (treatMissingHeaderAsEmpty && acceptsValue(matches, "") !== invertMatch)
     return any([not(present), invertMatch ? not(matches) : matches]);
   return invertMatch ? all([...(isAlwaysPresent ? [] : [present]), not(matches)]) : matches;
@@ -49,8 +51,8 @@ export function conditionOfMatch(match: RouteMatch): RequestCondition {
   return all([
     path.case === "safeRegex" ? test("path", "regex", path.value.regex) : test("path", kinds[path.case], path.value),
     ...headers.map(conditionOfHeader),
-    ...queryParameters.map(({ name, queryParameterMatchSpecifier: wanted }) =>
-      conditionOfString(`query ${name}`, wanted.case === "stringMatch" ? wanted.value : undefined),
+    ...queryParameters.map(({ name, queryParameterMatchSpecifier: specifier }) =>
+      conditionOfString(`query ${name}`, specifier.case === "stringMatch" ? specifier.value : undefined),
     ),
     ...cookies.map(({ name }) => test("header cookie", "regex", `(?:.*; *)?${escapeRegex(name)}=.+`)),
   ]);
@@ -74,7 +76,7 @@ export const conditionOfRule = ({ path, method, headers, queryParams }: RuleMatc
   ]);
 
 /** https://fetch.spec.whatwg.org/#cors-preflight-request */
-export const preflight = all([
+export const corsPreflightCondition = all([
   test("method", "exact", "OPTIONS"),
   test("header origin", "present"),
   test("header access-control-request-method", "present"),

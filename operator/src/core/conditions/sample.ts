@@ -22,21 +22,21 @@ export function holdsForSample(condition: RequestCondition, sample: SampleReques
   }
 }
 
-export function acceptsValue({ by, value: wanted }: PartTest, value: string): boolean {
+export function acceptsValue({ by, value: expected }: PartTest, value: string): boolean {
   switch (by) {
     case "exact":
-      return value === wanted;
+      return value === expected;
     case "prefix":
-      return value.startsWith(wanted);
+      return value.startsWith(expected);
     case "segments":
-      return value === wanted || value.startsWith(`${wanted}/`);
+      return value === expected || value.startsWith(`${expected}/`);
     case "regex":
-      return compileCached(wanted).matches(bytesOf(value));
+      return compileCached(expected).matches(bytesOf(value));
     case "present":
       return true;
     case "range": {
-      const [{ first, last }, address] = [parseIpRange(wanted), parseIpRange(value).first];
-      return wanted.includes(":") === isIPv6(value) && first <= address && address <= last;
+      const [{ first, last }, address] = [parseIpRange(expected), parseIpRange(value).first];
+      return expected.includes(":") === isIPv6(value) && first <= address && address <= last;
     }
   }
 }

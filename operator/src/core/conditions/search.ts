@@ -2,7 +2,7 @@
 // tells whether route matches overlap or shadow each other.
 import { escapeRegex, type IpRange, parseIpRange } from "../lib/index.ts";
 import { CannotSay, inlineHeaders } from "../replay/index.ts";
-import { findText, type SearchBudget, spendSteps } from "./automaton.ts";
+import { findShortestMatchingText, type SearchBudget, spendSteps } from "./automaton.ts";
 import { not, type PartTest, type RequestCondition, type RequestPart } from "./condition.ts";
 import { anyPathTest } from "./matchers.ts";
 import { acceptsValue, holdsForSample, type SampleRequest } from "./sample.ts";
@@ -12,7 +12,7 @@ export type RequestSpace = {
   /** The values of the parts that a condition does not mention. */
   readonly defaults: SampleRequest;
   /** The constraints that every value of a request part satisfies: tests, or their negations. */
-  readonly limitsOf: (subject: RequestPart) => readonly RequestCondition[];
+  readonly limitsOf: (requestPart: RequestPart) => readonly RequestCondition[];
   /** Whether a request may repeat a header with different values. */
   readonly repeatsHeaders: boolean;
   /** Limits the work of all searches in this space together. */
@@ -41,15 +41,17 @@ export function findRequest(condition: RequestCondition, space: RequestSpace): S
   // Satisfies the plain tests first. If the result fails a disjunction, tries each operand of that disjunction.
   function search(conditions: readonly RequestCondition[]): SampleRequest | undefined {
     if (++branches > maxBranches) throw new CannotSay("too many matches to compare");
-    const { literals, choices } = flatten(conditions);
-    spendSteps(space.budget, stepsOfTest * (literals.length + choices.length));
+    const { literals, choices: disjunctions } = splitConjunction(conditions);
+    spendSteps(space.budget, stepsOfTest * (literals.length + disjunctions.length));
     const sample = solveLiterals(literals, space);
-    const [unmet] = choices
+    const [unmetDisjunction] = disjunctions
       .filter((of) => sample !== undefined && !of.some((each) => holdsForSample(each, sample)))
       .toSorted((left, right) => left.length - right.length);
-    if (unmet === undefined) return sample;
-    const others = choices.filter((of) => of !== unmet).map((of): RequestCondition => ({ kind: "any", of }));
-    for (const operand of unmet) {
+    if (unmetDisjunction === undefined) return sample;
+    const others = disjunctions
+      .filter((of) => of !== unmetDisjunction)
+      .map((of): RequestCondition => ({ kind: "any", of }));
+    for (const operand of unmetDisjunction) {
       const found = search([...literals, ...others, operand]);
       if (found !== undefined) return found;
     }
@@ -69,92 +71,94 @@ export function tryFindRequest(condition: RequestCondition, space: RequestSpace)
 }
 
 /** Splits a conjunction into tests or their negations, and the operands of disjunctions. */
-function flatten(conditions: readonly RequestCondition[]) {
+function splitConjunction(conditions: readonly RequestCondition[]) {
   const literals: RequestCondition[] = [];
-  const choices: (readonly RequestCondition[])[] = [];
+  const disjunctions: (readonly RequestCondition[])[] = [];
   function add(condition: RequestCondition): void {
     const isNegated = condition.kind === "not";
     const inner = condition.kind === "not" ? condition.of : condition;
     if (inner.kind === "test") return void literals.push(condition);
     if (inner.kind === "not") return add(inner.of);
     const operands = isNegated ? inner.of.map(not) : inner.of;
-    if ((inner.kind === "all") === isNegated) choices.push(operands);
+    if ((inner.kind === "all") === isNegated) disjunctions.push(operands);
     else for (const operand of operands) add(operand);
   }
   for (const condition of conditions) add(condition);
-  return { literals, choices };
+  return { literals, choices: disjunctions };
 }
 
 function solveLiterals(literals: readonly RequestCondition[], space: RequestSpace): SampleRequest | undefined {
-  const demands = new Map<RequestPart, ValueConstraints>();
+  const constraintsByPart = new Map<RequestPart, ValueConstraints>();
   function add(literal: RequestCondition): void {
     const test = literal.kind === "not" ? literal.of : literal;
     if (test.kind !== "test") return;
-    const own = demands.get(test.on) ?? { wanted: [], unwanted: [] };
-    demands.set(test.on, own);
-    (test === literal ? own.wanted : own.unwanted).push(test);
+    const constraints = constraintsByPart.get(test.on) ?? { wanted: [], unwanted: [] };
+    constraintsByPart.set(test.on, constraints);
+    (test === literal ? constraints.wanted : constraints.unwanted).push(test);
   }
   for (const literal of literals) add(literal);
   const sample = new Map(space.defaults);
-  for (const [subject, own] of demands) {
-    for (const limit of space.limitsOf(subject)) add(limit);
-    const values = valuesFor(subject, own, space);
+  for (const [requestPart, constraints] of constraintsByPart) {
+    for (const limit of space.limitsOf(requestPart)) add(limit);
+    const values = valuesFor(requestPart, constraints, space);
     if (values === undefined) return undefined;
-    sample.set(subject, values);
+    sample.set(requestPart, values);
   }
   return sample;
 }
 
 function valuesFor(
-  subject: RequestPart,
-  { wanted, unwanted }: ValueConstraints,
+  requestPart: RequestPart,
+  { wanted: required, unwanted: forbidden }: ValueConstraints,
   space: RequestSpace,
 ): readonly string[] | undefined {
-  const usual = space.defaults.get(subject);
-  if (usual === undefined && wanted.length === 0) return [];
-  const value = findValue(subject, { wanted, unwanted }, usual ?? [], space);
+  const defaultValues = space.defaults.get(requestPart);
+  if (defaultValues === undefined && required.length === 0) return [];
+  const value = findValue(requestPart, { wanted: required, unwanted: forbidden }, defaultValues ?? [], space);
   if (value !== undefined) return [value];
   // A header matches if one of its lines does, so each test may be satisfied by a separate line.
-  const [part, name = ""] = subject.split(" ");
-  if (!space.repeatsHeaders || part !== "header" || inlineHeaders.has(name) || wanted.length < 2) return undefined;
-  const lines = wanted.flatMap((test) => findValue(subject, { wanted: [test], unwanted }, [], space) ?? []);
-  return lines.length === wanted.length ? [...new Set(lines)] : undefined;
+  const [part, name = ""] = requestPart.split(" ");
+  if (!space.repeatsHeaders || part !== "header" || inlineHeaders.has(name) || required.length < 2) return undefined;
+  const lines = required.flatMap(
+    (test) => findValue(requestPart, { wanted: [test], unwanted: forbidden }, [], space) ?? [],
+  );
+  return lines.length === required.length ? [...new Set(lines)] : undefined;
 }
 
 const methods = ["POST", "PUT", "DELETE", "PATCH", "OPTIONS", "HEAD", "get"];
 
 function findValue(
-  subject: RequestPart,
-  { wanted, unwanted }: ValueConstraints,
-  usual: readonly string[],
+  requestPart: RequestPart,
+  { wanted: required, unwanted: forbidden }: ValueConstraints,
+  defaultValues: readonly string[],
   { budget }: RequestSpace,
 ): string | undefined {
-  const fits = (value: string) =>
-    wanted.every((test) => acceptsValue(test, value)) && !unwanted.some((test) => acceptsValue(test, value));
-  if (subject === "client")
-    return [...usual, ...rangeEdges([...wanted, ...unwanted].map(({ value }) => value))].find(fits);
-  const exact = wanted.find(({ by }) => by === "exact");
-  if (exact !== undefined) return [exact.value].find(fits);
+  const satisfiesAll = (value: string) =>
+    required.every((test) => acceptsValue(test, value)) && !forbidden.some((test) => acceptsValue(test, value));
+  if (requestPart === "client")
+    return [...defaultValues, ...rangeEdges([...required, ...forbidden].map(({ value }) => value))].find(satisfiesAll);
+  const exact = required.find(({ by }) => by === "exact");
+  if (exact !== undefined) return [exact.value].find(satisfiesAll);
   // Most searches end with one of these guesses.
-  const prefixes = wanted.filter(({ by }) => by === "prefix" || by === "segments").map(({ value }) => value);
+  const prefixes = required.filter(({ by }) => by === "prefix" || by === "segments").map(({ value }) => value);
   const guess = [
-    ...usual,
+    ...defaultValues,
     ...prefixes.flatMap((prefix) => [prefix, `${prefix.replace(/\/$/, "")}/x`]),
-    ...(subject === "method" ? methods : ["x"]),
-  ].find(fits);
+    ...(requestPart === "method" ? methods : ["x"]),
+  ].find(satisfiesAll);
   if (guess !== undefined) return guess;
   // Most of the negated tests are irrelevant. So the search adds one only after a candidate value has matched it.
-  const patterns = [...new Set(wanted.map(patternOf))];
+  const patterns = [...new Set(required.map(patternOf))];
   const avoided: string[] = [];
   while (avoided.length <= maxAvoided) {
-    const bytes = findText(patterns, avoided, alphabetOf(subject), budget);
+    const bytes = findShortestMatchingText(patterns, avoided, alphabetOf(requestPart), budget);
     if (bytes === undefined) return undefined;
     const value = Buffer.from(bytes, "latin1").toString();
-    if (value.includes("\uFFFD")) throw new CannotSay(`a value of ${subject} that is not UTF-8`);
-    const met = unwanted.filter((test) => acceptsValue(test, value)).map(patternOf);
-    if (met.length === 0) return value;
-    if (met.some((pattern) => patterns.includes(pattern))) return undefined;
-    avoided.push(...new Set(met));
+    if (value.includes("\uFFFD")) throw new CannotSay(`a value of ${requestPart} that is not UTF-8`);
+    const violatedPatterns = forbidden.filter((test) => acceptsValue(test, value)).map(patternOf);
+    if (violatedPatterns.length === 0) return value;
+    if (violatedPatterns.some((pattern) => patterns.includes(pattern))) return undefined;
+    avoided.push(...new Set(violatedPatterns));
   }
   throw new CannotSay("too many matches to compare");
 }
@@ -162,26 +166,29 @@ function findValue(
 /** The maximum number of negated tests that one search for a value takes into account. */
 const maxAvoided = 200;
 
-const endings = { exact: "", prefix: ".*", segments: "(?:/.*)?", present: ".*", range: "" };
-const patternOf = ({ by, value }: PartTest): string => (by === "regex" ? value : escapeRegex(value) + endings[by]);
+const regexSuffixByTest = { exact: "", prefix: ".*", segments: "(?:/.*)?", present: ".*", range: "" };
+const patternOf = ({ by, value }: PartTest): string =>
+  by === "regex" ? value : escapeRegex(value) + regexSuffixByTest[by];
 
 const bytes = (from: number, to: number): string =>
   String.fromCharCode(...Array.from({ length: to - from + 1 }, (_, index) => from + index));
-const visible = [...new Set(`x${bytes(0x61, 0x7a)}1234567890${bytes(0x41, 0x5a)}/-._${bytes(0x21, 0x7e)}`)].join("");
+const visibleAscii = [...new Set(`x${bytes(0x61, 0x7a)}1234567890${bytes(0x41, 0x5a)}/-._${bytes(0x21, 0x7e)}`)].join(
+  "",
+);
 
 /**
  * The bytes that each request part can contain when Envoy matches it. In a path, Envoy has already percent-encoded all
  * other bytes.
  */
 const alphabets: Readonly<Record<string, string>> = {
-  path: visible.replaceAll(/["#<>?\\^`{|}]/g, ""),
-  method: visible.replaceAll(/[^\w-]/g, ""),
-  host: visible.replaceAll(/[^a-z\d.-]/g, ""),
-  query: visible.replaceAll(/[#&]/g, "") + bytes(0x80, 0xff),
-  header: `${visible} \t${bytes(0x80, 0xff)}`,
+  path: visibleAscii.replaceAll(/["#<>?\\^`{|}]/g, ""),
+  method: visibleAscii.replaceAll(/[^\w-]/g, ""),
+  host: visibleAscii.replaceAll(/[^a-z\d.-]/g, ""),
+  query: visibleAscii.replaceAll(/[#&]/g, "") + bytes(0x80, 0xff),
+  header: `${visibleAscii} \t${bytes(0x80, 0xff)}`,
 };
 
-const alphabetOf = (subject: RequestPart): string => alphabets[subject.split(" ")[0] ?? ""] ?? visible;
+const alphabetOf = (requestPart: RequestPart): string => alphabets[requestPart.split(" ")[0] ?? ""] ?? visibleAscii;
 
 function formatAddress(value: bigint, bits: IpRange["bits"]): string {
   const parts = (count: number, size: number) =>

@@ -35,11 +35,13 @@ export const mappedRange = ({ address, prefixLength }: AddressRange): AddressRan
 
 /** Adds the IPv4-mapped IPv6 form of each IPv4 range, unless an IPv6 range in the list already contains its address. */
 export function withMappedRanges(ranges: readonly AddressRange[]): readonly AddressRange[] {
-  const stated = new BlockList();
+  const listedIpv6Ranges = new BlockList();
   for (const { address, prefixLength } of ranges)
-    if (isIP(address) === 6) stated.addSubnet(address, prefixLength, "ipv6");
+    if (isIP(address) === 6) listedIpv6Ranges.addSubnet(address, prefixLength, "ipv6");
   return [
     ...ranges,
-    ...ranges.flatMap((range) => mappedRange(range) ?? []).filter(({ address }) => !stated.check(address, "ipv6")),
+    ...ranges
+      .flatMap((range) => mappedRange(range) ?? [])
+      .filter(({ address }) => !listedIpv6Ranges.check(address, "ipv6")),
   ];
 }

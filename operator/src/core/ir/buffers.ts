@@ -11,7 +11,7 @@ export type Buffers = {
 };
 
 /** The windows for clients, unless a MeshConfig or the named defaults set others. */
-export const usualWindows = {
+export const defaultHttp2Windows = {
   initialStreamWindowSize: 512 * 1024,
   initialConnectionWindowSize: 4 * 1024 * 1024,
 } as const;

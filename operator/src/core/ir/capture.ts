@@ -6,7 +6,7 @@ import { parseRouteTableKey, routeTableKey } from "./keys.ts";
 export type CapturedConnections = {
   /** The Service's addresses besides `Listener.bind`: its address in the other IP family. */
   readonly furtherAddresses: readonly string[];
-  /** Namespaces whose pods have a `consumerChain`. Each node gets its own pods' addresses outside of the IR. */
+  /** Namespaces whose pods have a `consumerChainName`. Each node gets its own pods' addresses outside of the IR. */
   readonly consumers: readonly string[];
   /** The name of the filter chain of all other clients. Undefined: their connections are not captured. */
   readonly others?: string;
@@ -28,19 +28,19 @@ export type PodAddress = {
 };
 
 /** The name of the filter chain for the pods of a namespace with consumer routes. */
-export const consumerChain = (namespace: string): string => `clients of ${namespace}`;
+export const consumerChainName = (namespace: string): string => `clients of ${namespace}`;
 
-export const consumerOf = (chain: string): string | undefined => /^clients of (.*)/.exec(chain)?.[1];
+export const namespaceOfConsumerChain = (chain: string): string | undefined => /^clients of (.*)/.exec(chain)?.[1];
 
 /**
  * The name of the default action of a listener's matcher if the listener `isFiltered`. The node reads the flag from
  * there. We do not use the listener's metadata for that, because Envoy updates a matcher in place, but drains a
  * listener whose metadata change.
  */
-export const filteredAction = "filtered";
+export const filteredActionName = "filtered";
 
 /** The cluster that sends connections to where they were going. It is in the bootstrap of a node's Envoy. */
-export const originalDestination = "original-destination";
+export const originalDstClusterName = "original-destination";
 
 /**
  * When a node closes a connection that was opened before its port had routes, and so bypasses Envoy. The node waits
@@ -49,10 +49,10 @@ export const originalDestination = "original-destination";
 export const bypassTimeouts = { idleMs: 5_000, patienceMs: 60_000 } as const;
 
 /** The filter chain that sends connections on to where they were going. */
-export const passedOnChain = "passed on";
+export const passthroughChainName = "passed on";
 
 /** The key in a listener's metadata under which `gatewright node` finds its settings for that listener. */
-export const capturedMetadata = "gatewright.node";
+export const capturedListenerMetadataKey = "gatewright.node";
 
 export type CapturedPort = {
   /** In the form `namespace/name`. */
@@ -67,11 +67,12 @@ export const capturedListenerKey = ({ service, port }: CapturedPort): string =>
  * The key of the route table for a port of a Service. With `clientNamespace`, the table has the consumer routes of that
  * namespace; without it, the producer routes of the Service's own namespace.
  */
-export const capturedRouteTable = ({ service, port }: CapturedPort, clientNamespace?: string): string =>
+export const capturedRouteTableKey = ({ service, port }: CapturedPort, clientNamespace?: string): string =>
   routeTableKey(nodesConfiguration, port, clientNamespace === undefined ? service : `${service}@${clientNamespace}`);
 
 /**
- * The inverse of `capturedRouteTable`. `client` is the clients' namespace, or undefined for a table of producer routes.
+ * The inverse of `capturedRouteTableKey`. `client` is the clients' namespace, or undefined for a table of producer
+ * routes.
  */
 export function parseCapturedRouteTable(key: string): CapturedPort & { readonly client: string | undefined } {
   const { port, httpsListener = "" } = parseRouteTableKey(key);

@@ -1,4 +1,4 @@
-// The IR of Envoy clusters and their endpoints. A standby is a backend that gets traffic only on failover.
+// The IR of Envoy clusters and their endpoints.
 import type { ForwardProxy } from "../lib/index.ts";
 import type { UpstreamMtls } from "./mtls.ts";
 import type { Origin } from "./origin.ts";
@@ -65,8 +65,9 @@ export type Cluster = {
   /** Set if Envoy fetches the OAuth tokens for backends' credentials through this cluster. */
   readonly servesTokens?: true;
   /**
-   * Set if a rule with sessions uses a backend with standbys: the clusters of the primary and its standbys, in order.
-   * This cluster has the endpoints of all of them, and uses those of a later one only while the earlier ones have none.
+   * Set if a rule with sessions uses a backend with failover: the clusters of the primary and its failover backends, in
+   * order. This cluster has the endpoints of all of them, and uses those of a later one only while the earlier ones
+   * have none.
    */
   readonly priorities?: readonly string[];
   /** Set for a member of failover clusters, which recognize the member's endpoints by this label. */
@@ -79,7 +80,7 @@ export type Cluster = {
 export type ClusterBounds = Pick<Cluster, "countsRounds"> & { readonly maxInFlight?: number };
 
 /** A cluster with the bounds of one proxy. Its own circuit breakers stay if they are lower. */
-export function withBounds(cluster: Cluster, { maxInFlight, ...rest }: ClusterBounds): Cluster {
+export function applyClusterBounds(cluster: Cluster, { maxInFlight, ...rest }: ClusterBounds): Cluster {
   if (maxInFlight === undefined) return { ...cluster, ...rest };
   const limits = { ...cluster.traffic?.limits };
   const fields =
@@ -89,14 +90,14 @@ export function withBounds(cluster: Cluster, { maxInFlight, ...rest }: ClusterBo
 }
 
 /** A marker in the name of each cluster whose server a filter names by URL. Only those clusters can have a tunnel. */
-export const urlMark = "|url";
+export const urlClusterMarker = "|url";
 
 /** A forward proxy, and the CAs in PEM that verify it if it has TLS. */
 type Tunnel = ForwardProxy & { readonly authorities?: string };
 
 /**
- * A primary or a standby in a failover cluster. The failover cluster adds the member's credentials, and does the load
- * shedding for it.
+ * A primary or a failover backend in a failover cluster. The failover cluster adds the member's credentials, and does
+ * the load shedding for it.
  */
 export type FailoverMember = Pick<Cluster, "credentials"> & {
   readonly cluster: string;
@@ -109,8 +110,8 @@ export type FailoverMember = Pick<Cluster, "credentials"> & {
   readonly shedding?: Shedding;
 };
 
-/** The clusters of the primary and its standbys. Empty for a cluster without standbys. */
-export const membersOf = ({ endpoints, priorities = [] }: Cluster): readonly string[] =>
+/** The clusters of the primary and its failover backends. Empty for a cluster without failover. */
+export const failoverMemberClusters = ({ endpoints, priorities = [] }: Cluster): readonly string[] =>
   endpoints.kind === "failover" ? endpoints.members.map(({ cluster }) => cluster) : priorities;
 
 /** Whether each endpoint chooses between HTTP/1.1 and HTTP/2 in the TLS handshake. */

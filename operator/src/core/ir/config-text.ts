@@ -6,7 +6,7 @@ const maxBytes = 65_536;
  * An extension's configuration as JSON with sorted keys, so that its code gets the same text from a file and from a
  * cluster. Empty if there is none.
  */
-export const configText = (config: unknown): string =>
+export const canonicalConfigJson = (config: unknown): string =>
   config === undefined
     ? ""
     : JSON.stringify(config, (_, value: unknown) =>
@@ -24,7 +24,7 @@ export function configSizeProblem(
 }
 
 /** The text that a dynamic module gets for a TrafficExtension or an override, and the field that states it. */
-export const moduleConfigOf = (stated: { readonly filterConfig?: unknown; readonly filterConfigText?: string }) =>
-  stated.filterConfigText === undefined
-    ? { field: "filterConfig", text: configText(stated.filterConfig) }
-    : { field: "filterConfigText", text: stated.filterConfigText };
+export const moduleConfigOf = (spec: { readonly filterConfig?: unknown; readonly filterConfigText?: string }) =>
+  spec.filterConfigText === undefined
+    ? { field: "filterConfig", text: canonicalConfigJson(spec.filterConfig) }
+    : { field: "filterConfigText", text: spec.filterConfigText };

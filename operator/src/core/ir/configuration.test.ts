@@ -1,6 +1,16 @@
 import assert from "node:assert/strict";
-import { configurationKey, configurationOf, gatewayOf, parseConfigurationKey, parseListenerKey } from "./index.ts";
-import { listenerKey, parseRouteTableKey, parseUseKey, routeTableKey, useKey } from "./index.ts";
+import {
+  configurationKey,
+  configurationOf,
+  gatewayOf,
+  listenerKey,
+  parseConfigurationKey,
+  parseListenerKey,
+  parseResourceUseKey,
+  parseRouteTableKey,
+  resourceUseKey,
+  routeTableKey,
+} from "./index.ts";
 
 describe("configuration keys", () => {
   const key = configurationKey({ namespace: "infra", name: "gw.example" });
@@ -14,7 +24,7 @@ describe("configuration keys", () => {
   it("can be parsed from derived keys", () => {
     assert.equal(parseListenerKey(listenerKey(key, 53, "udp")).proxy, key);
     assert.equal(parseRouteTableKey(routeTableKey(key, 443, "team-a/set/web")).proxy, key);
-    assert.equal(parseUseKey(useKey(key, "team-a/web|80")).proxy, key);
+    assert.equal(parseResourceUseKey(resourceUseKey(key, "team-a/web|80")).proxy, key);
   });
 
   it("have the text that names in Envoy, certificates and stored refusals have had since the first release", () => {

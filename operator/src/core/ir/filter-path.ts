@@ -45,13 +45,13 @@ export const filtersAfter = (path: FilterPath, owner: keyof FilterPath): FilterL
 export const filtersOfRule = ({ filters = [], extensions }: RuleFilterLists): FilterList => [...filters, ...extensions];
 
 /** A route that has only this action and, if given, filters of its own. */
-export const bareRoute = (
+export const routeWithOnlyAction = (
   { name, origin, match }: Pick<Route, "name" | "origin" | "match">,
   action: Route["action"],
   filters?: FilterList,
 ): Route => ({ name, origin, match, action, ...(filters && { filters }), extensions: [] });
 
-export const listsOfBackend = ({ first, last }: BackendFilters = { first: [], last: [] }): BackendLists => ({
+export const filterListsOfBackend = ({ first, last }: BackendFilters = { first: [], last: [] }): BackendLists => ({
   serviceChecks: first,
   backendRef: last.filter(({ isOfService }) => !isOfService),
   serviceChanges: last.filter(({ isOfService }) => isOfService),
@@ -61,15 +61,15 @@ export const listsOfBackend = ({ first, last }: BackendFilters = { first: [], la
 export const serviceChecksOf = ({ filters }: Pick<WeightedBackend, "filters">): FilterList => filters?.first ?? [];
 
 /** Replaces some lists of a backend. */
-export function withLists<Backend extends Pick<WeightedBackend, "filters">>(
+export function withBackendFilterLists<Backend extends Pick<WeightedBackend, "filters">>(
   backend: Backend,
   lists: Partial<BackendLists>,
 ): Backend {
-  const { serviceChecks, backendRef, serviceChanges } = { ...listsOfBackend(backend.filters), ...lists };
-  const marked = serviceChanges.map(
+  const { serviceChecks, backendRef, serviceChanges } = { ...filterListsOfBackend(backend.filters), ...lists };
+  const serviceFilters = serviceChanges.map(
     (filter): RequestFilter => (filter.isOfService ? filter : { ...filter, isOfService: true }),
   );
-  const filters = { first: serviceChecks, last: [...backendRef, ...marked] };
+  const filters = { first: serviceChecks, last: [...backendRef, ...serviceFilters] };
   return backend.filters === undefined && filters.first.length + filters.last.length === 0
     ? backend
     : { ...backend, filters };
@@ -99,7 +99,7 @@ export const namespaceOfDestination = (destination: string): string =>
 export const filterPathOf = (host: HostFilterList, route: Route, backend?: BackendFilters): FilterPath => ({
   listener: (host.filters ?? []).map((filter) => withRuleExceptions(route.origin, filter)),
   rule: filtersOfRule(route),
-  ...listsOfBackend(backend),
+  ...filterListsOfBackend(backend),
 });
 
 /**

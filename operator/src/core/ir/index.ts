@@ -1,5 +1,5 @@
 export { type AddressList, admitsNobody } from "./address-list.ts";
-export { type Buffers, usualWindows } from "./buffers.ts";
+export { type Buffers, defaultHttp2Windows } from "./buffers.ts";
 export {
   type ClientSettings,
   defaultIdleMs,
@@ -9,24 +9,24 @@ export {
 } from "./client-settings.ts";
 export { type AddressRange, mappedRange, parseRanges, unmappedRange, withMappedRanges } from "./address-ranges.ts";
 export { checkRules, describeRule, type RuleId, ruleOfReason } from "./check-rules.ts";
-export { configSizeProblem, configText, moduleConfigOf } from "./config-text.ts";
+export { canonicalConfigJson, configSizeProblem, moduleConfigOf } from "./config-text.ts";
 export type { CorsPolicy } from "./cors.ts";
 export type { Header, HeaderChange } from "./header-change.ts";
 export type { HttpConnectionManager, KeptSlashes } from "./http-connection-manager.ts";
 export {
+  applyClusterBounds,
   type Cluster,
   type ClusterBounds,
   type EndpointAddress,
   type Endpoints,
   type FailoverMember,
+  failoverMemberClusters,
   hostOf,
   maySpeakHttp2,
-  membersOf,
   negotiatesHttp2,
   statsNameOf,
   type UpstreamTls,
-  urlMark,
-  withBounds,
+  urlClusterMarker,
 } from "./cluster.ts";
 export {
   configurationKey,
@@ -43,22 +43,22 @@ export { configurationTraits } from "./configuration-traits.ts";
 /** `ProxyKey` is the name that release 0.1 had for this type, kept for programs that use it. */
 export {
   configurationOfNodeCluster,
-  nodeClusterOf,
-  runsTableLists,
-  preferredListenersKey,
-  discoveryOf,
-  isOfEarlierChain,
+  discoveryModeOf,
+  isFastPathTableName,
+  isLegacyRouteTableName,
   listenerKey,
-  isFastTable,
   listenerName,
+  nodeClusterOf,
   parseListenerKey,
+  parseResourceUseKey,
   parseRouteTableKey,
-  parseUseKey,
   parseVirtualHostKey,
+  preferredListenersKey,
+  resourceUseKey,
   routeTableKey,
   routeTableKeyOf,
   routeTableName,
-  useKey,
+  supportsSharedFilterLists,
   virtualHostKey,
   virtualHostKeyOf,
   virtualHostName,
@@ -73,15 +73,15 @@ export {
   bypassTimeouts,
   type CapturedConnections,
   capturedListenerKey,
-  capturedMetadata,
+  capturedListenerMetadataKey,
   type CapturedPort,
-  capturedRouteTable,
-  consumerChain,
-  consumerOf,
-  filteredAction,
-  originalDestination,
+  capturedRouteTableKey,
+  consumerChainName,
+  filteredActionName,
+  namespaceOfConsumerChain,
+  originalDstClusterName,
   parseCapturedRouteTable,
-  passedOnChain,
+  passthroughChainName,
   type PodAddress,
   producerPortOf,
 } from "./capture.ts";
@@ -110,13 +110,13 @@ export {
 export { describeRoute, formatOrigin, keyOfOrigin, type Origin, originAt } from "./origin.ts";
 export {
   type ExtraContainer,
-  ownFolders,
-  ownPorts,
   type Proxy,
   type ProxyDeployment,
   type ProxyPort,
   type RequestedAddress,
-  requestKey,
+  requestedAddressKey,
+  reservedProxyFolders,
+  reservedProxyPorts,
   type Toleration,
 } from "./proxy.ts";
 export {
@@ -131,12 +131,12 @@ export {
 export type { ExtensionConfig } from "./extension-config.ts";
 export type { ChainLimit, Route, RouteExtension, RouteTable, VirtualHost } from "./route.ts";
 export {
+  alwaysRespondsWithError,
   type BackendReceiver,
-  causesOf,
+  failClosedCausesOf,
   type ForwardAction,
-  isClosed,
-  isGuardedLater,
   isSubstituteResponse,
+  mayHaveReceiverGuards,
   type Mirror,
   type PathChange,
   pathChangeOf,
@@ -159,12 +159,12 @@ export {
   isAlwaysSkipped,
   isSkippedOnRule,
   type KeySource,
-  maxWaitingOfService,
+  maxPausingServiceFilters,
   type RequestFilter,
   type SessionPersistence,
   withRuleExceptions,
 } from "./request-filter.ts";
-export { ed25519Mark, secretOfCertificate, type TlsCertificate } from "./secret.ts";
+export { ed25519NameSuffix, secretOfCertificate, type TlsCertificate } from "./secret.ts";
 export type { Ir } from "./tables.ts";
 export { tlsCiphers, type TlsParameters, type TlsVersion, tlsVersions } from "./tls-parameters.ts";
 export {
@@ -176,48 +176,48 @@ export {
   type TrafficPolicy,
 } from "./traffic-policy.ts";
 export {
-  type ExtensionCode,
   buildSuffix,
   calloutsVariable,
+  type ExtensionCode,
   extensionName,
-  guardKey,
-  withoutBuildSuffix,
   type HttpStage,
   httpStages,
+  isGuardExtension,
   type ModuleFile,
   type ModuleOverride,
   type NativeCode,
+  networkGuardMetadataKey,
   parseExtensionName,
-  isGuardExtension,
   type TrafficExtension,
   type WasmCode,
+  withoutBuildSuffix,
 } from "./traffic-extension.ts";
 export {
   defaultScriptLimits,
-  type OwnLimits,
-  type ScriptClosure,
-  type ScriptLimits,
-  type ScriptStop,
   luaGlobals,
   luaModules,
   luaOsFunctions,
   plainLuaGlobals,
   reservedStatePrefixes,
+  type ScriptFailClosedMode,
+  type ScriptLimitOverrides,
+  type ScriptLimits,
+  type ScriptLimitViolation,
   scriptNameOf,
 } from "./lua-sandbox.ts";
 export {
   type Provider,
-  type WantedProvider,
+  type ProviderFetchSpec,
   type ProviderState,
   providerStateKey,
   tenantPlaceholder,
 } from "./provider.ts";
 export {
-  bareRoute,
   destinationOf,
   destinationsOf,
   type FilterList,
   type FilterListMap,
+  filterListsOfBackend,
   type FilterPath,
   filterPathOf,
   filterPathsOf,
@@ -230,18 +230,18 @@ export {
   filtersOfRule,
   filtersToBackend,
   listOwners,
-  listsOfBackend,
   mapBackendFilters,
   mapBackends,
   mapRouteFilters,
   mapRuleFilters,
   namespaceOfDestination,
   routeBackendsOf,
+  routeWithOnlyAction,
   serviceChecksOf,
-  withLists,
+  withBackendFilterLists,
 } from "./filter-path.ts";
 export { concurrencyOf, defaultTargetCPUPercent } from "./proxy-cpu.ts";
-export { applyPatch, patchKeys, type ProxyPatch } from "./proxy-patch.ts";
+export { applyPatch, mergeKeysByList, type ProxyPatch } from "./proxy-patch.ts";
 export {
   type AccessLog,
   type Collector,
@@ -252,37 +252,44 @@ export {
 } from "./telemetry.ts";
 export { type Cause, causeKey, type CauseSubject, distinctCauses } from "./cause.ts";
 export {
-  accountId,
   type AdmittedCallers,
-  callerFilter,
+  callerIdentityFilterName,
   type CallerMatch,
-  clientHeader,
-  closingChain,
   type DownstreamMtls,
   type EnrolledPodPort,
   enrolledPortKey,
   type EnrolmentStep,
   enrolmentSteps,
-  gatewayId,
-  isKeyName,
-  isReceivedTable,
-  keysOfNode,
+  gatewaySpiffeId,
+  isIdentitySecretName,
+  isReceiverRouteTable,
+  meshClientAddressHeader,
   type MeshNode,
   meshPort,
   type MeshTrust,
   type MtlsPayload,
-  nodeId,
   type NodePod,
-  ownKeyName,
+  nodeSpiffeId,
+  ownIdentitySecretName,
+  podUnreachedHeader,
   type ReceivedPort,
-  receivedRouteTable,
-  receiverKey,
-  receiverName,
+  receiverListenerKey,
+  receiverListenerName,
+  receiverRouteTableKey,
+  rejectingChainName,
   serverNameOf,
+  serviceAccountSpiffeId,
   serviceId,
-  unreachedHeader,
+  spiffeIdsAllowedOnNode,
   type UpstreamMtls,
 } from "./mtls.ts";
-export { type DialTarget, type NodeReport, parseNodeReport, reportPath, silentReport } from "./node-report.ts";
-export { isInEveryPart, parsePartName, partKeyOf, partKeys, partName, wholeKey } from "./table-parts.ts";
+export { type DialTarget, emptyNodeReport, type NodeReport, nodeReportPath, parseNodeReport } from "./node-report.ts";
+export {
+  allHostsPartKey,
+  isInEveryPart,
+  parsePartName,
+  partKeyOf,
+  partKeys,
+  routeTablePartName,
+} from "./table-parts.ts";
 export { isWarningRule, type WarningRule, warningRules } from "./warning-rules.ts";

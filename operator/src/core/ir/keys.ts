@@ -29,35 +29,43 @@ export const routeTableKey = (proxy: ConfigurationKey, port: number, httpsListen
  * The suffixes of a route table's name, which say how its hosts are delivered. They are short, because the name of each
  * virtual host repeats one.
  */
-const marks = { inline: "+list", vhds: "+host" } as const;
+const discoverySuffixes = { inline: "+list", vhds: "+host" } as const;
 
-/** Comes before the suffix if the table's hosts rely on the entries of the fast path, which other chains lack. */
-const fastMark = "+fast";
+/**
+ * Comes before the suffix if the table's hosts rely on the fast path: HTTP filters that only some filter chains have.
+ */
+const fastPathSuffix = "+fast";
 
 /**
  * The VHDS suffix in the route table names of earlier releases, whose filter chains read filters in another form. Their
  * other tables have no suffix.
  */
-const earlierVhdsMark = "+vhds";
+const legacyVhdsSuffix = "+vhds";
 
 /**
  * A route table's name in Envoy. Its suffix changes with the discovery mode, and with the form in which a release's
  * routes carry filters. So after either change, Envoy warms a new table before it drops the old one.
  */
 export const routeTableName = (key: string, discovery: "inline" | "vhds", isFast = false): string =>
-  key + (isFast ? fastMark : "") + marks[discovery];
+  key + (isFast ? fastPathSuffix : "") + discoverySuffixes[discovery];
 
-export const isFastTable = (name: string | undefined): boolean => name?.includes(fastMark) === true;
+export const isFastPathTableName = (name: string | undefined): boolean => name?.includes(fastPathSuffix) === true;
 
-export const discoveryOf = (name: string): "inline" | "vhds" =>
-  name.endsWith(marks.vhds) || name.endsWith(earlierVhdsMark) ? "vhds" : "inline";
+export const discoveryModeOf = (name: string): "inline" | "vhds" =>
+  name.endsWith(discoverySuffixes.vhds) || name.endsWith(legacyVhdsSuffix) ? "vhds" : "inline";
 
-export const isOfEarlierChain = (name: string): boolean =>
-  !name.endsWith(marks.inline) && !name.endsWith(marks.vhds) && parsePartName(name) === undefined;
+export const isLegacyRouteTableName = (name: string): boolean =>
+  !name.endsWith(discoverySuffixes.inline) &&
+  !name.endsWith(discoverySuffixes.vhds) &&
+  parsePartName(name) === undefined;
 
 export const routeTableKeyOf = (name: string): string =>
   parsePartName(name)?.table ??
-  name.replace(fastMark, "").replace(marks.inline, "").replace(marks.vhds, "").replace(earlierVhdsMark, "");
+  name
+    .replace(fastPathSuffix, "")
+    .replace(discoverySuffixes.inline, "")
+    .replace(discoverySuffixes.vhds, "")
+    .replace(legacyVhdsSuffix, "");
 
 /** A virtual host's name as a resource (VHDS): `<route table's name>/<host>`, as Envoy requests it. */
 export const virtualHostName = (routeTable: string, host: string): string => `${routeTable}/${host}`;
@@ -83,10 +91,12 @@ export function parseVirtualHostKey(key: string): { readonly routeTable: string;
   return { routeTable: key.slice(0, slash), host: key.slice(slash + 1) };
 }
 
-/** The key for a configuration's use of a shared resource: `configuration name`, split at the first space. */
-export const useKey = (proxy: ConfigurationKey, name: string): string => `${proxy} ${name}`;
+/**
+ * The key for a configuration's use of a shared resource, such as a cluster or a secret: both names, joined by a space.
+ */
+export const resourceUseKey = (proxy: ConfigurationKey, name: string): string => `${proxy} ${name}`;
 
-export function parseUseKey(key: string): { readonly proxy: ConfigurationKey; readonly name: string } {
+export function parseResourceUseKey(key: string): { readonly proxy: ConfigurationKey; readonly name: string } {
   const blank = key.indexOf(" ");
   return { proxy: key.slice(0, blank), name: key.slice(blank + 1) };
 }
@@ -104,7 +114,7 @@ export const nodeClusterOf = (key: ConfigurationKey): string =>
  * Whether all filter chains of an Envoy can run a route table's shared filter lists, and no operator of an earlier
  * release will accept that Envoy.
  */
-export const runsTableLists = (nodeCluster: string): boolean => nodeCluster.endsWith("@table-lists");
+export const supportsSharedFilterLists = (nodeCluster: string): boolean => nodeCluster.endsWith("@table-lists");
 
 /** The inverse of `nodeClusterOf`. It also accepts Envoys of earlier releases, which have another suffix, or none. */
 export const configurationOfNodeCluster = (nodeCluster: string): ConfigurationKey =>

@@ -29,13 +29,13 @@ export type ScriptLimits = { readonly instructions: number; readonly memoryBytes
 export const defaultScriptLimits: ScriptLimits = { instructions: 10_000_000, memoryBytes: 64 * 2 ** 20 };
 
 /** The limits of one script, if they are not the default ones. An exempt script has none, and gets LuaJIT's compiler. */
-export type OwnLimits = { readonly limits?: ScriptLimits; readonly isExempt?: true };
+export type ScriptLimitOverrides = { readonly limits?: ScriptLimits; readonly isExempt?: true };
 
 /** When a script's request gets 500: at any `error`, which includes a limit, or only at a `limit`. */
-export type ScriptClosure = "error" | "limit";
+export type ScriptFailClosedMode = "error" | "limit";
 
 /** An Envoy of the configuration `proxy` has stopped a script at one of its `limits`. */
-export type ScriptStop = {
+export type ScriptLimitViolation = {
   readonly proxy: string;
   readonly limit: "instructions" | "memory";
   readonly limits: ScriptLimits;

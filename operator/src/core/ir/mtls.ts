@@ -1,6 +1,5 @@
 // The IR of mTLS in the mesh. The receiver is the Envoy on the called pod's node, which terminates mTLS. An enrolled
-// port is a Service port that uses mTLS, and an account is a ServiceAccount. See
-// docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
+// port is a Service port that uses mTLS. See docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
 import type { CapturedPort } from "./capture.ts";
 import { nodesConfiguration } from "./configuration.ts";
 import { routeTableKey } from "./keys.ts";
@@ -9,13 +8,13 @@ import { routeTableKey } from "./keys.ts";
 export const meshPort = 15_002;
 
 /** In this header the caller's Envoy tells the receiver the address of its client. */
-export const clientHeader = "x-gatewright-client";
+export const meshClientAddressHeader = "x-gatewright-client";
 
 /**
  * The receiver sets this header on its response if the pod has not seen the request, so that the caller may try another
  * pod.
  */
-export const unreachedHeader = "x-gatewright-unreached";
+export const podUnreachedHeader = "x-gatewright-unreached";
 
 export type MeshTrust = {
   readonly trustDomain: string;
@@ -34,21 +33,21 @@ export type MtlsPayload = "requests" | "connections";
 
 // The SPIFFE ID of a ServiceAccount. Each ID is also the name of the SDS secret with its key.
 
-export const accountId = (domain: string, namespace: string, name: string): string =>
+export const serviceAccountSpiffeId = (domain: string, namespace: string, name: string): string =>
   `spiffe://${domain}/ns/${namespace}/sa/${name}`;
 
 /** The SPIFFE ID of a Gateway. `key` is `namespace/name`, here and below. */
-export const gatewayId = (domain: string, key: string): string =>
+export const gatewaySpiffeId = (domain: string, key: string): string =>
   `spiffe://${domain}/ns/${key.replace("/", "/gateway/")}`;
 
 export const serviceId = (domain: string, key: string): string => `spiffe://${domain}/ns/${key.replace("/", "/svc/")}`;
 
-export const nodeId = (domain: string, name: string): string => `spiffe://${domain}/node/${name}`;
+export const nodeSpiffeId = (domain: string, name: string): string => `spiffe://${domain}/node/${name}`;
 
 /** The secret with the key of an Envoy's Gateway or node. All Envoys use one name, since they share clusters. */
-export const ownKeyName = (domain: string): string => `spiffe://${domain}`;
+export const ownIdentitySecretName = (domain: string): string => `spiffe://${domain}`;
 
-export const isKeyName = (secret: string): boolean => secret.startsWith("spiffe://");
+export const isIdentitySecretName = (secret: string): boolean => secret.startsWith("spiffe://");
 
 /** The SNI that selects a port of a Service at the receiver. */
 export function serverNameOf({ service, port }: CapturedPort, carries: MtlsPayload): string {
@@ -86,25 +85,25 @@ export type AdmittedCallers = {
 };
 
 /** The name in Envoy of the listener that takes connections to `meshPort`. */
-export const receiverName = "gatewright.receiver";
+export const receiverListenerName = "gatewright.receiver";
 
-export const receiverKey = `${nodesConfiguration}|${meshPort}|${receiverName}`;
+export const receiverListenerKey = `${nodesConfiguration}|${meshPort}|${receiverListenerName}`;
 
 /** The name of the receiver's filter chain that closes every connection. */
-export const closingChain = "closed";
+export const rejectingChainName = "closed";
 
 /** The name of the network filter that gives a connection the identity of its pod. */
-export const callerFilter = "gatewright.caller";
+export const callerIdentityFilterName = "gatewright.caller";
 
 /** A port of a Service, with one port number of its pods. A named `targetPort` can have another number in each pod. */
 export type ReceivedPort = CapturedPort & { readonly targetPort: number };
 
 /** The key of a received port's route table, which is also the name of its filter chain. */
-export const receivedRouteTable = ({ service, port, targetPort }: ReceivedPort): string =>
+export const receiverRouteTableKey = ({ service, port, targetPort }: ReceivedPort): string =>
   routeTableKey(nodesConfiguration, port, `${targetPort}:${service}`);
 
 /** Whether a route table is a receiver's. No other has a colon in its key. */
-export const isReceivedTable = (key: string): boolean => key.includes(":");
+export const isReceiverRouteTable = (key: string): boolean => key.includes(":");
 
 /**
  * A port switches to mTLS in these steps, and switches back in the reverse order: serve/reconcile/enrolment-steps.ts
@@ -159,7 +158,7 @@ export type EnrolledPodPort = ReceivedPort & {
 };
 
 /** The SPIFFE IDs whose keys a node may have, besides its own: those of its pods' ServiceAccounts and Services. */
-export const keysOfNode = ({ trustDomain, pods }: MeshNode): readonly string[] =>
+export const spiffeIdsAllowedOnNode = ({ trustDomain, pods }: MeshNode): readonly string[] =>
   [
     ...new Set(
       pods.flatMap(({ account, ports = [] }) => [

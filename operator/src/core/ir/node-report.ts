@@ -4,7 +4,7 @@ import { fieldsOf, isFields, listOf, textOf } from "../lib/index.ts";
 import { type EnrolmentStep, enrolmentSteps } from "./mtls.ts";
 
 /** The path at which `gatewright node` and `gatewright capture-test` serve the report, on their health ports. */
-export const reportPath = "/mtls";
+export const nodeReportPath = "/mtls";
 
 export type NodeReport = {
   /** How far the node's kernel has switched each Service port to mTLS, by `enrolledPortKey`. */
@@ -30,15 +30,15 @@ export type DialTarget = {
   readonly failure?: "open" | "unreachable";
 };
 
-export const silentReport = (problem: string): NodeReport => ({ steps: {}, isSettled: true, problem, targets: [] });
+export const emptyNodeReport = (problem: string): NodeReport => ({ steps: {}, isSettled: true, problem, targets: [] });
 
 /** Parses a node's report, and omits the parts that it cannot read. Throws if the text is not JSON. */
 export function parseNodeReport(text: string): NodeReport {
   const { steps, isSettled, problem, targets } = fieldsOf(JSON.parse(text));
   return {
     steps: Object.fromEntries(
-      Object.entries(fieldsOf(steps)).flatMap(([key, stated]) =>
-        enrolmentSteps.filter((step) => step === stated).map((step) => [key, step]),
+      Object.entries(fieldsOf(steps)).flatMap(([key, reportedStep]) =>
+        enrolmentSteps.filter((step) => step === reportedStep).map((step) => [key, step]),
       ),
     ),
     isSettled: isSettled === true,

@@ -22,7 +22,7 @@ export type Provider = {
 };
 
 /** What to fetch for a provider, and how. */
-export type WantedProvider = {
+export type ProviderFetchSpec = {
   /** Providers with the same id share their fetches and their last known good keys. */
   readonly id: string;
   /** Set if the discovery document is needed. */
@@ -52,4 +52,4 @@ export type ProviderState = {
 };
 
 /** The key of a provider's state. Providers with the same key share one state. */
-export const providerStateKey = ({ id, maxAgeMs }: WantedProvider): string => `${id} ${maxAgeMs}`;
+export const providerStateKey = ({ id, maxAgeMs }: ProviderFetchSpec): string => `${id} ${maxAgeMs}`;

@@ -2,14 +2,14 @@ import { mergePatch } from "../lib/index.ts";
 
 /** A class's patch for one kind of the objects that run its Envoys. */
 export type ProxyPatch = {
-  /** The kind of the objects, or `TrialPod`. */
+  /** The kind of the objects, or `ModuleTestPodOptions`. */
   readonly kind: string;
   /** Default: `StrategicMerge`. */
   readonly type?: "StrategicMerge" | "JSONMerge";
   readonly value: object;
 };
 
-const byName = [
+const listsMergedByName = [
   "containers",
   "initContainers",
   "env",
@@ -22,8 +22,8 @@ const byName = [
 ];
 
 /** The lists that a strategic merge patch merges, with the fields that identify their items. */
-export const patchKeys: ReadonlyMap<string, readonly string[]> = new Map([
-  ...byName.map((list): [string, string[]] => [list, ["name"]]),
+export const mergeKeysByList: ReadonlyMap<string, readonly string[]> = new Map([
+  ...listsMergedByName.map((list): [string, string[]] => [list, ["name"]]),
   ["volumeMounts", ["mountPath"]],
   ["volumeDevices", ["devicePath"]],
   ["hostAliases", ["ip"]],
@@ -32,4 +32,4 @@ export const patchKeys: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 export const applyPatch = (object: unknown, { type, value }: ProxyPatch): unknown =>
-  mergePatch(object, value, type === "JSONMerge" ? undefined : (list) => patchKeys.get(list));
+  mergePatch(object, value, type === "JSONMerge" ? undefined : (list) => mergeKeysByList.get(list));

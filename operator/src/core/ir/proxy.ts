@@ -53,7 +53,7 @@ export type RequestedAddress = {
 };
 
 /** Identifies a requested address, with the API's defaults for omitted fields. */
-export const requestKey = ({
+export const requestedAddressKey = ({
   type = "IPAddress",
   value = "",
   routability = "",
@@ -164,10 +164,10 @@ export type Toleration = {
 };
 
 /** The ports on which the pod of a proxy serves readiness, metrics and draining, and the metrics of its agent. */
-export const ownPorts = { management: 19_001, agentMetrics: 19_002 } as const;
+export const reservedProxyPorts = { management: 19_001, agentMetrics: 19_002 } as const;
 
 /** Where the Envoy of a pod has its bootstrap configuration, its key, its temporary files, and the files of its agent. */
-export const ownFolders = {
+export const reservedProxyFolders = {
   config: "/etc/envoy",
   identity: "/etc/gatewright/identity",
   /** The only folder that Envoy can write to. */

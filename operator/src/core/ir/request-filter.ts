@@ -58,7 +58,7 @@ export type RequestFilter<Config = unknown> = {
 };
 
 export type KeySource = {
-  /** The id of the `WantedProvider` from which the operator fetches these keys. */
+  /** The id of the `ProviderFetchSpec` from which the operator fetches these keys. */
   readonly id: string;
   /** The provider's name, in a filter that has several providers. */
   readonly name?: string;
@@ -105,16 +105,16 @@ export type BackendFilters = {
  * How many of a Service's filters may pause a request. That many must fit into the slots of the filter chain beside the
  * filters of any rule.
  */
-export const maxWaitingOfService = 16;
+export const maxPausingServiceFilters = 16;
 
 /** Whether every request of a rule skips the filter. */
-export const isSkippedOnRule = ({ except = [] }: RequestFilter): boolean => except.some(takesAll);
+export const isSkippedOnRule = ({ except = [] }: RequestFilter): boolean => except.some(matchesEveryRequest);
 
-const takesAll = (entry: FilterException): boolean => Object.keys(entry).length === 0;
+const matchesEveryRequest = (entry: FilterException): boolean => Object.keys(entry).length === 0;
 
 /** Whether every request skips the filter. */
 export const isAlwaysSkipped = ({ except, exceptOnHost = except }: RequestFilter): boolean =>
-  exceptOnHost?.some(takesAll) === true;
+  exceptOnHost?.some(matchesEveryRequest) === true;
 
 /** A filter of a listener, with only the exceptions that apply to the requests of one rule. */
 export function withRuleExceptions(rule: Origin, filter: RequestFilter): RequestFilter {
@@ -123,8 +123,8 @@ export function withRuleExceptions(rule: Origin, filter: RequestFilter): Request
   const except = exceptOnHost
     .filter((entry) => appliesToRule(entry, rule))
     .map(({ routes: _routes, unless: _unless, isByRoute: _isByRoute, detours = [], ...entry }) => {
-      const own = detours.filter((each) => isSameRule(each.rule, rule));
-      return own.length > 0 ? { ...entry, detours: own } : entry;
+      const ruleBypasses = detours.filter((each) => isSameRule(each.rule, rule));
+      return ruleBypasses.length > 0 ? { ...entry, detours: ruleBypasses } : entry;
     });
   return { ...rest, exceptOnHost, ...(except.length > 0 && { except }) };
 }

@@ -1,5 +1,5 @@
-// The IR of what a route does: forward, redirect or respond. A standby is a failover backend, and a guard is a filter
-// that authenticates or refuses requests.
+// The IR of what a route does: forward, redirect or respond. A guard is a filter that authenticates or refuses
+// requests.
 import type { Cause } from "./cause.ts";
 import type { HeaderChange } from "./header-change.ts";
 import type { Origin } from "./origin.ts";
@@ -35,10 +35,11 @@ export const isSubstituteResponse = (action: RouteAction): boolean =>
   action.kind === "respond" && action.answer === undefined;
 
 /** Whether the action returns an error for every request. */
-export const isClosed = (action: RouteAction): boolean => action.kind === "respond" && action.status >= 400;
+export const alwaysRespondsWithError = (action: RouteAction): boolean =>
+  action.kind === "respond" && action.status >= 400;
 
 /** Why all requests of an action fail closed, or a share of them. */
-export const causesOf = (action: RouteAction): readonly Cause[] =>
+export const failClosedCausesOf = (action: RouteAction): readonly Cause[] =>
   (action.kind === "respond" ? action.causes : action.kind === "forward" ? action.failing?.causes : undefined) ?? [];
 
 export type ForwardAction = {
@@ -83,9 +84,9 @@ export type WeightedBackend = {
   readonly cluster: string;
   /** For an HTTP/2 backend: the cluster for upgrades such as WebSockets, then the clusters that it tries. */
   readonly upgradeClusters?: readonly string[];
-  /** For a backend with standbys: the clusters that `cluster` tries. */
+  /** For a backend with failover: the clusters that `cluster` tries. */
   readonly members?: readonly string[];
-  /** For a failover cluster: the label that the primary's endpoints have, and those of its standbys lack. */
+  /** For a failover cluster: the label that the primary's endpoints have, and those of the failover backends lack. */
   readonly primaryLabel?: string;
   /** Set if `cluster` has the endpoints of several backends, so that a request's session decides between them. */
   readonly isMerged?: true;
@@ -116,10 +117,10 @@ export type BackendReceiver = {
 };
 
 /**
- * Whether a request may still meet guards after it has left this proxy, at the receiver. With standbys we assume so,
- * since a standby may have more guards than its primary.
+ * Whether a request may still meet guards after it has left this proxy, at the receiver. With failover we assume so,
+ * since a failover backend may have more guards than its primary.
  */
-export const isGuardedLater = ({ receiver, members }: WeightedBackend): boolean =>
+export const mayHaveReceiverGuards = ({ receiver, members }: WeightedBackend): boolean =>
   receiver !== undefined && (members !== undefined || (receiver.filters?.some(({ isGuard }) => isGuard) ?? true));
 
 export type Rewrite = {

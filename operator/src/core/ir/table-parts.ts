@@ -21,15 +21,15 @@ export function partKeyOf(host: string): string {
 export const isInEveryPart = (host: string): boolean => host.startsWith("*");
 
 /** The key of the part with all hosts. While a table must stay whole, this part takes the place of the 256 others. */
-export const wholeKey = "all";
+export const allHostsPartKey = "all";
 
-const mark = "+part-";
+const partNameInfix = "+part-";
 
 /** The name in Envoy of a part, which is a route table of its own. `table` is the key of the whole table. */
-export const partName = (table: string, key: string): string => table + mark + key;
+export const routeTablePartName = (table: string, key: string): string => table + partNameInfix + key;
 
-/** The inverse of `partName`. Undefined for the name of a whole table. */
+/** The inverse of `routeTablePartName`. Undefined for the name of a whole table. */
 export function parsePartName(name: string): { readonly table: string; readonly key: string } | undefined {
-  const at = name.lastIndexOf(mark);
-  return at === -1 ? undefined : { table: name.slice(0, at), key: name.slice(at + mark.length) };
+  const at = name.lastIndexOf(partNameInfix);
+  return at === -1 ? undefined : { table: name.slice(0, at), key: name.slice(at + partNameInfix.length) };
 }

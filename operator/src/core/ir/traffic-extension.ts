@@ -1,6 +1,6 @@
 // The IR of TrafficExtensions: users' Lua, wasm or dynamic modules in Envoy's filter chains. A guard is one in the
 // phase AUTHN or AUTHZ.
-import type { OwnLimits, ScriptClosure } from "./lua-sandbox.ts";
+import type { ScriptFailClosedMode, ScriptLimitOverrides } from "./lua-sandbox.ts";
 import type { Origin } from "./origin.ts";
 
 /** The entries of every HTTP filter chain in which TrafficExtensions run, in their order. */
@@ -39,9 +39,9 @@ export type ExtensionCode =
   | ({
       readonly kind: "lua";
       readonly source: string;
-      readonly closesAt?: ScriptClosure;
+      readonly closesAt?: ScriptFailClosedMode;
       readonly config?: string;
-    } & OwnLimits)
+    } & ScriptLimitOverrides)
   | WasmCode
   | NativeCode
   /** The first download has just started, and a new listener waits for it. */
@@ -89,17 +89,17 @@ export type ModuleOverride = {
   readonly builds: readonly NativeCode[];
 };
 
-const prefix = "extensions.istio.io/trafficextension/";
+const extensionNamePrefix = "extensions.istio.io/trafficextension/";
 
 /** The name of a TrafficExtension's filter in Envoy, as in Istio. */
 export const extensionName = ({ namespace, name }: Pick<Origin, "namespace" | "name">): string =>
-  `${prefix}${namespace}.${name}`;
+  `${extensionNamePrefix}${namespace}.${name}`;
 
 export const isGuardExtension = ({ stage, network, ofService }: TrafficExtension): boolean =>
   (network ?? ofService)?.isGuard ?? stage !== "last";
 
 /** The key under which a filter chain's metadata has the version of a guard of the network stage. */
-export const guardKey = (filter: string): string => `guard ${filter}`;
+export const networkGuardMetadataKey = (filter: string): string => `guard ${filter}`;
 
 /** The suffix of a dynamic module's filter name, which identifies its build. */
 export const buildSuffix = ({ sha256 }: Pick<ModuleFile, "sha256">): string => `@${sha256.slice(0, 12)}`;
@@ -108,7 +108,7 @@ export const withoutBuildSuffix = (filter: string): string => filter.replace(/@\
 
 /** `namespace/name` of the TrafficExtension; undefined for the name of another filter. */
 export const parseExtensionName = (name: string): string | undefined =>
-  name.startsWith(prefix) ? name.slice(prefix.length).replace(".", "/") : undefined;
+  name.startsWith(extensionNamePrefix) ? name.slice(extensionNamePrefix.length).replace(".", "/") : undefined;
 
 /**
  * The variable in a wasm plugin's environment that lists its `callouts`, separated by commas. `serve/relay` restricts

@@ -15,7 +15,7 @@ export type AddressRules = {
 };
 
 /** Addresses that no registry uses, such as link-local ones and cloud metadata services, which hand out credentials. */
-const refusedByDefault: Readonly<Record<string, readonly string[]>> = {
+const blockedByDefault: Readonly<Record<string, readonly string[]>> = {
   "a link-local address": ["169.254.0.0/16", "fe80::/10"],
   // Metadata services that are not link-local: Alibaba Cloud, Oracle Cloud, Azure, and AWS over IPv6.
   "a metadata service": ["100.100.100.200/32", "192.0.0.192/32", "168.63.129.16/32", "fd00:ec2::254/128"],
@@ -29,17 +29,17 @@ export const loopbackDomains = ["localhost", "localdomain", "localhost4", "local
 
 /** Throws a `RangeError` for an invalid CIDR. */
 export function createAddressGuard({ allowed = [], refused = [], allowsLoopback }: AddressRules = {}): AddressGuard {
-  const allowance = blockListOf(allowed);
-  const refusals = Object.entries({
+  const allowedList = blockListOf(allowed);
+  const blockedLists = Object.entries({
     "an address of this machine": ["0.0.0.0/8", "::/128", ...(allowsLoopback ? [] : ["127.0.0.0/8", "::1/128"])],
-    ...refusedByDefault,
+    ...blockedByDefault,
     "an address that the administrator has blocked": refused,
   }).map(([what, cidrs]) => ({ what, list: blockListOf(cidrs) }));
   return (address) => {
     const family = isIP(address);
     if (family === 0) return "no IP address";
     const matches = (list: BlockList): boolean => list.check(address, family === 4 ? "ipv4" : "ipv6");
-    return matches(allowance) ? undefined : refusals.find(({ list }) => matches(list))?.what;
+    return matches(allowedList) ? undefined : blockedLists.find(({ list }) => matches(list))?.what;
   };
 }
 

@@ -8,10 +8,10 @@ type LoadBalancedService = {
   readonly status?: { readonly loadBalancer?: { readonly ingress?: readonly { readonly hostname?: string }[] } };
 };
 
-const prefix = "service.beta.kubernetes.io/aws-load-balancer";
-const tcpUdpAnnotation = `${prefix}-enable-tcp-udp-listener`;
+const annotationPrefix = "service.beta.kubernetes.io/aws-load-balancer";
+const tcpUdpAnnotation = `${annotationPrefix}-enable-tcp-udp-listener`;
 const balancerHost = /\.elb\.([^.]+\.)?amazonaws\.com(\.cn)?$/;
-const split = "set spec.proxy.service.udp in a MeshConfig";
+const separateUdpRemedy = "set spec.proxy.service.udp in a MeshConfig";
 
 /**
  * Why a Service's load balancer at AWS cannot serve UDP on a port beside its TCP ports, and what to do; undefined if it can, or is
@@ -24,10 +24,10 @@ export function awsUdpProblem({ metadata, spec, status }: LoadBalancedService, u
   const tcp = (spec?.ports ?? []).filter(({ protocol = "TCP" }) => protocol === "TCP");
   const isAtAws = status?.loadBalancer?.ingress?.some(({ hostname = "" }) => balancerHost.test(hostname)) === true;
   if (!isAtAws || tcp.length === 0) return undefined;
-  const hasOwnController =
-    Boolean(spec?.loadBalancerClass) || ["external", "nlb-ip"].includes(annotations[`${prefix}-type`] ?? "");
-  if (!hasOwnController)
-    return `AWS's cloud provider stops updating Service ${name} if it has both TCP and UDP; ${split}`;
+  const usesLbController =
+    Boolean(spec?.loadBalancerClass) || ["external", "nlb-ip"].includes(annotations[`${annotationPrefix}-type`] ?? "");
+  if (!usesLbController)
+    return `AWS's cloud provider stops updating Service ${name} if it has both TCP and UDP; ${separateUdpRemedy}`;
   // The values that Go reads as true.
   const isEnabled = /^(1|t|T|true|True|TRUE)$/.test(annotations[tcpUdpAnnotation] ?? "");
   if (isEnabled || !tcp.some(({ port }) => port === udpPort)) return undefined;

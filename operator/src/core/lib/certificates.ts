@@ -1,7 +1,7 @@
 // Reads X.509 certificates in PEM: their validity, issuers and extensions.
 import { X509Certificate } from "node:crypto";
 import { type DerElement, derElements } from "./der.ts";
-import { isDue, type TimePeriod } from "./tick.ts";
+import { isRenewalDue, type TimePeriod } from "./tick.ts";
 
 /** The period from the start of a certificate's validity until `share` of its lifetime has passed. */
 export function validityPeriodOf(pem: string, share = 1): TimePeriod {
@@ -10,7 +10,7 @@ export function validityPeriodOf(pem: string, share = 1): TimePeriod {
   return { fromMs, untilMs: fromMs + share * (validToDate.getTime() - fromMs) };
 }
 
-export const isValidAt = (pem: string, nowMs: number): boolean => !isDue(validityPeriodOf(pem), nowMs);
+export const isValidAt = (pem: string, nowMs: number): boolean => !isRenewalDue(validityPeriodOf(pem), nowMs);
 
 /** The elapsed part of a certificate's lifetime: 1 when it expires. */
 export function lifetimeElapsed(pem: string, now: number): number {

@@ -19,24 +19,31 @@ export type LoggerOptions = {
 
 export function createLogger({ level, format, write }: LoggerOptions): Logger {
   if (format === "text") return textLogger(level, write, {});
-  const options = { level, base: {}, timestamp: pino.stdTimeFunctions.isoTime, formatters: { level: labelled } };
+  const options = {
+    level,
+    base: {},
+    timestamp: pino.stdTimeFunctions.isoTime,
+    formatters: { level: formatLevelLabel },
+  };
   return pino(options, { write: (line: string) => write(printableLines(line)) });
 }
 
-const labelled = (label: string) => ({ level: label });
+const formatLevelLabel = (label: string) => ({ level: label });
 
-function textLogger(level: LogLevel, write: (line: string) => void, bound: Record<string, unknown>): Logger {
-  const say = (at: Exclude<LogLevel, "silent">) => (fields: object, message: string) => {
+function textLogger(level: LogLevel, write: (line: string) => void, boundFields: Record<string, unknown>): Logger {
+  const logAtLevel = (at: Exclude<LogLevel, "silent">) => (fields: object, message: string) => {
     if (logLevels.indexOf(at) < logLevels.indexOf(level)) return;
     const time = new Date().toTimeString().slice(0, 8);
-    write(`${time} ${at.toUpperCase().padEnd(5)} ${printable(message)}${formatFields({ ...bound, ...fields })}\n`);
+    write(
+      `${time} ${at.toUpperCase().padEnd(5)} ${printable(message)}${formatFields({ ...boundFields, ...fields })}\n`,
+    );
   };
   return {
-    debug: say("debug"),
-    info: say("info"),
-    warn: say("warn"),
-    error: say("error"),
-    child: (fields) => textLogger(level, write, { ...bound, ...fields }),
+    debug: logAtLevel("debug"),
+    info: logAtLevel("info"),
+    warn: logAtLevel("warn"),
+    error: logAtLevel("error"),
+    child: (fields) => textLogger(level, write, { ...boundFields, ...fields }),
   };
 }
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { mentions, rejectionMessage } from "./envoy-errors.ts";
+import { errorMentionsName, rejectionMessage } from "./envoy-errors.ts";
 
 describe("rejectionMessage", () => {
   it("removes the resource's text before the reason", () => {
@@ -40,13 +40,13 @@ describe("rejectionMessage", () => {
   });
 });
 
-describe("mentions", () => {
+describe("errorMentionsName", () => {
   it("finds names that are not part of a longer name", () => {
     const text = "Error adding/updating cluster(s) team-a/app|80: no such thing";
-    assert.ok(mentions(text, "team-a/app|80"));
-    assert.ok(!mentions(text, "app|80"));
-    assert.ok(!mentions(text, "team-a/app|8"));
-    assert.ok(!mentions(text, ""));
-    assert.ok(mentions('route "b", cluster "bb"', "b"));
+    assert.ok(errorMentionsName(text, "team-a/app|80"));
+    assert.ok(!errorMentionsName(text, "app|80"));
+    assert.ok(!errorMentionsName(text, "team-a/app|8"));
+    assert.ok(!errorMentionsName(text, ""));
+    assert.ok(errorMentionsName('route "b", cluster "bb"', "b"));
   });
 });

@@ -1,24 +1,26 @@
 // Recognizes the error messages in Envoy's NACKs and logs, which have no codes. This file has all texts that we rely
 // on, as of Envoy 1.40; the tests make a real Envoy produce each of them.
 
-const notCached = "module not cached; background fetch in progress. SHA256: ";
+const moduleNotCachedText = "module not cached; background fetch in progress. SHA256: ";
 
 /** The error for a filter whose module Envoy does not have yet. Envoy has already started the download. */
-export const downloadError = (sha256: string): string => notCached + sha256;
+export const moduleDownloadPendingError = (sha256: string): string => moduleNotCachedText + sha256;
 
-const underWay = new RegExp(`${notCached}([0-9a-f]{64})`, "g");
+const downloadInProgressPattern = new RegExp(`${moduleNotCachedText}([0-9a-f]{64})`, "g");
 /** The error for a route that names a file which Envoy has not downloaded. */
-const notThere = /envoy_dynamic_module_([0-9a-f]{64})\.so: cannot open shared object file/g;
+const moduleFileMissingPattern = /envoy_dynamic_module_([0-9a-f]{64})\.so: cannot open shared object file/g;
 
 /**
- * The hashes of the module files that an error says Envoy has yet to download. `notThere` does not count in an error
- * about a filter, where it means that the file is for another CPU architecture.
+ * The hashes of the module files that an error says Envoy has yet to download. `moduleFileMissingPattern` does not
+ * count in an error about a filter, where it means that the file is for another CPU architecture.
  */
-export const awaitedFiles = (error: string, isFilter: boolean): readonly string[] =>
-  [...error.matchAll(underWay), ...(isFilter ? [] : error.matchAll(notThere))].map(([, sha256 = ""]) => sha256);
+export const pendingModuleHashes = (error: string, isFilter: boolean): readonly string[] =>
+  [...error.matchAll(downloadInProgressPattern), ...(isFilter ? [] : error.matchAll(moduleFileMissingPattern))].map(
+    ([, sha256 = ""]) => sha256,
+  );
 
 /** Whether the dynamic linker has not found the module at `path`. */
-export const cannotOpen = (error: string, path: string): boolean =>
+export const isModuleNotFoundError = (error: string, path: string): boolean =>
   error.includes(`${path}: cannot open shared object file`);
 
 /** Whether Envoy has opened a library, and has not found a function that every module must have. */
@@ -60,7 +62,7 @@ export const failedScriptOf = (error: string): string | undefined => /^script lo
 export const isScriptOverLimit = (error: string): boolean => error.includes("trafficExtensions.luaLimits");
 
 /** Whether Envoy could not open this file. */
-export const isAboutFile = (error: string, path: string): boolean => error.includes(`'${path}'`);
+export const isFileOpenError = (error: string, path: string): boolean => error.includes(`'${path}'`);
 
 /** The part of an error about listeners that follows the name of this listener. */
 export const errorOfListener = (error: string, name: string): string => error.split(`${name}: `).at(-1)?.trim() ?? "";
@@ -72,19 +74,19 @@ const maxLength = 512;
  * Matches the dump of a resource, which Envoy prints before or after its reason. Protobuf starts such a dump with a
  * `goo.gle/…` link.
  */
-const resourceText = /goo\.gle\/\w+\s[\s\S]*?(\n: |$)/g;
+const resourceDumpPattern = /goo\.gle\/\w+\s[\s\S]*?(\n: |$)/g;
 
 /** The reason in Envoy's error, on one line, truncated, without the resource. */
 export function rejectionMessage(text: string): string {
   const reason = text
-    .replaceAll(resourceText, "")
+    .replaceAll(resourceDumpPattern, "")
     .replaceAll(/\s+/g, " ")
     .replace(/[:\s]+$/, "")
     .trim();
-  return reason === "" ? "rejected without a reason" : cut(reason);
+  return reason === "" ? "rejected without a reason" : truncate(reason);
 }
 
-function cut(text: string): string {
+function truncate(text: string): string {
   if (text.length <= maxLength) return text;
   let end = maxLength - 1;
   // Do not split a surrogate pair.
@@ -96,7 +98,7 @@ function cut(text: string): string {
 const nameCharacter = /[\w./|*+-]/;
 
 /** Whether an error mentions a name. Envoy names the clusters and listeners that it rejects, and often others. */
-export function mentions(text: string, name: string): boolean {
+export function errorMentionsName(text: string, name: string): boolean {
   if (name === "") return false;
   for (let at = text.indexOf(name); at !== -1; at = text.indexOf(name, at + 1))
     if (!nameCharacter.test(text.charAt(at - 1)) && !nameCharacter.test(text.charAt(at + name.length))) return true;

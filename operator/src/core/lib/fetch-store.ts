@@ -30,10 +30,10 @@ export type FetchJob = {
 
 export type FetchStore<Job extends FetchJob> = {
   readonly jobs: ReadonlyMap<string, Job>;
-  /** Stops the jobs whose ids are not wanted, and starts a job for each new id. */
-  readonly want: <Wanted>(
-    all: ReadonlyMap<string, Wanted>,
-    create: (wanted: Wanted, stopped: AbortSignal) => Job,
+  /** Stops the jobs whose ids are no longer desired, and starts a job for each new id. */
+  readonly want: <Desired>(
+    desiredById: ReadonlyMap<string, Desired>,
+    create: (desired: Desired, stopped: AbortSignal) => Job,
   ) => void;
   /** Ends the delay of a job. If an attempt is under way, another follows it at once. */
   readonly wake: (id: string) => void;
@@ -47,7 +47,7 @@ export type FetchStore<Job extends FetchJob> = {
 
 type JobControl = { readonly stop: AbortController; wake: AbortController };
 
-/** Runs a loop of attempts for each wanted job, so that no job waits for another. */
+/** Runs a loop of attempts for each job, so that no job waits for another. */
 export function createFetchStore<Job extends FetchJob>(clock: Clock): FetchStore<Job> {
   const jobs = new Map<string, Job>();
   const controls = new Map<string, JobControl>();
@@ -76,12 +76,12 @@ export function createFetchStore<Job extends FetchJob>(clock: Clock): FetchStore
 
   return {
     jobs,
-    want: (all, create) => {
-      for (const id of jobs.keys()) if (!all.has(id)) stop(id);
-      for (const [id, wanted] of all) {
+    want: (desiredById, create) => {
+      for (const id of jobs.keys()) if (!desiredById.has(id)) stop(id);
+      for (const [id, desired] of desiredById) {
         if (jobs.has(id)) continue;
         const control = { stop: new AbortController(), wake: new AbortController() };
-        const job = create(wanted, control.stop.signal);
+        const job = create(desired, control.stop.signal);
         jobs.set(id, job);
         controls.set(id, control);
         const loop: Promise<void> = run(job, control).finally(() => loops.delete(loop));
@@ -106,8 +106,8 @@ export function createFetchStore<Job extends FetchJob>(clock: Clock): FetchStore
 
 function delayBefore({ withinMs = Infinity, retry }: NextAttempt, failures: number): number {
   if (retry === undefined) return withinMs;
-  const grownMs = backoffDelay(failures, retry) * (retry.hasJitter ? 0.5 + Math.random() / 2 : 1);
-  return Math.min(withinMs, Math.max(grownMs, retry.minPauseMs));
+  const backoffMs = backoffDelay(failures, retry) * (retry.hasJitter ? 0.5 + Math.random() / 2 : 1);
+  return Math.min(withinMs, Math.max(backoffMs, retry.minPauseMs));
 }
 
 /** A clock whose timers never fire. */

@@ -9,21 +9,21 @@ export function fillField(
   steps: readonly (string | number)[],
   value: string,
 ): string | undefined {
-  let here: unknown = root;
+  let parent: unknown = root;
   for (const [index, step] of steps.entries()) {
     if (typeof step === "string" && ["__proto__", "constructor", "prototype"].includes(step)) return "is not a field";
-    if (typeof here !== "object" || here === null || Array.isArray(here) !== (typeof step === "number"))
+    if (typeof parent !== "object" || parent === null || Array.isArray(parent) !== (typeof step === "number"))
       return `does not fit ${name}: ${steps.slice(0, index).join(".")} has another type`;
-    if (typeof step === "number" && Array.isArray(here) && step > here.length) return "leaves a gap in a list";
-    const present: unknown = Reflect.get(here, step);
+    if (typeof step === "number" && Array.isArray(parent) && step > parent.length) return "leaves a gap in a list";
+    const existing: unknown = Reflect.get(parent, step);
     if (index === steps.length - 1) {
-      if (present !== undefined) return `has a value in ${name}, too`;
-      Reflect.set(here, step, value);
+      if (existing !== undefined) return `has a value in ${name}, too`;
+      Reflect.set(parent, step, value);
       return undefined;
     }
-    const next = present ?? (typeof steps[index + 1] === "number" ? [] : {});
-    if (present === undefined) Reflect.set(here, step, next);
-    here = next;
+    const next = existing ?? (typeof steps[index + 1] === "number" ? [] : {});
+    if (existing === undefined) Reflect.set(parent, step, next);
+    parent = next;
   }
   return "is not a field";
 }

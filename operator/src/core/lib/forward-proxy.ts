@@ -21,10 +21,10 @@ export type ProxyChoice =
 
 /** How to reach a server that an object names by its URL. No proxy can resolve the names of a cluster or short names. */
 export function chooseProxy(server: URL, env: Env): ProxyChoice {
-  const named = proxyFor(server, env);
+  const proxyUrl = proxyFor(server, env);
   const isInternal = /^[^.[]+$|\.(svc|localhost)\.?$|\.svc\.([^.]+\.)*(local|internal)\.?$/.test(server.hostname);
-  if (named === undefined || isInternal) return { kind: "direct" };
-  const url = URL.parse(named);
+  if (proxyUrl === undefined || isInternal) return { kind: "direct" };
+  const url = URL.parse(proxyUrl);
   // A password with `/`, `?` or `#` ends the host early. The message must not quote it.
   if (url === null || !/^https?:$/.test(url.protocol) || (url.pathname + url.search + url.hash).includes("@")) {
     const variable = server.protocol === "https:" ? "HTTPS_PROXY" : "HTTP_PROXY";
@@ -51,27 +51,29 @@ export const hostAndPortOf = ({ hostname, port, protocol }: URL) => ({
  * never proxied. https://pkg.go.dev/golang.org/x/net/http/httpproxy#Config
  */
 export function proxyFor(server: URL, env: Env): string | undefined {
-  const named = server.protocol === "https:" ? either(env, "https_proxy") : either(env, "http_proxy");
-  if (named === undefined) return undefined;
+  const proxyUrl =
+    server.protocol === "https:" ? readEnvInEitherCase(env, "https_proxy") : readEnvInEitherCase(env, "http_proxy");
+  if (proxyUrl === undefined) return undefined;
   const host = hostAndPortOf(server).hostname;
   if (host === "localhost" || isInCidr(host, "127.0.0.0/8") || isInCidr(host, "::1")) return undefined;
-  if (coversServer((either(env, "no_proxy") ?? "").split(","), server)) return undefined;
-  return named.includes("://") ? named : `http://${named}`;
+  if (matchesNoProxyList((readEnvInEitherCase(env, "no_proxy") ?? "").split(","), server)) return undefined;
+  return proxyUrl.includes("://") ? proxyUrl : `http://${proxyUrl}`;
 }
 
 /** Whether a list in the form of `NO_PROXY` has the URL's server. */
-export function coversServer(entries: readonly string[], server: URL): boolean {
+export function matchesNoProxyList(entries: readonly string[], server: URL): boolean {
   const { hostname, port } = hostAndPortOf(server);
-  return entries.some((entry) => covers(entry.trim().toLowerCase(), hostname, String(port)));
+  return entries.some((entry) => noProxyEntryMatches(entry.trim().toLowerCase(), hostname, String(port)));
 }
 
-const either = (env: Env, name: string): string | undefined => env[name] || env[name.toUpperCase()] || undefined;
+const readEnvInEitherCase = (env: Env, name: string): string | undefined =>
+  env[name] || env[name.toUpperCase()] || undefined;
 
 /**
  * Whether an entry of `NO_PROXY` covers a host. An entry is `*`, an address, a range, or a domain with its subdomains;
  * addresses and domains may have a port.
  */
-function covers(entry: string, host: string, port: string): boolean {
+function noProxyEntryMatches(entry: string, host: string, port: string): boolean {
   if (entry === "*") return true;
   if (entry.includes("/")) return isInCidr(host, entry);
   const at = isIP(entry) === 0 ? entry.lastIndexOf(":") : -1;

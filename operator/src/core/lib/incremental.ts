@@ -73,7 +73,7 @@ export type DerivedOptions<V> = ValueOptions<V> & {
  * Lets `change` set sources while an update is paused, and computes the consequences at once. Entries that the paused
  * update has yet to compute stay queued, so the results may depend on old values until that update ends.
  */
-export type Overtake = (change: () => void) => void;
+export type PriorityUpdate = (change: () => void) => void;
 
 export type Graph = {
   readonly source: <V>(
@@ -103,7 +103,7 @@ export type Graph = {
    */
   readonly settleInSlices: (
     sliceMs: number,
-    options?: { readonly defers?: boolean; readonly onPause?: (overtake: Overtake) => void },
+    options?: { readonly defers?: boolean; readonly onPause?: (overtake: PriorityUpdate) => void },
   ) => Promise<void>;
   /** How often derived functions have run, as a measure of work. */
   readonly computations: () => number;
@@ -135,17 +135,17 @@ type Cell = {
   dependents: SmallSet<Cell>;
   dependencies: SmallSet<Cell>;
   /**
-   * The flags `isDue` and `isChanged`, plus one `wanted` for each table in `keysOf` that has this key. They are packed
-   * into one number, because there are many cells.
+   * The flags `dirtyFlag` and `changedFlag`, plus one `keyReference` for each table in `keysOf` that has this key. They
+   * are packed into one number, because there are many cells.
    */
   state: number;
 };
 
 /** The cell is in `due` of its table. */
-const isDue = 1;
+const dirtyFlag = 1;
 /** The cell is in `changed` of its table. */
-const isChanged = 2;
-const wanted = 4;
+const changedFlag = 2;
+const keyReference = 4;
 
 /**
  * The internal state of a table. Its pending work is in lists of cells, because sets of keys would take a fifth of the
@@ -181,7 +181,7 @@ type IndexGroup = string | Set<string>;
 
 const setOf = (members: IndexGroup): Set<string> => (typeof members === "string" ? new Set([members]) : members);
 
-const nothing: ReadonlySet<string> = new Set();
+const noKeys: ReadonlySet<string> = new Set();
 
 /**
  * Once a computation has read more cells than this, we stop looking for repeated reads: the search would cost more than
@@ -198,7 +198,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
   let isDeferrable = false;
   let computations = 0;
 
-  function internal(table: Table<unknown>): InternalTable {
+  function internalTableOf(table: Table<unknown>): InternalTable {
     const found = internals.get(table);
     if (found === undefined) throw new Error(`table ${table.name} belongs to another graph`);
     return found;
@@ -230,7 +230,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
     if (table.rank >= reader.table.rank)
       throw new Error(`${reader.table.name} may not read ${table.name}, which is made after it`);
     // Reading an absent value is a dependency, too: the reader must run again when the value appears.
-    const cell = cellOf(table, key);
+    const cell = getOrCreateCell(table, key);
     if (reads.length > maxSearchedReads || !reads.includes(cell)) {
       cell.dependents = withItem(cell.dependents, reader);
       reads.push(cell);
@@ -249,7 +249,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
         table.watchers.push(pending);
         return {
           take: () => {
-            if (pending.size === 0) return nothing;
+            if (pending.size === 0) return noKeys;
             const taken = pending;
             pending = new Set();
             table.watchers[table.watchers.indexOf(taken)] = pending;
@@ -273,7 +273,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
       const before = cell?.value as V | undefined;
       if (before === value || (before !== undefined && value !== undefined && equal(before, value))) return;
       if (cell === undefined || before === undefined || value === undefined || isMoot?.(before, value) !== true)
-        return write(cell ?? cellOf(table, key), value);
+        return writeCell(cell ?? getOrCreateCell(table, key), value);
       cell.value = value;
       for (const watcher of table.watchers) watcher.add(key);
     };
@@ -283,18 +283,18 @@ export function createGraph(options: GraphOptions = {}): Graph {
   }
 
   function join<V>(name: string, { keysOf, compute, equal = deepEqual, sharesParts }: DerivedOptions<V>): Table<V> {
-    const followed = keysOf.map(internal);
+    const keySourceTables = keysOf.map(internalTableOf);
     const share = sharesParts ? createStructuralSharing() : undefined;
 
     function refresh(cell: Cell): void {
-      // Forget what the cell has read. `isDue` is cleared only afterwards, so that `dropIfUnused` keeps the cell
+      // Forget what the cell has read. `dirtyFlag` is cleared only afterwards, so that `dropIfUnused` keeps the cell
       // meanwhile.
-      release(cell);
+      clearDependencies(cell);
       const before = cell.value as V | undefined;
-      const after = cell.state < wanted ? undefined : computeAt(cell);
-      cell.state &= ~isDue;
+      const after = cell.state < keyReference ? undefined : computeAt(cell);
+      cell.state &= ~dirtyFlag;
       if (before === undefined || after === undefined || !(before === after || equal(before, after)))
-        write(cell, share && after ? share(after) : after);
+        writeCell(cell, share && after ? share(after) : after);
     }
 
     function computeAt(cell: Cell): V | undefined {
@@ -305,7 +305,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
         return compute(cell.key);
       } catch (error) {
         if (options.onError === undefined) {
-          cell.state &= ~isDue;
+          cell.state &= ~dirtyFlag;
           throw error;
         }
         options.onError(name, cell.key, error);
@@ -317,9 +317,10 @@ export function createGraph(options: GraphOptions = {}): Graph {
     }
 
     const table = makeTable(name, "derived", refresh);
-    for (const upstream of followed) {
+    for (const upstream of keySourceTables) {
       upstream.followers.push(table);
-      for (const { key, value } of upstream.cells.values()) if (value !== undefined) follow(table, key, wanted);
+      for (const { key, value } of upstream.cells.values())
+        if (value !== undefined) adjustKeyReferences(table, key, keyReference);
     }
     return publicTable<V>(table);
   }
@@ -333,7 +334,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
     of: Table<V>,
     bucketsOf: (value: V, key: string) => Iterable<string>,
   ): Table<ReadonlySet<string>> {
-    const upstream = internal(of);
+    const upstream = internalTableOf(of);
     const memberships = new Map<string, SmallSet<string>>();
 
     function refresh({ key, value: stored }: Cell): void {
@@ -344,23 +345,23 @@ export function createGraph(options: GraphOptions = {}): Graph {
       let after: SmallSet<string>;
       if (value !== undefined) for (const bucket of bucketsOf(value, key)) after = withItem(after, bucket);
       if (before === after) return;
-      for (const bucket of itemsOf(before)) if (!hasItem(after, bucket)) leave(bucket, key);
-      for (const bucket of itemsOf(after)) if (!hasItem(before, bucket)) enter(bucket, key);
+      for (const bucket of itemsOf(before)) if (!hasItem(after, bucket)) removeFromBucket(bucket, key);
+      for (const bucket of itemsOf(after)) if (!hasItem(before, bucket)) addToBucket(bucket, key);
       if (after === undefined) memberships.delete(key);
       else memberships.set(key, after);
     }
 
-    function enter(bucket: string, key: string): void {
-      const cell = cellOf(table, bucket);
+    function addToBucket(bucket: string, key: string): void {
+      const cell = getOrCreateCell(table, bucket);
       const members = cell.value as IndexGroup | undefined;
-      write(cell, members === undefined ? key : setOf(members).add(key));
+      writeCell(cell, members === undefined ? key : setOf(members).add(key));
     }
 
-    function leave(bucket: string, key: string): void {
-      const cell = cellOf(table, bucket);
+    function removeFromBucket(bucket: string, key: string): void {
+      const cell = getOrCreateCell(table, bucket);
       const members = setOf(cell.value as IndexGroup);
       members.delete(key);
-      write(cell, members.size === 0 ? undefined : members);
+      writeCell(cell, members.size === 0 ? undefined : members);
     }
 
     const table = makeTable(name, "index", refresh);
@@ -378,7 +379,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
   }
 
   /** Does the work that is due, until `performance.now()` passes the deadline. Returns whether it is done. */
-  function work(defers: boolean, deadline?: number): boolean {
+  function recomputeDirtyCells(defers: boolean, deadline?: number): boolean {
     for (let rank = busy.indexOf(true); rank !== -1; rank = busy.indexOf(true, rank + 1)) {
       const table = tables[rank];
       if (table === undefined || (defers && table.isDeferrable)) continue;
@@ -399,11 +400,11 @@ export function createGraph(options: GraphOptions = {}): Graph {
     return true;
   }
 
-  const overtake: Overtake = (change) => {
+  const overtake: PriorityUpdate = (change) => {
     const waiting = tables.map((table) => ({ table, due: table.due.splice(0), changed: table.changed.splice(0) }));
     try {
       change();
-      work(true);
+      recomputeDirtyCells(true);
     } finally {
       for (const { table, due, changed } of waiting) {
         table.due = due.concat(table.due);
@@ -427,9 +428,9 @@ export function createGraph(options: GraphOptions = {}): Graph {
         isDeferrable = false;
       }
     },
-    settle: () => void work(false),
+    settle: () => void recomputeDirtyCells(false),
     settleInSlices: async (sliceMs, { defers = false, onPause } = {}) => {
-      while (!work(defers, performance.now() + sliceMs)) {
+      while (!recomputeDirtyCells(defers, performance.now() + sliceMs)) {
         await new Promise<void>((resolve) => setImmediate(resolve));
         onPause?.(overtake);
       }
@@ -466,7 +467,7 @@ function inspectTable(table: InternalTable, all: readonly InternalTable[]): Insp
   };
 }
 
-function cellOf(table: InternalTable, key: string): Cell {
+function getOrCreateCell(table: InternalTable, key: string): Cell {
   let cell = table.cells.get(key);
   if (cell === undefined) {
     cell = { table, key, value: undefined, dependents: undefined, dependencies: undefined, state: 0 };
@@ -476,32 +477,33 @@ function cellOf(table: InternalTable, key: string): Cell {
 }
 
 /** Stores a value and marks its dependents. The value may be the same object with new content, as in an index. */
-function write(cell: Cell, value: unknown): void {
+function writeCell(cell: Cell, value: unknown): void {
   const { table, key } = cell;
   if (cell.value === undefined && value === undefined) return dropIfUnused(cell);
-  const growth = cell.value === undefined ? 1 : value === undefined ? -1 : 0;
+  const sizeChange = cell.value === undefined ? 1 : value === undefined ? -1 : 0;
   cell.value = value;
-  table.size += growth;
+  table.size += sizeChange;
   for (const watcher of table.watchers) watcher.add(key);
-  if (growth !== 0) for (const follower of table.followers) follow(follower, key, growth * wanted);
-  if (cell.dependents !== undefined) for (const dependent of itemsOf(cell.dependents)) markDue(dependent);
-  if (table.indexes.length > 0 && (cell.state & isChanged) === 0) {
-    cell.state |= isChanged;
+  if (sizeChange !== 0)
+    for (const follower of table.followers) adjustKeyReferences(follower, key, sizeChange * keyReference);
+  if (cell.dependents !== undefined) for (const dependent of itemsOf(cell.dependents)) markDirty(dependent);
+  if (table.indexes.length > 0 && (cell.state & changedFlag) === 0) {
+    cell.state |= changedFlag;
     table.changed.push(cell);
     table.busy[table.rank] = true;
   }
   dropIfUnused(cell);
 }
 
-function follow(table: InternalTable, key: string, change: number): void {
-  const cell = cellOf(table, key);
+function adjustKeyReferences(table: InternalTable, key: string, change: number): void {
+  const cell = getOrCreateCell(table, key);
   cell.state += change;
-  markDue(cell);
+  markDirty(cell);
 }
 
-function markDue(cell: Cell): void {
-  if ((cell.state & isDue) !== 0) return;
-  cell.state |= isDue;
+function markDirty(cell: Cell): void {
+  if ((cell.state & dirtyFlag) !== 0) return;
+  cell.state |= dirtyFlag;
   const { due, busy, rank } = cell.table;
   due.push(cell);
   busy[rank] = true;
@@ -515,7 +517,7 @@ function notifyIndexes(table: InternalTable): void {
     index.busy[index.rank] = true;
   }
   for (const cell of changed) {
-    cell.state &= ~isChanged;
+    cell.state &= ~changedFlag;
     dropIfUnused(cell);
   }
 }
@@ -525,7 +527,7 @@ function dropIfUnused({ table, key, value, dependents, dependencies, state }: Ce
     table.cells.delete(key);
 }
 
-function release(cell: Cell): void {
+function clearDependencies(cell: Cell): void {
   if (cell.dependencies === undefined) return;
   for (const dependency of itemsOf(cell.dependencies)) {
     dependency.dependents = withoutItem(dependency.dependents, cell);

@@ -10,7 +10,7 @@ export {
   type X509Extension,
   x509ExtensionsOf,
 } from "./certificates.ts";
-export { isDue, onEachTick, tickMs, type TimePeriod } from "./tick.ts";
+export { isRenewalDue, onEachTick, tickMs, type TimePeriod } from "./tick.ts";
 export { claimPaths } from "./claim-paths.ts";
 export { type IpRange, isAddressOrCidr, isAnyAddress, parseCidr, parseIpRange } from "./ip-range.ts";
 export { userCacheFolder } from "./cache-folder.ts";
@@ -59,9 +59,9 @@ export { type Backoff, backoffDelay, type BackoffOptions, createBackoff, retry, 
 export { createFileCache } from "./file-cache.ts";
 export {
   chooseProxy,
-  coversServer,
   type ForwardProxy,
   hostAndPortOf,
+  matchesNoProxyList,
   type ProxyChoice,
   proxyFor,
 } from "./forward-proxy.ts";
@@ -78,7 +78,7 @@ export {
   type GraphOptions,
   type InspectedTable,
   type MapOptions,
-  type Overtake,
+  type PriorityUpdate,
   type SourceTable,
   type Table,
 } from "./incremental.ts";
@@ -92,8 +92,8 @@ export { printable, printableJson, printableLines } from "./printable.ts";
 export { formatMebibytes, parseQuantity } from "./quantity.ts";
 export { editDistance, nearestName } from "./nearest-name.ts";
 export { bytesOf, compileRegex, parseRegex, type Regex, regexProblem } from "./regex.ts";
-export { expressionsProblem, maxStepsOfObject, regexSteps, withoutCounts } from "./regex-size.ts";
-export { embedRegex, escapeRegex, literalPrefix, mapEncoded, regexTokens } from "./regex-text.ts";
+export { expressionsProblem, maxStepsOfObject, regexSteps, withoutCountedRepeats } from "./regex-size.ts";
+export { embedRegex, escapeRegex, literalPrefix, mapPercentEscapes, regexTokens } from "./regex-text.ts";
 export { Sensitive } from "./sensitive.ts";
 export { type FormatContext, formatProblem, type FormatProblem } from "./substitution.ts";
 export { maxTrustBundleBytes, type ParsedTrustBundle, readTrustBundle } from "./trust-bundle.ts";
@@ -113,23 +113,23 @@ export {
   type XdsResource,
 } from "./xds-resource.ts";
 export {
-  awaitedFiles,
-  cannotOpen,
-  downloadError,
+  errorMentionsName,
   errorOfListener,
   failedScriptOf,
-  isScriptOverLimit,
-  isAboutFile,
   isBindFailure,
   isConfigRejection,
-  mentions,
-  missingLibrary,
+  isFileOpenError,
+  isModuleNotFoundError,
+  isScriptOverLimit,
   lacksModuleFunction,
+  missingLibrary,
   missingLibraryMessage,
+  moduleDownloadPendingError,
+  pendingModuleHashes,
   rejectionMessage,
 } from "./envoy-errors.ts";
 export { isEnvoyTooOld, oldestEnvoy, testedEnvoy, tooOldMessage } from "./envoy-versions.ts";
-export { trimmed } from "./small-set.ts";
+export { withoutSpareCapacity } from "./small-set.ts";
 export { normalizeHtpasswd } from "./htpasswd.ts";
 export { createStructuralSharing } from "./sharing.ts";
 export { memoize } from "./memoize.ts";

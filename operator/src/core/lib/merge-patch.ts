@@ -33,12 +33,12 @@ function mergeItems(
   let merged = changes.length < patches.length ? [] : items;
   const added: unknown[] = [];
   for (const patch of changes) {
-    const stated = keys.filter((key) => fieldOf(patch, key) !== undefined);
-    const isMeant = (item: unknown) =>
-      stated.length > 0 && stated.every((key) => fieldOf(item, key) === fieldOf(patch, key));
-    if (fieldOf(patch, "$patch") === "delete") merged = merged.filter((item) => !isMeant(item));
-    else if (merged.some(isMeant))
-      merged = merged.map((item) => (isMeant(item) ? mergePatch(item, patch, keysOf) : item));
+    const presentKeys = keys.filter((key) => fieldOf(patch, key) !== undefined);
+    const matchesPatch = (item: unknown) =>
+      presentKeys.length > 0 && presentKeys.every((key) => fieldOf(item, key) === fieldOf(patch, key));
+    if (fieldOf(patch, "$patch") === "delete") merged = merged.filter((item) => !matchesPatch(item));
+    else if (merged.some(matchesPatch))
+      merged = merged.map((item) => (matchesPatch(item) ? mergePatch(item, patch, keysOf) : item));
     else added.push(mergePatch({}, patch, keysOf));
   }
   return [...merged, ...added];

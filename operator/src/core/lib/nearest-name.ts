@@ -1,9 +1,9 @@
 /** The longest text for which we suggest a name. No name is longer, and the limit bounds the work. */
 const maxLength = 100;
 
-/** The name that `given` most likely means: one that ends with it, or differs in at most three characters. */
-export function nearestName(given: string, names: Iterable<string>): string | undefined {
-  const text = given.trim().toLowerCase();
+/** The name that `input` most likely means: one that ends with it, or differs in at most three characters. */
+export function nearestName(input: string, names: Iterable<string>): string | undefined {
+  const text = input.trim().toLowerCase();
   if (text === "" || text.length > maxLength) return undefined;
   const last = (name: string) => name.slice(name.lastIndexOf(".") + 1);
   const distanceTo = (name: string) => Math.min(editDistance(text, name), editDistance(last(text), last(name)) + 1);
@@ -15,14 +15,14 @@ export function nearestName(given: string, names: Iterable<string>): string | un
 
 /** The number of edits that turn one text into the other: https://en.wikipedia.org/wiki/Levenshtein_distance */
 export function editDistance(from: string, to: string): number {
-  let above = Array.from({ length: to.length + 1 }, (_, index) => index);
+  let previousRow = Array.from({ length: to.length + 1 }, (_, index) => index);
   for (let row = 0; row < from.length; row++) {
     const line = [row + 1];
     for (let column = 0; column < to.length; column++) {
-      const replaced = (above[column] ?? 0) + (from[row] === to[column] ? 0 : 1);
-      line.push(Math.min(replaced, (above[column + 1] ?? 0) + 1, (line[column] ?? 0) + 1));
+      const replaced = (previousRow[column] ?? 0) + (from[row] === to[column] ? 0 : 1);
+      line.push(Math.min(replaced, (previousRow[column + 1] ?? 0) + 1, (line[column] ?? 0) + 1));
     }
-    above = line;
+    previousRow = line;
   }
-  return above.at(-1) ?? 0;
+  return previousRow.at(-1) ?? 0;
 }

@@ -1,4 +1,4 @@
-import { mapEncoded } from "./regex-text.ts";
+import { mapPercentEscapes } from "./regex-text.ts";
 
 /**
  * The normal form for comparing paths: unreserved characters are decoded, and hexadecimal digits are in upper case.
@@ -9,7 +9,7 @@ export const normalPath = (path: string): string => path.replaceAll(/%[0-9a-fA-F
 
 /** Normalizes the encoded characters of a regular expression, as `normalPath` does. The result matches hex digits in either case. */
 export const normalPathRegex = (expression: string): string =>
-  mapEncoded(expression, (encoded) => {
+  mapPercentEscapes(expression, (encoded) => {
     const normal = normalCharacter(encoded);
     if (normal === ".") return String.raw`\.`;
     return /%.*[A-F]/.test(normal) ? `%(?i:${normal.slice(1)})` : normal;

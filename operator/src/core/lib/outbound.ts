@@ -1,5 +1,5 @@
 import { chooseProxy, type ProxyChoice } from "./forward-proxy.ts";
-import { hasUsualAuthorities, systemCaBundle } from "./system-cas.ts";
+import { systemCaBundle, usesDefaultCaFile } from "./system-cas.ts";
 
 /** The forward proxy and the trusted CAs for this process's outgoing requests. The results never change. */
 export type Outbound = {
@@ -13,5 +13,5 @@ export type Outbound = {
 export const findOutbound = (env = process.env): Outbound => ({
   proxyOf: (server) => chooseProxy(server, env),
   authorities: systemCaBundle,
-  hasUsualAuthorities: hasUsualAuthorities(env),
+  hasUsualAuthorities: usesDefaultCaFile(env),
 });

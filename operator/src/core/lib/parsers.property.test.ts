@@ -7,7 +7,7 @@ import { derElements } from "./der.ts";
 import { parsePem } from "./pem.ts";
 import { printable, printableLines } from "./printable.ts";
 import { parseQuantity } from "./quantity.ts";
-import { embedRegex, mapEncoded } from "./regex-text.ts";
+import { embedRegex, mapPercentEscapes } from "./regex-text.ts";
 import { parseRegex } from "./regex.ts";
 import { formatProblem } from "./substitution.ts";
 import { readTrustBundle } from "./trust-bundle.ts";
@@ -79,7 +79,7 @@ describe("parsers of text in objects", function () {
       regex.matches("ab".repeat(500));
       // A valid expression stays valid as part of another.
       assert.equal(parseRegex(`(?:x|${embedRegex(text)})`).kind, "regex", text);
-      mapEncoded(text, (encoded) => encoded);
+      mapPercentEscapes(text, (encoded) => encoded);
     }));
 
   it("accept or reject any certificates", () => {

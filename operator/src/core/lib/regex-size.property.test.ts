@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fuzz, patternTokens, repeated, textOf } from "../../../../test/support/fuzz.ts";
-import { regexSteps, withoutCounts } from "./regex-size.ts";
+import { regexSteps, withoutCountedRepeats } from "./regex-size.ts";
 import { compileRegex, parseRegex } from "./regex.ts";
 
 const tokens = [
@@ -36,7 +36,7 @@ describe("The size of a regular expression", () => {
 
   it("shrinks without counts, and loses no match", () =>
     fuzz(short, (text) => {
-      const [stated, loose] = [parseRegex(text), parseRegex(withoutCounts(text))];
+      const [stated, loose] = [parseRegex(text), parseRegex(withoutCountedRepeats(text))];
       for (const sample of ["", "a", "aa", "ab", "abab", "bbb"])
         if (stated.kind === "regex" && stated.matches(sample))
           assert.ok(loose.kind === "regex" && loose.matches(sample));

@@ -13,27 +13,29 @@ const stepsOfUnicodeClass = 100;
  * The approximate number of steps in a regex after its repetitions are expanded. Compile time grows with this number.
  */
 export function regexSteps(expression: string): number {
-  const outer: number[] = [];
-  let [steps, last] = [0, 0];
-  for (const [text, least, most = least] of expression.matchAll(token)) {
+  const groupStartSteps: number[] = [];
+  let [steps, stepsOfLastAtom] = [0, 0];
+  for (const [text, minCount, maxCount = minCount] of expression.matchAll(token)) {
     // A count after flags or an empty quotation repeats what precedes them.
     if (text === "\\Q\\E" || (text.startsWith("(?") && text.endsWith(")"))) continue;
-    if (text.startsWith("(")) outer.push(steps++);
-    else if (text === ")") last = steps - (outer.pop() ?? steps);
-    else if (least === undefined && !"*+?".includes(text))
-      [steps, last] = [steps + (text.startsWith("\\Q") ? text.length : 1), 1];
+    if (text.startsWith("(")) groupStartSteps.push(steps++);
+    else if (text === ")") stepsOfLastAtom = steps - (groupStartSteps.pop() ?? steps);
+    else if (minCount === undefined && !"*+?".includes(text))
+      [steps, stepsOfLastAtom] = [steps + (text.startsWith("\\Q") ? text.length : 1), 1];
     else {
-      const copies = Math.max(1, Number(most ?? 1));
-      const added = Math.min(last * (copies - 1) + Math.max(0, copies - Number(least ?? 0)), 2 ** 32);
-      [steps, last] = [steps + added, last + added];
+      const copies = Math.max(1, Number(maxCount ?? 1));
+      const added = Math.min(stepsOfLastAtom * (copies - 1) + Math.max(0, copies - Number(minCount ?? 0)), 2 ** 32);
+      [steps, stepsOfLastAtom] = [steps + added, stepsOfLastAtom + added];
     }
   }
   return Math.max(expression.length, steps) + stepsOfUnicodeClass * (expression.match(/\\[pP]/g)?.length ?? 0);
 }
 
 /** A regex without counted repetitions that matches a superset of what this one matches. */
-export const withoutCounts = (expression: string): string =>
-  expression.replaceAll(token, (text, least?: string) => (least === undefined ? text : least === "0" ? "*" : "+"));
+export const withoutCountedRepeats = (expression: string): string =>
+  expression.replaceAll(token, (text, minCount?: string) =>
+    minCount === undefined ? text : minCount === "0" ? "*" : "+",
+  );
 
 /** A larger regex is never compiled. This is far above what Envoy accepts, since RE2 merges some steps. */
 export const maxCompiledSteps = 50_000;

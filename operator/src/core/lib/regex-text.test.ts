@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parseRegex } from "./regex.ts";
-import { embedRegex, mapEncoded } from "./regex-text.ts";
+import { embedRegex, mapPercentEscapes } from "./regex-text.ts";
 
 describe("embedRegex()", () => {
   const takes = (pattern: string, text: string): boolean => {
@@ -38,8 +38,8 @@ describe("embedRegex()", () => {
     assert.equal(parseRegex(embedRegex("(?P<n>a)") + embedRegex("(?P<n>b)")).kind, "regex"));
 });
 
-describe("mapEncoded()", () => {
-  const mark = (expression: string) => mapEncoded(expression, (encoded) => `<${encoded}>`);
+describe("mapPercentEscapes()", () => {
+  const mark = (expression: string) => mapPercentEscapes(expression, (encoded) => `<${encoded}>`);
   it("finds literal characters", () => assert.equal(mark("/%7Ea/(%C3%a9|b)"), "/<%7E>a/(<%C3><%a9>|b)"));
   it("ignores those with another meaning", () => {
     for (const expression of ["%7E+", "%7E{2}", "[%7E]", String.raw`\Q%7E\E`, "%7", "%zz", String.raw`\%7E`])

@@ -1,5 +1,5 @@
 /** A token of RE2's syntax: a quotation, an escape, a character class, the name of a group, or a single character. */
-const part =
+const tokenPattern =
   /\\Q[^]*?(?:\\E|$)|\\[xpP]\{[^}\\]*\}|\\x[0-9a-fA-F]{2}|\\[pP]\w|\\[0-7]{1,3}|\\[^]|\[\^?\]?(?:\[:\^?[a-z]+:\]|\\[^]|[^\]\\])*\]|\(\?P?<[^>]*>|%[0-9a-fA-F]{2}(?![*+?{])|[^]/g;
 
 /**
@@ -7,7 +7,7 @@ const part =
  * its groups, which may not be unique, and its anchors.
  */
 export function embedRegex(expression: string): string {
-  const inner = expression.replaceAll(part, (text) => {
+  const inner = expression.replaceAll(tokenPattern, (text) => {
     if (text.startsWith(String.raw`\Q`)) return text.endsWith(String.raw`\E`) ? text : `${text}${String.raw`\E`}`;
     if (text.startsWith("(?P<") || text.startsWith("(?<")) return "(";
     return anchors.has(text) ? "(?:)" : text;
@@ -18,10 +18,10 @@ export function embedRegex(expression: string): string {
 const anchors: ReadonlySet<string> = new Set(["^", "$", String.raw`\A`, String.raw`\z`]);
 
 /** Replaces each percent-encoded literal character of a regex, as in `/caf%C3%A9/.*`. */
-export const mapEncoded = (expression: string, map: (encoded: string) => string): string =>
-  expression.replaceAll(part, (text) => (text.length === 3 && text.startsWith("%") ? map(text) : text));
+export const mapPercentEscapes = (expression: string, map: (encoded: string) => string): string =>
+  expression.replaceAll(tokenPattern, (text) => (text.length === 3 && text.startsWith("%") ? map(text) : text));
 
-export const regexTokens = (expression: string): readonly string[] => expression.match(part) ?? [];
+export const regexTokens = (expression: string): readonly string[] => expression.match(tokenPattern) ?? [];
 
 /** A literal prefix of every match of the regex. It need not be the longest one. */
 export function literalPrefix(expression: string): string {

@@ -21,36 +21,36 @@ export const bytesOf = (text: string): string => Buffer.from(text).toString("lat
 
 /** Compiles a pattern for texts that `bytesOf` has converted. */
 export const compileRegex = (pattern: string): RE2JS =>
-  RE2JS.compile(bytesOf(/\\C|\(\?P?</.test(pattern) ? portable(regexTokens(pattern)) : pattern));
+  RE2JS.compile(bytesOf(/\\C|\(\?P?</.test(pattern) ? toRe2jsSyntax(regexTokens(pattern)) : pattern));
 
 /** Unlike RE2, the library lacks `\C`, which matches any byte, and refuses groups that share a name. */
-const portable = (tokens: readonly string[]): string =>
+const toRe2jsSyntax = (tokens: readonly string[]): string =>
   tokens.map((token, at) => (token === "\\C" ? "(?s:.)" : token.replace(/^\(\?P?<\w+>$/, `(?P<n${at}>`))).join("");
 
-type RegexFacts = Omit<Extract<Regex, { kind: "regex" }>, "matches"> | Extract<Regex, { kind: "invalid" }>;
+type CompileResult = Omit<Extract<Regex, { kind: "regex" }>, "matches"> | Extract<Regex, { kind: "invalid" }>;
 
 /**
  * Caches the compile results of recent regexes, since each host of a route asks again. The programs themselves are too
  * large to keep.
  */
-const known = { facts: new Map<string, RegexFacts>(), characters: 0 };
+const compileCache = { facts: new Map<string, CompileResult>(), characters: 0 };
 const maxKnownCharacters = 1_000_000;
 
 export function parseRegex(pattern: string): Regex {
-  const facts = known.facts.get(pattern) ?? remember(pattern, examine(pattern));
+  const facts = compileCache.facts.get(pattern) ?? cacheCompileResult(pattern, analyzeRegex(pattern));
   if (facts.kind === "invalid") return facts;
   let compiled: RE2JS | undefined;
   return { ...facts, matches: (text) => (compiled ??= compileRegex(pattern)).matches(bytesOf(text)) };
 }
 
-function remember(pattern: string, facts: RegexFacts): RegexFacts {
-  if (known.characters > maxKnownCharacters) Object.assign(known, { facts: new Map(), characters: 0 });
-  known.characters += pattern.length;
-  known.facts.set(pattern, facts);
+function cacheCompileResult(pattern: string, facts: CompileResult): CompileResult {
+  if (compileCache.characters > maxKnownCharacters) Object.assign(compileCache, { facts: new Map(), characters: 0 });
+  compileCache.characters += pattern.length;
+  compileCache.facts.set(pattern, facts);
   return facts;
 }
 
-function examine(pattern: string): RegexFacts {
+function analyzeRegex(pattern: string): CompileResult {
   // Envoy requires at least one character.
   if (pattern === "") return { kind: "invalid", message: "the regular expression is empty" };
   const steps = regexSteps(pattern);
@@ -62,16 +62,16 @@ function examine(pattern: string): RegexFacts {
     };
   }
   const problem = escapeProblem(pattern);
-  if (problem !== undefined) return unreadable(problem);
+  if (problem !== undefined) return syntaxErrorResult(problem);
   try {
     const compiled = compileRegex(pattern);
     return { kind: "regex", programSize: estimateProgramSize(compiled), groups: compiled.groupCount() };
   } catch (error) {
-    return unreadable(messageOf(error));
+    return syntaxErrorResult(messageOf(error));
   }
 }
 
-const unreadable = (why: string): RegexFacts => ({ kind: "invalid", message: `RE2 rejects it: ${why}` });
+const syntaxErrorResult = (why: string): CompileResult => ({ kind: "invalid", message: `RE2 rejects it: ${why}` });
 
 /** The problem of a regular expression that is invalid or larger than `maxProgramSize`; undefined if there is none. */
 export function regexProblem(pattern: string, maxProgramSize: number): string | undefined {
@@ -85,11 +85,11 @@ export function regexProblem(pattern: string, maxProgramSize: number): string | 
 const lastByte = 0xff;
 
 /** Matches a quotation or an escape, and captures the code of a character or the name of a Unicode class. */
-const escape = /\\(?:Q[^]*?(?:\\E|$)|x\{([0-9a-fA-F]+)\}|([0-7]{3})|[pP]\{\^?(\w+)\}|[^])/g;
+const escapePattern = /\\(?:Q[^]*?(?:\\E|$)|x\{([0-9a-fA-F]+)\}|([0-7]{3})|[pP]\{\^?(\w+)\}|[^])/g;
 
 /** Finds the escapes that the library accepts and Envoy's RE2 does not. */
 function escapeProblem(pattern: string): string | undefined {
-  for (const [text, hex = "0", octal = "0", name] of pattern.matchAll(escape)) {
+  for (const [text, hex = "0", octal = "0", name] of pattern.matchAll(escapePattern)) {
     if (Math.max(Number.parseInt(hex, 16), Number.parseInt(octal, 8)) > lastByte)
       return "Envoy supports characters up to \\x{ff}";
     if (name !== undefined && !unicodeClasses.has(name))
@@ -110,12 +110,12 @@ function estimateProgramSize(compiled: RE2JS): number {
 }
 
 function rangesBeyondFirst(step: unknown): number {
-  const stated = isRecord(step) ? step["runes"] : undefined;
-  const runes: ArrayLike<unknown> = stated instanceof Int32Array || Array.isArray(stated) ? stated : [];
+  const rawRunes = isRecord(step) ? step["runes"] : undefined;
+  const runes: ArrayLike<unknown> = rawRunes instanceof Int32Array || Array.isArray(rawRunes) ? rawRunes : [];
   // Sorted pairs of first and last character; a single character has no pair.
-  let further = 0;
-  while (Number(runes[2 * (further + 1)]) <= lastByte) further++;
-  return further;
+  let extraRanges = 0;
+  while (Number(runes[2 * (extraRanges + 1)]) <= lastByte) extraRanges++;
+  return extraRanges;
 }
 
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>

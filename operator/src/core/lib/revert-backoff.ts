@@ -11,29 +11,29 @@ const quietMs = 600_000;
  */
 export type RevertBackoff = {
   /** How long to wait before the external change is reverted, in milliseconds. */
-  readonly delayOf: (ref: string) => number;
+  readonly delayOf: (objectRef: string) => number;
   /** Records that the external change was reverted. */
-  readonly note: (ref: string) => void;
+  readonly note: (objectRef: string) => void;
 };
 
 export function createRevertBackoff(now: () => number): RevertBackoff {
   const conflicts = new Map<string, { readonly rounds: number; readonly lastMs: number }>();
-  const current = (ref: string) => {
-    const conflict = conflicts.get(ref);
+  const activeConflictOf = (objectRef: string) => {
+    const conflict = conflicts.get(objectRef);
     if (conflict === undefined || now() - conflict.lastMs < quietMs) return conflict;
-    conflicts.delete(ref);
+    conflicts.delete(objectRef);
     return undefined;
   };
   return {
-    delayOf: (ref) => {
-      const conflict = current(ref);
+    delayOf: (objectRef) => {
+      const conflict = activeConflictOf(objectRef);
       if (conflict === undefined) return 0;
       return Math.max(0, conflict.lastMs + backoffDelay(conflict.rounds - 1, delays) - now());
     },
-    note: (ref) => {
+    note: (objectRef) => {
       // Drop conflicts that are over, since their objects may be deleted and never be asked for again.
-      for (const other of conflicts.keys()) current(other);
-      conflicts.set(ref, { rounds: (current(ref)?.rounds ?? 0) + 1, lastMs: now() });
+      for (const other of conflicts.keys()) activeConflictOf(other);
+      conflicts.set(objectRef, { rounds: (activeConflictOf(objectRef)?.rounds ?? 0) + 1, lastMs: now() });
     },
   };
 }

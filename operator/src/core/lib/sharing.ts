@@ -39,13 +39,14 @@ function shareFields(previous: PlainObject, value: PlainObject): PlainObject {
   const names = Object.keys(value);
   // The order of the fields must be the same too, because it shows in hashes and output.
   const hasSameNames = areIdentical(names, Object.keys(previous));
-  const before = hasSameNames ? Object.values(previous) : names.map((name) => previous[name]);
-  const own = Object.values(value);
-  const parts = shareItems(before, own);
-  if (hasSameNames && parts === before) return previous;
-  if (parts === own) return value;
+  const previousValues = hasSameNames ? Object.values(previous) : names.map((name) => previous[name]);
+  const currentValues = Object.values(value);
+  const sharedValues = shareItems(previousValues, currentValues);
+  if (hasSameNames && sharedValues === previousValues) return previous;
+  if (sharedValues === currentValues) return value;
   const result = { ...value };
-  for (const [index, name] of names.entries()) if (parts[index] !== own[index]) result[name] = parts[index];
+  for (const [index, name] of names.entries())
+    if (sharedValues[index] !== currentValues[index]) result[name] = sharedValues[index];
   return result;
 }
 

@@ -9,7 +9,7 @@ const maxListed = 16;
 
 /** Makes a `SmallSet` of a list without looking for duplicates, so use it only for a set that is just iterated. */
 export const smallSetOf = <T extends object | string>(items: readonly T[]): SmallSet<T> =>
-  items.length > 1 ? trimmed(items) : items[0];
+  items.length > 1 ? withoutSpareCapacity(items) : items[0];
 
 /** Adds an item. The result replaces `few`, which must not be used any more. */
 export function withItem<T extends object | string>(few: SmallSet<T>, item: T): SmallSet<T> {
@@ -52,4 +52,4 @@ const isList = <T extends object | string>(few: T | readonly T[]): few is readon
  * Copies a list without its spare capacity, to save memory in lists that are kept for each route. In V8, `push` and
  * `flatMap` reserve room for 16 more items.
  */
-export const trimmed = <T>(items: readonly T[]): readonly T[] => items.slice();
+export const withoutSpareCapacity = <T>(items: readonly T[]): readonly T[] => items.slice();

@@ -2,27 +2,30 @@
  * The syntax of a command in Envoy's format strings, such as `%REQ(name):10%`: its parameter, and whether a maximum
  * length may follow.
  */
-export type CommandForm = {
+export type CommandSyntax = {
   readonly parameter: "none" | { readonly pattern: RegExp; readonly required: boolean; readonly form: string };
   readonly length: boolean;
 };
 
-const plain: CommandForm = { parameter: "none", length: false };
-const time: CommandForm = {
+const noParameter: CommandSyntax = { parameter: "none", length: false };
+const timeFormatParameter: CommandSyntax = {
   parameter: { pattern: /^[^\n]*$/, required: false, form: "a time format" },
   length: false,
 };
-const optional = (pattern: RegExp, form: string): CommandForm => ({
+const optionalParameter = (pattern: RegExp, form: string): CommandSyntax => ({
   parameter: { pattern, required: false, form },
   length: false,
 });
 /** Envoy ignores a mask that is not a number, and logs the whole address. */
-const address = optional(/^(\d\d?|1[01]\d|12[0-8])$/, "the number of bits to keep, from 0 to 128");
-const header: CommandForm = {
+const addressMaskParameter = optionalParameter(
+  /^(\d\d?|1[01]\d|12[0-8])$/,
+  "the number of bits to keep, from 0 to 128",
+);
+const headerNameParameter: CommandSyntax = {
   parameter: { pattern: /^:?[\w.-]+(\?:?[\w.-]+)?$/, required: true, form: "a header name" },
   length: true,
 };
-const path = (length: boolean): CommandForm => ({
+const metadataPathParameter = (length: boolean): CommandSyntax => ({
   parameter: { pattern: /^.+$/, required: true, form: "a namespace and keys, as (ns:key)" },
   length,
 });
@@ -156,13 +159,13 @@ const plainCommands = `
 /** Commands that we do not support, because only Envoy can check their argument. */
 export const unsupportedCommands: ReadonlySet<string> = new Set(["CEL", "TYPED_CEL", "COALESCE"]);
 
-const filterState: CommandForm = {
+const filterState: CommandSyntax = {
   parameter: { pattern: /^[^:]+(:(PLAIN|TYPED|FIELD:.+))?$/, required: true, form: "a key, as (key:PLAIN)" },
   length: true,
 };
 
 /** Commands that access data beyond the request: allowed in access logs, not in headers. */
-export const logCommands: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>([
+export const logCommands: ReadonlyMap<string, CommandSyntax> = new Map<string, CommandSyntax>([
   [
     "ENVIRONMENT",
     { parameter: { pattern: /^.+$/, required: true, form: "the name of an environment variable" }, length: true },
@@ -186,39 +189,42 @@ export const logCommands: ReadonlyMap<string, CommandForm> = new Map<string, Com
  * The commands of Envoy 1.40's substitution formatter that headers and access logs may use.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/advanced/substitution_formatter
  */
-export const formatCommands: ReadonlyMap<string, CommandForm> = new Map<string, CommandForm>([
+export const formatCommands: ReadonlyMap<string, CommandSyntax> = new Map<string, CommandSyntax>([
   ...plainCommands
     .trim()
     .split(/\s+/)
-    .map((name): [string, CommandForm] => [name, plain]),
-  ["DOWNSTREAM_DIRECT_LOCAL_ADDRESS_WITHOUT_PORT", address],
-  ["DOWNSTREAM_DIRECT_REMOTE_ADDRESS_WITHOUT_PORT", address],
-  ["DOWNSTREAM_LOCAL_ADDRESS_WITHOUT_PORT", address],
-  ["DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT", address],
-  ["UPSTREAM_LOCAL_ADDRESS_WITHOUT_PORT", address],
-  ["UPSTREAM_REMOTE_ADDRESS_WITHOUT_PORT", address],
+    .map((name): [string, CommandSyntax] => [name, noParameter]),
+  ["DOWNSTREAM_DIRECT_LOCAL_ADDRESS_WITHOUT_PORT", addressMaskParameter],
+  ["DOWNSTREAM_DIRECT_REMOTE_ADDRESS_WITHOUT_PORT", addressMaskParameter],
+  ["DOWNSTREAM_LOCAL_ADDRESS_WITHOUT_PORT", addressMaskParameter],
+  ["DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT", addressMaskParameter],
+  ["UPSTREAM_LOCAL_ADDRESS_WITHOUT_PORT", addressMaskParameter],
+  ["UPSTREAM_REMOTE_ADDRESS_WITHOUT_PORT", addressMaskParameter],
   [
     "REQUESTED_SERVER_NAME",
-    optional(/^(SNI_ONLY|SNI_FIRST|HOST_FIRST)(:(ORIG|HOST|ORIG_OR_HOST))?$/, "SNI_ONLY, SNI_FIRST or HOST_FIRST"),
+    optionalParameter(
+      /^(SNI_ONLY|SNI_FIRST|HOST_FIRST)(:(ORIG|HOST|ORIG_OR_HOST))?$/,
+      "SNI_ONLY, SNI_FIRST or HOST_FIRST",
+    ),
   ],
-  ["RESPONSE_CODE_DETAILS", optional(/^ALLOW_WHITESPACES$/, "ALLOW_WHITESPACES")],
-  ["START_TIME", time],
-  ["START_TIME_LOCAL", time],
-  ["EMIT_TIME", time],
-  ["EMIT_TIME_LOCAL", time],
-  ["DOWNSTREAM_PEER_CERT_V_START", time],
-  ["DOWNSTREAM_PEER_CERT_V_END", time],
-  ["UPSTREAM_PEER_CERT_V_START", time],
-  ["UPSTREAM_PEER_CERT_V_END", time],
-  ["REQ", header],
-  ["RESP", header],
-  ["TRAILER", header],
-  ["REQUEST_HEADER", header],
-  ["RESPONSE_HEADER", header],
-  ["RESPONSE_TRAILER", header],
-  ["DYNAMIC_METADATA", path(true)],
-  ["CLUSTER_METADATA", path(false)],
-  ["UPSTREAM_METADATA", path(false)],
+  ["RESPONSE_CODE_DETAILS", optionalParameter(/^ALLOW_WHITESPACES$/, "ALLOW_WHITESPACES")],
+  ["START_TIME", timeFormatParameter],
+  ["START_TIME_LOCAL", timeFormatParameter],
+  ["EMIT_TIME", timeFormatParameter],
+  ["EMIT_TIME_LOCAL", timeFormatParameter],
+  ["DOWNSTREAM_PEER_CERT_V_START", timeFormatParameter],
+  ["DOWNSTREAM_PEER_CERT_V_END", timeFormatParameter],
+  ["UPSTREAM_PEER_CERT_V_START", timeFormatParameter],
+  ["UPSTREAM_PEER_CERT_V_END", timeFormatParameter],
+  ["REQ", headerNameParameter],
+  ["RESP", headerNameParameter],
+  ["TRAILER", headerNameParameter],
+  ["REQUEST_HEADER", headerNameParameter],
+  ["RESPONSE_HEADER", headerNameParameter],
+  ["RESPONSE_TRAILER", headerNameParameter],
+  ["DYNAMIC_METADATA", metadataPathParameter(true)],
+  ["CLUSTER_METADATA", metadataPathParameter(false)],
+  ["UPSTREAM_METADATA", metadataPathParameter(false)],
   ["QUERY_PARAM", { parameter: { pattern: /^.+$/, required: true, form: "the name of a parameter" }, length: true }],
   [
     "QUERY_PARAMS",
@@ -259,8 +265,8 @@ export const formatCommands: ReadonlyMap<string, CommandForm> = new Map<string, 
  * The commands that read a body. Only a filter with `formatsBodies` may use them. We allow no maximum length, because
  * Envoy would ignore it.
  */
-export const bodyCommands: ReadonlyMap<string, CommandForm> = new Map(
-  ["REQUEST_BODY", "RESPONSE_BODY"].map((name): [string, CommandForm] => [
+export const bodyCommands: ReadonlyMap<string, CommandSyntax> = new Map(
+  ["REQUEST_BODY", "RESPONSE_BODY"].map((name): [string, CommandSyntax] => [
     name,
     { parameter: { pattern: /^[^:]+(:[^:]+)*$/, required: true, form: "a member, as (user:name)" }, length: false },
   ]),

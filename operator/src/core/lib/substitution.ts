@@ -9,7 +9,7 @@ const token = /%%|%([A-Z0-9_]+)(?:\(([^)]*)\))?(?::(\d+))?%|[^%]+/y;
  */
 export type FormatContext = "header" | "body" | "log";
 
-const furtherCommands = { header: undefined, body: bodyCommands, log: logCommands };
+const extraCommandsByContext = { header: undefined, body: bodyCommands, log: logCommands };
 
 export type FormatProblem = {
   readonly reason: "RefusedByEnvoy" | "NotSupported";
@@ -23,7 +23,7 @@ export function formatProblem(text: string, context: FormatContext = "header"): 
     const start = scan.lastIndex;
     const match = scan.exec(text);
     if (match === null)
-      return refused(
+      return envoyRejection(
         `has an invalid Envoy variable at ${JSON.stringify(text.slice(start, start + 20))}; write %% for a percent sign`,
       );
     const [, command, parameter, length] = match;
@@ -39,17 +39,17 @@ function commandProblem(
   length: string | undefined,
   context: FormatContext,
 ): FormatProblem | undefined {
-  const form = formatCommands.get(name) ?? furtherCommands[context]?.get(name);
+  const form = formatCommands.get(name) ?? extraCommandsByContext[context]?.get(name);
   if (form === undefined && (unsupportedCommands.has(name) || logCommands.has(name)))
     return { reason: "NotSupported", message: `may not use the variable %${name}%` };
-  if (form === undefined) return refused(`has the unknown variable %${name}%`);
-  if (length !== undefined && !form.length) return refused(`gives a length to %${name}%, which takes none`);
+  if (form === undefined) return envoyRejection(`has the unknown variable %${name}%`);
+  if (length !== undefined && !form.length) return envoyRejection(`gives a length to %${name}%, which takes none`);
   if (form.parameter === "none") {
-    return parameter === undefined ? undefined : refused(`gives a parameter to %${name}%, which takes none`);
+    return parameter === undefined ? undefined : envoyRejection(`gives a parameter to %${name}%, which takes none`);
   }
-  const { pattern, required, form: wanted } = form.parameter;
+  const { pattern, required, form: expectedParameter } = form.parameter;
   const fits = parameter === undefined ? !required : pattern.test(parameter);
-  return fits ? undefined : refused(`must give %${name}% ${wanted}`);
+  return fits ? undefined : envoyRejection(`must give %${name}% ${expectedParameter}`);
 }
 
-const refused = (message: string): FormatProblem => ({ reason: "RefusedByEnvoy", message });
+const envoyRejection = (message: string): FormatProblem => ({ reason: "RefusedByEnvoy", message });

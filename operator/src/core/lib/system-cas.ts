@@ -25,7 +25,7 @@ export const secureContextWith = (authorities: readonly string[]): tls.SecureCon
   tls.createSecureContext({ ca: [...authorities], allowPartialTrustChain: true });
 
 /** Whether this machine has its CAs in `defaultCaFile`, and the environment names no others. */
-export const hasUsualAuthorities = (env = process.env): boolean =>
+export const usesDefaultCaFile = (env = process.env): boolean =>
   existsSync(defaultCaFile) &&
   [env["NODE_EXTRA_CA_CERTS"], env["SSL_CERT_FILE"], env["SSL_CERT_DIR"]].every(
     (path) => !path || path === defaultCaFile || path === dirname(defaultCaFile),

@@ -9,7 +9,8 @@ export const tickMs = 10_000;
 export type TimePeriod = { readonly fromMs: number; readonly untilMs: number };
 
 /** Also true before the period begins, which happens if it was computed while the clock was ahead. */
-export const isDue = ({ fromMs, untilMs }: TimePeriod, nowMs: number): boolean => nowMs < fromMs || nowMs >= untilMs;
+export const isRenewalDue = ({ fromMs, untilMs }: TimePeriod, nowMs: number): boolean =>
+  nowMs < fromMs || nowMs >= untilMs;
 
 /** Runs `action` at each tick. Returns a function that stops it. */
 export function onEachTick(clock: Clock, action: () => void): () => void {

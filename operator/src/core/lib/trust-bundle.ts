@@ -17,7 +17,7 @@ export const maxTrustBundleBytes = 1024 * 1024;
  */
 export function readTrustBundle(text: string): ParsedTrustBundle {
   const blocks = parsePem(text);
-  if (blocks.some(({ isCut }) => isCut)) return problem("there is a PEM block that does not end");
+  if (blocks.some(({ isCut }) => isCut)) return failureWith("there is a PEM block that does not end");
   const problems: string[] = [];
   const certificates = new Map<string, { readonly certificate: X509Certificate; readonly at: number[] }>();
   for (const [index, { label, text: block }] of blocks.entries()) {
@@ -32,17 +32,17 @@ export function readTrustBundle(text: string): ParsedTrustBundle {
     else known.at.push(index);
   }
   if (problems.length > 0) return { kind: "problems", problems };
-  if (certificates.size === 0) return problem("at least one trust anchor must be provided");
+  if (certificates.size === 0) return failureWith("at least one trust anchor must be provided");
   const all = [...certificates.values()];
-  const twice = all
+  const duplicateProblems = all
     .filter(({ at }) => at.length > 1)
     .map(({ at }) => `duplicate trust anchor (indices [${at.join(" ")}])`);
-  return twice.length > 0
-    ? { kind: "problems", problems: twice }
+  return duplicateProblems.length > 0
+    ? { kind: "problems", problems: duplicateProblems }
     : { kind: "certificates", certificates: all.map(({ certificate }) => certificate) };
 }
 
-const problem = (words: string): ParsedTrustBundle => ({ kind: "problems", problems: [words] });
+const failureWith = (words: string): ParsedTrustBundle => ({ kind: "problems", problems: [words] });
 
 /** Returns the certificate or the problem, but never quotes the entry, which may be a private key. */
 function readEntry(label: string, block: string): X509Certificate | string {

@@ -15,19 +15,19 @@ import { importOf } from "@gatewright/crd-types/protobuf";
  * types: a configuration uses a quarter of Envoy's 400 files.
  */
 export function createLazyRegistry(set: Uint8Array): Registry {
-  const contents = indexDescriptors(set);
-  const built = createMutableRegistry();
+  const descriptorIndex = indexDescriptors(set);
+  const builtTypes = createMutableRegistry();
   const files = new Map<string, DescFile>();
 
   function build(name: string): DescFile {
     const known = files.get(name);
     if (known !== undefined) return known;
-    const proto = parseFile(contents.files.get(name), name);
+    const proto = parseFile(descriptorIndex.files.get(name), name);
     for (const dependency of proto.dependency) build(dependency);
     const file = createFileRegistry(proto, (dependency) => imported(files.get(dependency))).getFile(name);
     if (file === undefined) throw new Error(`${name} describes another file`);
     files.set(name, file);
-    for (const type of nestedTypes(file)) built.add(type);
+    for (const type of nestedTypes(file)) builtTypes.add(type);
     return file;
   }
 
@@ -35,30 +35,30 @@ export function createLazyRegistry(set: Uint8Array): Registry {
    * Builds the file that defines a type, which may be nested in another, and returns the registry of all types built so
    * far.
    */
-  function having(typeName: string): Registry {
+  function registryContaining(typeName: string): Registry {
     for (let name = typeName; name !== ""; name = name.slice(0, Math.max(0, name.lastIndexOf(".")))) {
-      const file = contents.fileOfType.get(name);
+      const file = descriptorIndex.fileOfType.get(name);
       if (file === undefined) continue;
       build(file);
       break;
     }
-    return built;
+    return builtTypes;
   }
 
   return {
     kind: "registry",
-    get: (typeName) => having(typeName).get(typeName),
-    getMessage: (typeName) => having(typeName).getMessage(typeName),
-    getEnum: (typeName) => having(typeName).getEnum(typeName),
-    getExtension: (typeName) => having(typeName).getExtension(typeName),
-    getService: (typeName) => having(typeName).getService(typeName),
+    get: (typeName) => registryContaining(typeName).get(typeName),
+    getMessage: (typeName) => registryContaining(typeName).getMessage(typeName),
+    getEnum: (typeName) => registryContaining(typeName).getEnum(typeName),
+    getExtension: (typeName) => registryContaining(typeName).getExtension(typeName),
+    getService: (typeName) => registryContaining(typeName).getService(typeName),
     getExtensionFor: (extendee, number) => {
-      for (const file of contents.filesWithExtensions) build(file);
-      return built.getExtensionFor(extendee, number);
+      for (const file of descriptorIndex.filesWithExtensions) build(file);
+      return builtTypes.getExtensionFor(extendee, number);
     },
     [Symbol.iterator]: () => {
-      for (const file of contents.files.keys()) build(file);
-      return built[Symbol.iterator]();
+      for (const file of descriptorIndex.files.keys()) build(file);
+      return builtTypes[Symbol.iterator]();
     },
   };
 }

@@ -16,24 +16,24 @@ export type ReplayEffect = {
 /** Models a filter. With `isSecret`, the values of its configuration must not show in the explanation. */
 export type FilterReplay = (config: Any, request: ReplayRequest, isSecret: boolean) => ReplayEffect;
 
-export const responds = (status: number, details: string, text: string): ReplayEffect => ({
+export const localResponseEffect = (status: number, details: string, text: string): ReplayEffect => ({
   text,
   response: { status, details },
 });
 
-export const mayRespond = (status: number, condition: string, on: Dependency = "filter"): ReplayEffect => ({
+export const possibleResponseEffect = (status: number, condition: string, on: Dependency = "filter"): ReplayEffect => ({
   branches: [{ on, status, text: `${status}, if ${condition}` }],
 });
 
-export const passes: FilterReplay = () => ({});
+export const replayNoEffect: FilterReplay = () => ({});
 
 /** The replay of a filter that converts the protocol. */
-export const converts: FilterReplay = () => ({
+export const replayProtocolConversion: FilterReplay = () => ({
   branches: [{ on: "filter", text: "another method, path and content type, or an error, if it converts the request" }],
 });
 
-export const limitsBody = ({ method, headers }: ReplayRequest, condition: string): ReplayEffect =>
-  ["GET", "HEAD"].includes(method) && !headers.has("content-length") ? {} : mayRespond(413, condition);
+export const bodyLimitEffect = ({ method, headers }: ReplayRequest, condition: string): ReplayEffect =>
+  ["GET", "HEAD"].includes(method) && !headers.has("content-length") ? {} : possibleResponseEffect(413, condition);
 
 /** The percentage as a number from 0 to 1. */
 export const fractionOf = ({ numerator, denominator }: FractionalPercent): number =>

@@ -10,7 +10,7 @@ export class CannotSay extends Error {
 }
 
 /** These fields are evaluated, or cannot change where a request goes. Unlisted messages are not inspected. */
-const table: Readonly<Record<string, string>> = {
+const knownFieldsByType: Readonly<Record<string, string>> = {
   "config.listener.v3.Listener": `name stat_prefix address additional_addresses listener_filters filter_chains filter_chain_matcher
     per_connection_buffer_limit_bytes bind_to_port metadata udp_listener_config access_log tcp_keepalive socket_options`,
   "config.listener.v3.FilterChain":
@@ -72,7 +72,7 @@ const table: Readonly<Record<string, string>> = {
 };
 
 const knownFields = new Map(
-  Object.entries(table).map(([type, names]) => [`envoy.${type}`, new Set(names.split(/\s+/))]),
+  Object.entries(knownFieldsByType).map(([type, names]) => [`envoy.${type}`, new Set(names.split(/\s+/))]),
 );
 
 /** Checked only when a request reaches them, so that one unknown route does not block the others. */
@@ -83,18 +83,19 @@ export function withKnownFields<Desc extends DescMessage>(
   schema: Desc,
   message: MessageShape<Desc>,
 ): MessageShape<Desc> {
-  inspect(reflect(schema, message, false));
+  assertKnownFields(reflect(schema, message, false));
   return message;
 }
 
-function inspect(message: ReflectMessage): void {
+function assertKnownFields(message: ReflectMessage): void {
   const names = knownFields.get(message.desc.typeName);
   if (names === undefined) return;
   for (const field of message.fields) {
     if (!message.isSet(field) || checkedOnUse.has(field.name)) continue;
     if (!names.has(field.name)) throw new CannotSay(`Envoy's field ${message.desc.name}.${field.name}`);
-    if (field.fieldKind === "message") inspect(message.get(field));
-    if (field.fieldKind === "list") for (const item of message.get(field)) if (isReflectMessage(item)) inspect(item);
+    if (field.fieldKind === "message") assertKnownFields(message.get(field));
+    if (field.fieldKind === "list")
+      for (const item of message.get(field)) if (isReflectMessage(item)) assertKnownFields(item);
   }
 }
 

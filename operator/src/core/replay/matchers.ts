@@ -1,4 +1,5 @@
-// Evaluates Envoy's string, header, CIDR and tree matchers, for the simulation in `gatewright explain`.
+// Evaluates Envoy's string, header, CIDR and tree matchers, for the simulation in `gatewright explain`. The logic has
+// three values: undefined means that the result is unknown.
 import { BlockList, isIPv6 } from "node:net";
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { CidrRange } from "@gatewright/crd-types/proto/envoy/config/core/v3/address_pb";
@@ -13,12 +14,12 @@ import { bytesOf, compileRegex } from "../lib/index.ts";
 import { CannotSay } from "./known-fields.ts";
 import { headerLinesOf, type ReplayRequest } from "./request.ts";
 
-export type Maybe = boolean | undefined;
+export type MaybeBoolean = boolean | undefined;
 
-export const maybeNot = (value: Maybe): Maybe => (value === undefined ? undefined : !value);
-export const maybeSome = (values: readonly Maybe[]): Maybe =>
+export const maybeNot = (value: MaybeBoolean): MaybeBoolean => (value === undefined ? undefined : !value);
+export const maybeSome = (values: readonly MaybeBoolean[]): MaybeBoolean =>
   values.includes(true) || (values.includes(undefined) ? undefined : false);
-export const maybeEvery = (values: readonly Maybe[]): Maybe => maybeNot(maybeSome(values.map(maybeNot)));
+export const maybeEvery = (values: readonly MaybeBoolean[]): MaybeBoolean => maybeNot(maybeSome(values.map(maybeNot)));
 
 /** Caches compiled patterns, since some are matched against every header of every request. */
 const compiled = new Map<string, RE2JS>();
@@ -47,7 +48,7 @@ export function replaceRegex(pattern: string, substitution: string, text: string
   return result + text.slice(end);
 }
 
-export function matchesString(matcher: StringMatcher | undefined, text: string | undefined): Maybe {
+export function matchesString(matcher: StringMatcher | undefined, text: string | undefined): MaybeBoolean {
   if (matcher === undefined || text === undefined) return undefined;
   const { matchPattern: pattern, ignoreCase } = matcher;
   const fold = (value: string) => (ignoreCase ? value.toLowerCase() : value);
@@ -68,21 +69,24 @@ export function matchesString(matcher: StringMatcher | undefined, text: string |
 }
 
 /** Whether the lines of a header match. One matching line of a repeated header is enough. */
-export function matchesHeader(matcher: HeaderMatcher, lines: readonly (string | undefined)[]): Maybe {
-  const { headerMatchSpecifier: wanted, invertMatch, treatMissingHeaderAsEmpty } = matcher;
-  if (wanted.case === "presentMatch")
-    return treatMissingHeaderAsEmpty ? undefined : (lines.length > 0 === wanted.value) !== invertMatch;
-  if (wanted.case !== "stringMatch" && wanted.case !== "rangeMatch") return undefined;
+export function matchesHeader(matcher: HeaderMatcher, lines: readonly (string | undefined)[]): MaybeBoolean {
+  const { headerMatchSpecifier: specifier, invertMatch, treatMissingHeaderAsEmpty } = matcher;
+  if (specifier.case === "presentMatch")
+    return treatMissingHeaderAsEmpty ? undefined : (lines.length > 0 === specifier.value) !== invertMatch;
+  if (specifier.case !== "stringMatch" && specifier.case !== "rangeMatch") return undefined;
   const values = lines.length === 0 && treatMissingHeaderAsEmpty ? [""] : lines;
   const matches = maybeSome(
     values.map((line) =>
-      wanted.case === "stringMatch" ? matchesString(wanted.value, line) : isWithin(wanted.value, line),
+      specifier.case === "stringMatch" ? matchesString(specifier.value, line) : isInIntegerRange(specifier.value, line),
     ),
   );
   return values.length > 0 && invertMatch ? maybeNot(matches) : matches;
 }
 
-function isWithin({ start, end }: { readonly start: bigint; readonly end: bigint }, text: string | undefined): Maybe {
+function isInIntegerRange(
+  { start, end }: { readonly start: bigint; readonly end: bigint },
+  text: string | undefined,
+): MaybeBoolean {
   if (text === undefined) return undefined;
   return /^[+-]?\d+$/.test(text) && BigInt(text) >= start && BigInt(text) < end;
 }
@@ -92,7 +96,7 @@ const familyOf = (address: string) => (isIPv6(address) ? "ipv6" : "ipv4");
 export function isInRanges(
   ranges: readonly Pick<CidrRange, "addressPrefix" | "prefixLen">[],
   address: string | undefined,
-): Maybe {
+): MaybeBoolean {
   if (address === undefined) return undefined;
   const family = familyOf(address);
   const list = new BlockList();
@@ -136,10 +140,10 @@ function matchOf(
 }
 
 /** The name and its wildcards, in the order in which Envoy looks them up. */
-export const lookupNames = (name: string): readonly string[] => [
+export const hostnameLookupOrder = (name: string): readonly string[] => [
   name,
   ...[...name.matchAll(/(?<=.)\./g)].map(({ index }) => `*${name.slice(index)}`),
 ];
 
-export const matchesAll = (headers: readonly HeaderMatcher[], request: ReplayRequest): Maybe =>
+export const matchesAllHeaders = (headers: readonly HeaderMatcher[], request: ReplayRequest): MaybeBoolean =>
   maybeEvery(headers.map((matcher) => matchesHeader(matcher, headerLinesOf(request, matcher.name.toLowerCase()))));

@@ -13,13 +13,16 @@ import type {
   Matcher_MatcherList_Predicate_SinglePredicate,
 } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
 import { CannotSay, isAnyOfType, unpack } from "./known-fields.ts";
-import { isInRanges, matchesRegex, type Maybe, maybeEvery, maybeNot, maybeSome } from "./matchers.ts";
+import { isInRanges, matchesRegex, type MaybeBoolean, maybeEvery, maybeNot, maybeSome } from "./matchers.ts";
 import { headerOf, type ReplayRequest } from "./request.ts";
 
 /** A datagram or connection has only a client. */
 type PredicateInput = ReplayRequest | Pick<ReplayRequest, "client">;
 
-export function matchesPredicate(predicate: Matcher_MatcherList_Predicate | undefined, request: PredicateInput): Maybe {
+export function matchesPredicate(
+  predicate: Matcher_MatcherList_Predicate | undefined,
+  request: PredicateInput,
+): MaybeBoolean {
   const type = predicate?.matchType;
   switch (type?.case) {
     case "andMatcher":
@@ -38,7 +41,7 @@ export function matchesPredicate(predicate: Matcher_MatcherList_Predicate | unde
 function matchesSingle(
   { input, matcher }: Matcher_MatcherList_Predicate_SinglePredicate,
   request: PredicateInput,
-): Maybe {
+): MaybeBoolean {
   const source = input?.typedConfig;
   if (matcher.case === "customMatch" && isAnyOfType(SourceIPInputSchema, source))
     return isInRanges(unpack(IpSchema, matcher.value.typedConfig).cidrRanges, request.client);

@@ -39,9 +39,11 @@ export type ReplayEvent = {
 /** The placeholder for a part of a path whose value is not known. No real request has this character. */
 export const unknownValue = "…";
 
-export function splitPath(whole: string): { readonly path: string; readonly query: string } {
-  const mark = whole.indexOf("?");
-  return mark === -1 ? { path: whole, query: "" } : { path: whole.slice(0, mark), query: whole.slice(mark) };
+export function splitPath(pathAndQuery: string): { readonly path: string; readonly query: string } {
+  const queryStart = pathAndQuery.indexOf("?");
+  return queryStart === -1
+    ? { path: pathAndQuery, query: "" }
+    : { path: pathAndQuery.slice(0, queryStart), query: pathAndQuery.slice(queryStart) };
 }
 
 /** Names and values as they are sent, not decoded. */
@@ -78,7 +80,7 @@ export const joinLines = (lines: readonly (string | undefined)[]): string | unde
 /** The value of a header; empty if it is absent or not known. */
 export const headerOf = (request: ReplayRequest, name: string): string => joinLines(headerLinesOf(request, name)) ?? "";
 
-export const isUnsettled = ({ unsettled }: ReplayRequest, name: string): boolean =>
+export const mayHeaderHaveChanged = ({ unsettled }: ReplayRequest, name: string): boolean =>
   !name.startsWith(":") && (unsettled.has("*") || unsettled.has(name));
 
 export const isGrpc = (request: ReplayRequest): boolean =>
@@ -88,4 +90,4 @@ export const withoutPort = (authority: string): string => authority.replace(/:\d
 
 /** Whether the request certainly has no such header. */
 export const lacksHeader = (request: ReplayRequest, name: string): boolean =>
-  !request.headers.has(name) && !isUnsettled(request, name);
+  !request.headers.has(name) && !mayHeaderHaveChanged(request, name);

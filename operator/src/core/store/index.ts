@@ -15,7 +15,7 @@ export {
   storedKinds,
 } from "./kinds.ts";
 export { type OptionalField, type OptionalFieldPath, optionalFields } from "./optional-fields.ts";
-export { restartsIn } from "./pod-restarts.ts";
+export { countContainerRestarts } from "./pod-restarts.ts";
 export { type Change, changeOf, createStore, type Store, storeKeyOf, watchChanges } from "./store.ts";
 export { type MaybeUnread, type UnreadField, unreadFieldsOf } from "./unread.ts";
-export { findPrunedFields, guardingKinds, type KeptCause, keptCauseOf, prunedFieldsOf } from "./kept.ts";
+export { findPrunedFields, type KeptCause, kindsWithGuardFields, prunedFieldsOf, retentionCauseOf } from "./kept.ts";

@@ -8,13 +8,13 @@ import type { StoredKind } from "./kinds.ts";
 export type KeptCause = "CRD" | "namespace";
 
 /** Why the store still has a guard that the cluster lacks. */
-export function keptCauseOf(object: unknown): KeptCause | undefined {
+export function retentionCauseOf(object: unknown): KeptCause | undefined {
   const cause = fieldOf(object, "kept");
   return cause === "CRD" || cause === "namespace" ? cause : undefined;
 }
 
 /** The kinds whose fields can guard requests. Their objects keep the fields that a CRD prunes. */
-export const guardingKinds: readonly StoredKind[] = [
+export const kindsWithGuardFields: readonly StoredKind[] = [
   "HTTPFilter",
   "TrafficExtension",
   "ServicePolicy",
@@ -32,7 +32,7 @@ const listenerFields = /\.(filters|tls)\b/;
 const ruleNameFields = /^spec\.rules\[\d+\]\.name$/;
 
 /** The kinds of which only some fields matter to guards. */
-const guardingFields: Readonly<Partial<Record<string, RegExp>>> = {
+const guardFieldPatterns: Readonly<Partial<Record<string, RegExp>>> = {
   Gateway: listenerFields,
   ListenerSet: listenerFields,
   HTTPRoute: ruleNameFields,
@@ -53,8 +53,8 @@ export function findPrunedFields(before: Versioned, after: Versioned): readonly 
   if (uid === undefined || generation === undefined) return [];
   if (uid !== after.metadata.uid || generation !== after.metadata.generation) return [];
   const lost = lostFields(fieldOf(before, "spec"), fieldOf(after, "spec"), "spec");
-  const guarding = guardingFields[after.kind];
-  return guarding && !lost.some((field) => guarding.test(field)) ? [] : lost;
+  const guardFieldPattern = guardFieldPatterns[after.kind];
+  return guardFieldPattern && !lost.some((field) => guardFieldPattern.test(field)) ? [] : lost;
 }
 
 function lostFields(before: unknown, after: unknown, path: string): readonly string[] {

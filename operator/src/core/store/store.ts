@@ -21,10 +21,10 @@ export type Store = {
 };
 
 export function createStore(graph: Graph): Store {
-  const make = <K extends StoredKind>(kind: K): SourceTable<StoredKinds[K]> =>
+  const createSourceTable = <K extends StoredKind>(kind: K): SourceTable<StoredKinds[K]> =>
     graph.source<StoredKinds[K]>(kind, Object.is, { isMoot: kind === "Pod" ? deepEqual : isSameToTranslation });
   const objects = Object.fromEntries(
-    (Object.keys(storedKinds) as StoredKind[]).map((kind) => [kind, make(kind)]),
+    (Object.keys(storedKinds) as StoredKind[]).map((kind) => [kind, createSourceTable(kind)]),
   ) as unknown as Store["objects"];
 
   function put<K extends StoredKind>(kind: K, key: string, object: StoredKinds[K] | undefined): void {
@@ -64,12 +64,12 @@ const isSameToTranslation = (left: VersionedObject, right: VersionedObject): boo
 const translatedPartOf = ({ status, metadata, ...others }: VersionedObject) => ({
   ...others,
   metadata: { ...metadata, resourceVersion: undefined },
-  parents: entriesIn(status, "parents"),
-  ancestors: entriesIn(status, "ancestors"),
+  parents: entriesWithoutConditions(status, "parents"),
+  ancestors: entriesWithoutConditions(status, "ancestors"),
   slices: isFields(status) ? status["endpointSliceObjects"] : undefined,
 });
 
-function entriesIn(status: unknown, field: "parents" | "ancestors"): readonly unknown[] {
+function entriesWithoutConditions(status: unknown, field: "parents" | "ancestors"): readonly unknown[] {
   const list = isFields(status) ? status[field] : undefined;
   return Array.isArray(list)
     ? list.map((entry) => (isFields(entry) ? { ...entry, conditions: undefined } : entry))

@@ -12,7 +12,7 @@ export type HttpEndpoints = {
   readonly close: () => Promise<void>;
 };
 
-const plain = "text/plain; charset=utf-8";
+const plainTextType = "text/plain; charset=utf-8";
 
 /**
  * Serves `/healthz`, which always succeeds, and `/readyz`, which returns 503 with the reasons unless all `checks` pass.
@@ -25,14 +25,14 @@ export function serveHealth(
 ): Promise<HttpEndpoints> {
   const ready = (): EndpointResponse => {
     const { healthy, text } = healthOf(checks);
-    return { status: healthy ? 200 : 503, contentType: plain, body: text };
+    return { status: healthy ? 200 : 503, contentType: plainTextType, body: text };
   };
-  const further = Object.entries(documents).map(([path, read]): readonly [string, EndpointHandler] => [
+  const jsonEndpoints = Object.entries(documents).map(([path, read]): readonly [string, EndpointHandler] => [
     path,
     async () => ({ status: 200, contentType: "application/json", body: JSON.stringify(await read()) }),
   ]);
-  const alive = () => ({ status: 200, contentType: plain, body: "ok\n" });
-  return serve(port, { ...Object.fromEntries(further), "/healthz": alive, "/readyz": ready });
+  const alive = () => ({ status: 200, contentType: plainTextType, body: "ok\n" });
+  return serve(port, { ...Object.fromEntries(jsonEndpoints), "/healthz": alive, "/readyz": ready });
 }
 
 /** Serves `/metrics` for Prometheus. */
@@ -46,10 +46,11 @@ async function serve(port: number, endpoints: Readonly<Record<string, EndpointHa
   const server = createServer((request, response) => {
     const path = (request.url ?? "").split("?")[0] ?? "";
     const endpoint = Object.hasOwn(endpoints, path) ? endpoints[path] : undefined;
-    if (endpoint === undefined) return finish(response, { status: 404, contentType: plain, body: "not found\n" });
+    if (endpoint === undefined)
+      return sendResponse(response, { status: 404, contentType: plainTextType, body: "not found\n" });
     if (request.method !== "GET" && request.method !== "HEAD")
-      return finish(response, { status: 405, contentType: plain, body: "only GET\n" });
-    void callHandler(endpoint).then((answer) => finish(response, answer));
+      return sendResponse(response, { status: 405, contentType: plainTextType, body: "only GET\n" });
+    void callHandler(endpoint).then((result) => sendResponse(response, result));
   });
   await listen(server, port);
   return {
@@ -66,11 +67,11 @@ async function callHandler(endpoint: EndpointHandler): Promise<EndpointResponse>
   try {
     return await endpoint();
   } catch (error) {
-    return { status: 500, contentType: plain, body: `${String(error)}\n` };
+    return { status: 500, contentType: plainTextType, body: `${String(error)}\n` };
   }
 }
 
-function finish(response: ServerResponse, { status, contentType, body }: EndpointResponse): void {
+function sendResponse(response: ServerResponse, { status, contentType, body }: EndpointResponse): void {
   response.writeHead(status, { "content-type": contentType }).end(body);
 }
 

@@ -1,13 +1,13 @@
 // Rewrites YAML that kubectl accepts into the stricter YAML 1.2 that our parser needs.
 
-export type Relaxed = {
+export type NormalizedYaml = {
   readonly text: string;
   /** Maps an offset in `text` to one in the original. */
   readonly origin: (offset: number) => number;
 };
 
 /** What may precede a quoted or bracketed value on a line: dashes, a key, an anchor and a tag. */
-const beforeValue =
+const valuePrefixPattern =
   /^( *(?:- +)*)(?:(?:[^\s"'#%&*!,>@[\]`{|}][^\n#]*?|"[^\n"]*"|'[^\n']*') *: +)?(?:[&!]\S* +)*(?=["'[{])/my;
 const blockHeader = /^( *(?:- +)*)(?:[^\s#].*[\s:])?[|>][-+\d]*[ \t]*(?:#.*)?\r?$/my;
 
@@ -16,14 +16,14 @@ const blockHeader = /^( *(?:- +)*)(?:[^\s#].*[\s:])?[|>][-+\d]*[ \t]*(?:#.*)?\r?
  * values that continue with less indentation. Both are common: `spec: {` is usually closed by a `}` in the first
  * column.
  */
-export function relax(text: string): Relaxed {
-  let relaxed = "";
-  let done = 0;
+export function normalizeLenientYaml(text: string): NormalizedYaml {
+  let normalized = "";
+  let copiedUpTo = 0;
   const shifts: { readonly from: number; readonly by: number }[] = [];
   const replace = (at: number, length: number, by: string): void => {
-    relaxed += text.slice(done, at) + by;
-    done = at + length;
-    shifts.push({ from: relaxed.length, by: done - relaxed.length });
+    normalized += text.slice(copiedUpTo, at) + by;
+    copiedUpTo = at + length;
+    shifts.push({ from: normalized.length, by: copiedUpTo - normalized.length });
   };
   for (let line = 0; line < text.length; line = nextLine(text, line)) {
     const value = valueStartIn(text, line);
@@ -39,7 +39,7 @@ export function relax(text: string): Relaxed {
     }
   }
   return {
-    text: relaxed + text.slice(done),
+    text: normalized + text.slice(copiedUpTo),
     origin: (offset) => offset + (shifts.findLast(({ from }) => from <= offset)?.by ?? 0),
   };
 }
@@ -51,8 +51,8 @@ const nextLine = (text: string, from: number): number => {
 
 /** The offset at which a quoted or bracketed value begins on the line. */
 function valueStartIn(text: string, line: number): number | undefined {
-  beforeValue.lastIndex = line;
-  return beforeValue.test(text) ? beforeValue.lastIndex : undefined;
+  valuePrefixPattern.lastIndex = line;
+  return valuePrefixPattern.test(text) ? valuePrefixPattern.lastIndex : undefined;
 }
 
 /** The last line of the block scalar that begins on this line, or the line itself. */
@@ -67,7 +67,7 @@ function endOfBlock(text: string, line: number): number {
   return (outside.exec(text)?.index ?? text.length) - 1;
 }
 
-type Sign = { readonly at: number; readonly sign: string };
+type YamlToken = { readonly at: number; readonly sign: string };
 
 const tokenPatterns: Readonly<Record<string, RegExp>> = {
   '"': /\\.|["\n]/gs,
@@ -76,7 +76,7 @@ const tokenPatterns: Readonly<Record<string, RegExp>> = {
 };
 
 /** Line breaks and escapes within the value that begins at `start`. */
-function* breaksAndEscapes(text: string, start: number): Generator<Sign> {
+function* breaksAndEscapes(text: string, start: number): Generator<YamlToken> {
   let depth = 0;
   let quote = "";
   let next = start;

@@ -10,8 +10,8 @@ import {
   type ScalarEvent,
   YAMLException,
 } from "js-yaml";
-import { relax } from "./relax.ts";
-import { plainValue, taggedValue } from "./yaml-words.ts";
+import { normalizeLenientYaml } from "./relax.ts";
+import { resolvePlainScalar, resolveTaggedScalar } from "./yaml-words.ts";
 
 export type OffsetMessage = { readonly message: string; readonly offset: number };
 
@@ -49,13 +49,14 @@ export type YamlOptions = {
 
 export function readYaml(text: string, options: YamlOptions = {}): YamlDocument {
   try {
-    return compose(text, options);
+    return composeDocument(text, options);
   } catch (error) {
     const problem = problemOf(error);
     // kubectl silently ignores whatever follows a closed bracket.
-    const isRest =
+    const isTrailingText =
       problem.offset > 0 && problem.message.startsWith("end of the stream") && /^(?:\s|#.*\n)*[[{]/.test(text);
-    if (isRest) return withWarning(readYaml(text.slice(0, problem.offset), options), restIsIgnored, problem.offset);
+    if (isTrailingText)
+      return withWarning(readYaml(text.slice(0, problem.offset), options), trailingTextWarning, problem.offset);
     const relaxed = strictnessError.test(problem.message) ? readRelaxed(text, options) : problem;
     return relaxed.kind === "problem" ? problem : relaxed;
   }
@@ -63,7 +64,7 @@ export function readYaml(text: string, options: YamlOptions = {}): YamlDocument 
 
 const strictnessError = /^(?:deficient|bad) indentation|^unknown escape sequence/;
 
-const restIsIgnored = "kubectl ignores everything from here on: begin the next document with `---`";
+const trailingTextWarning = "kubectl ignores everything from here on: begin the next document with `---`";
 
 function problemOf(error: unknown): Extract<YamlDocument, { kind: "problem" }> {
   if (error instanceof YamlError) return { kind: "problem", message: error.message, offset: error.offset };
@@ -73,9 +74,9 @@ function problemOf(error: unknown): Extract<YamlDocument, { kind: "problem" }> {
 }
 
 function readRelaxed(text: string, options: YamlOptions): YamlDocument {
-  const { text: relaxed, origin } = relax(text);
+  const { text: relaxed, origin } = normalizeLenientYaml(text);
   try {
-    return compose(relaxed, options, origin);
+    return composeDocument(relaxed, options, origin);
   } catch (error) {
     return problemOf(error);
   }
@@ -101,7 +102,7 @@ type CollectionEvent = Extract<Event, { readonly type: typeof EVENT_ID.SEQUENCE 
 type Anchor = { readonly value: unknown; readonly isOpen: boolean; readonly size: number };
 
 /** Builds a document from the parser's events. `origin` maps an offset to the original text. */
-function compose(
+function composeDocument(
   text: string,
   { isJson = false, isTraced = false }: YamlOptions,
   origin = (offset: number) => offset,
@@ -110,7 +111,7 @@ function compose(
   /** Lines that begin with a tab, which kubectl accepts only within quotes, brackets and block scalars. */
   const tabs = text.includes("\t") ? Array.from(text.matchAll(/^\t/gm), (match) => match.index) : [];
   let tab = 0;
-  let brackets = 0;
+  let flowDepth = 0;
   const anchors = new Map<string, Anchor>();
   const warnings: OffsetMessage[] = [];
   let index = 0;
@@ -120,14 +121,14 @@ function compose(
   /** The position of the last value, if requested. */
   let lastPosition: YamlPosition | undefined;
   /** The end of the last value, since an empty value has no position of its own. */
-  let last = 0;
+  let lastValueEnd = 0;
 
   function warn(message: string, offset: number): void {
     if (warnings.length < maxWarnings) warnings.push({ message, offset: origin(offset) });
   }
 
-  function allowTabs(start: number, end: number): void {
-    if (brackets > 0) return;
+  function checkTabIndentation(start: number, end: number): void {
+    if (flowDepth > 0) return;
     const first = tabs[tab];
     if (first !== undefined && first < start) fail("tab characters must not be used in indentation", first);
     while ((tabs[tab] ?? end) < end) tab++;
@@ -137,7 +138,7 @@ function compose(
 
   /** The offset of a value with its quotes. An empty value has the position of what precedes it. */
   const startOf = (event: Event): number =>
-    event.type === EVENT_ID.SCALAR && event.valueStart !== -1 ? event.valueStart - quoteOf(event) : last;
+    event.type === EVENT_ID.SCALAR && event.valueStart !== -1 ? event.valueStart - quoteLengthOf(event) : lastValueEnd;
 
   /** The next event; undefined at the end of the collection. */
   function next(): Event | undefined {
@@ -157,7 +158,7 @@ function compose(
     if (event.type === EVENT_ID.ALIAS)
       return readAlias(text.slice(event.anchorStart, event.anchorEnd), event.anchorStart - 1);
     if (event.type === EVENT_ID.DOCUMENT || event.type === EVENT_ID.POP)
-      return fail("the text ends in the middle of a value", last);
+      return fail("the text ends in the middle of a value", lastValueEnd);
     const countBefore = count++;
     const name = range(event.anchorStart, event.anchorEnd);
     if (name !== "") anchors.set(name, { value: undefined, isOpen: true, size: 0 });
@@ -177,7 +178,7 @@ function compose(
     if (anchor.isOpen) return fail(`&${name} contains itself`, offset);
     count += anchor.size + 1;
     aliased += anchor.size;
-    if (aliased > 100 && count > 1000 && aliased / count > allowedShare(count))
+    if (aliased > 100 && count > 1000 && aliased / count > maxAliasShare(count))
       fail("its aliases expand to too many values", offset);
     if (isTraced) lastPosition = { offset: origin(offset) };
     return anchor.value;
@@ -186,30 +187,30 @@ function compose(
   function readScalar(event: ScalarEvent): unknown {
     const { valueStart, valueEnd, style, fast } = event;
     const isPlain = style === SCALAR_STYLE.PLAIN;
-    const quote = quoteOf(event);
+    const quote = quoteLengthOf(event);
     const offset = startOf(event);
-    if (valueEnd !== -1) last = valueEnd + quote;
-    if (!isPlain) allowTabs(valueStart, valueEnd);
+    if (valueEnd !== -1) lastValueEnd = valueEnd + quote;
+    if (!isPlain) checkTabIndentation(valueStart, valueEnd);
     const source = range(valueStart - quote, valueEnd + quote);
     if (isTraced) lastPosition = { offset: origin(offset), source };
     if (!isJson && style === SCALAR_STYLE.DOUBLE_QUOTED && /(?<!\\)(?:\\\\)*\\(?:\/|u[dD][89a-fA-F])/.test(source))
       fail("unknown escape sequence", offset);
-    if (brackets > 0 && isPlain && /^:|\?/.test(source))
+    if (flowDepth > 0 && isPlain && /^:|\?/.test(source))
       fail("within brackets, text that begins with : or contains ? must be in quotes", offset);
     const written = fast ? range(valueStart, valueEnd) : getScalarValue(text, event);
     const tag = range(event.tagStart, event.tagEnd);
-    const value = tag !== "" ? taggedValue(tag, written) : isPlain ? plainValue(written) : written;
+    const value = tag !== "" ? resolveTaggedScalar(tag, written) : isPlain ? resolvePlainScalar(written) : written;
     if (value === undefined) return fail(`the value does not match its tag ${tag}`, offset);
     return value;
   }
 
   function readCollection({ start, style, type }: CollectionEvent, readInner: (offset: number) => unknown): unknown {
     if (style !== COLLECTION_STYLE.FLOW) return readInner(start);
-    brackets++;
+    flowDepth++;
     const value = readInner(start);
-    brackets--;
-    last = text.indexOf(type === EVENT_ID.SEQUENCE ? "]" : "}", last) + 1;
-    allowTabs(start, last);
+    flowDepth--;
+    lastValueEnd = text.indexOf(type === EVENT_ID.SEQUENCE ? "]" : "}", lastValueEnd) + 1;
+    checkTabIndentation(start, lastValueEnd);
     return value;
   }
 
@@ -226,7 +227,7 @@ function compose(
 
   function readKey(event: Event, at: number): string {
     const key = jsonKeyOf(read(event), at);
-    if (brackets === 0 || event.type !== EVENT_ID.SCALAR) return key;
+    if (flowDepth === 0 || event.type !== EVENT_ID.SCALAR) return key;
     // In YAML 1.1 a key ends on its line, and a colon without a space after it is part of the word.
     if (!event.fast && text.slice(event.valueStart, event.valueEnd).includes("\n"))
       fail("a key must be on one line: a colon or a comma is missing", at);
@@ -236,7 +237,7 @@ function compose(
   }
 
   function readMapping(offset: number): unknown {
-    const into: Record<string, unknown> = {};
+    const mapping: Record<string, unknown> = {};
     const fields = new Map<string, YamlPosition>();
     let merged: Set<string> | undefined;
     for (let event = next(); event !== undefined; event = next()) {
@@ -249,27 +250,28 @@ function compose(
       const value = readValue(events[index++] ?? event);
       if (isMerge) {
         merged ??= new Set();
-        const replaced = merge(into, value, merged) ?? fail("`<<` needs a mapping or a list of mappings", at);
+        const replaced = merge(mapping, value, merged) ?? fail("`<<` needs a mapping or a list of mappings", at);
         if (replaced.length > 0) warn(`this \`<<\` replaces ${replaced.join(", ")} above it: move it to the top`, at);
         continue;
       }
-      if (Object.hasOwn(into, key) && merged?.has(key) !== true) warn(`duplicate key ${key}: the last one is used`, at);
+      if (Object.hasOwn(mapping, key) && merged?.has(key) !== true)
+        warn(`duplicate key ${key}: the last one is used`, at);
       merged?.delete(key);
-      set(into, key, value);
+      set(mapping, key, value);
       if (lastPosition !== undefined) fields.set(key, { ...lastPosition, offset: origin(at) });
     }
     if (isTraced) lastPosition = { offset: origin(offset), fields };
-    return into;
+    return mapping;
   }
 
   if (next() === undefined) return { kind: "value", value: null, remarks: warnings };
   const value = readValue(events[index++] ?? fail("the text ends in the middle of a value", 0));
-  allowTabs(text.length, text.length);
-  if (events.length > index + 1) warn(restIsIgnored, text.indexOf("\n...", last) + 1);
+  checkTabIndentation(text.length, text.length);
+  if (events.length > index + 1) warn(trailingTextWarning, text.indexOf("\n...", lastValueEnd) + 1);
   return { kind: "value", value, remarks: warnings, ...(lastPosition !== undefined && { spot: lastPosition }) };
 }
 
-const quoteOf = ({ style }: ScalarEvent): number =>
+const quoteLengthOf = ({ style }: ScalarEvent): number =>
   style === SCALAR_STYLE.SINGLE_QUOTED || style === SCALAR_STYLE.DOUBLE_QUOTED ? 1 : 0;
 
 /** Converts a key to text, as JSON needs it; kubectl accepts text, numbers and booleans. */
@@ -289,29 +291,29 @@ function keyOfNumber(key: number): string {
 /**
  * Applies a merge key (`<<`). Returns the existing keys that it has replaced, or undefined if `value` cannot be merged.
  */
-function merge(into: Record<string, unknown>, value: unknown, merged: Set<string>): readonly string[] | undefined {
+function merge(mapping: Record<string, unknown>, value: unknown, merged: Set<string>): readonly string[] | undefined {
   const replaced = new Set<string>();
   // The first of several sources wins, so it is written last.
   for (const source of Array.isArray(value) ? value.toReversed() : [value]) {
     if (typeof source !== "object" || source === null || Array.isArray(source)) return undefined;
     for (const [key, inner] of Object.entries(source)) {
-      if (Object.hasOwn(into, key) && !merged.has(key)) replaced.add(key);
+      if (Object.hasOwn(mapping, key) && !merged.has(key)) replaced.add(key);
       merged.add(key);
-      set(into, key, inner);
+      set(mapping, key, inner);
     }
   }
   return [...replaced];
 }
 
 /** Sets a field, even if its name is `__proto__`. */
-function set(into: Record<string, unknown>, key: string, value: unknown): void {
+function set(mapping: Record<string, unknown>, key: string, value: unknown): void {
   if (key === "__proto__")
-    Object.defineProperty(into, key, { value, configurable: true, enumerable: true, writable: true });
-  else into[key] = value;
+    Object.defineProperty(mapping, key, { value, configurable: true, enumerable: true, writable: true });
+  else mapping[key] = value;
 }
 
 /**
  * The share of values that aliases may make up, as in kubectl: a few lines of aliases can expand to billions of values.
  */
-const allowedShare = (count: number): number =>
+const maxAliasShare = (count: number): number =>
   count <= 400_000 ? 0.99 : count >= 4_000_000 ? 0.1 : 0.99 - (0.89 * (count - 400_000)) / 3_600_000;

@@ -1,14 +1,14 @@
 // Resolves YAML's plain (unquoted) scalars as kubectl does (sigs.k8s.io/yaml, which reads YAML 1.1 as Go does): `yes`
 // and `on` are true, `0120` is 80, `0o17` is 15, `1_000` is 1000; `12:30:45` and dates are text.
 
-const words: ReadonlyMap<string, null | boolean> = new Map<string, null | boolean>([
+const keywordValues: ReadonlyMap<string, null | boolean> = new Map<string, null | boolean>([
   ...["", "~", "null", "Null", "NULL"].map((word) => [word, null] as const),
   ...["y", "Y", "yes", "Yes", "YES", "on", "On", "ON", "true", "True", "TRUE"].map((word) => [word, true] as const),
   ...["n", "N", "no", "No", "NO", "off", "Off", "OFF", "false", "False", "FALSE"].map((word) => [word, false] as const),
 ]);
 
 /** Numbers that JSON does not have. kubectl rejects them; `readYaml` does so too, and reports where they are. */
-const beyondJson: ReadonlyMap<string, number> = new Map([
+const nonFiniteNumbers: ReadonlyMap<string, number> = new Map([
   ...[".nan", ".NaN", ".NAN"].map((word) => [word, Number.NaN] as const),
   ...[".inf", ".Inf", ".INF", "+.inf", "+.Inf", "+.INF"].map((word) => [word, Number.POSITIVE_INFINITY] as const),
   ...["-.inf", "-.Inf", "-.INF"].map((word) => [word, Number.NEGATIVE_INFINITY] as const),
@@ -18,8 +18,8 @@ const integer = /^([-+]?)(?:0x([0-9a-f_]+)|0b([01_]+)|0o([0-7_]+)|0([0-7]+)|([1-
 const real = /^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)(e[-+]?[0-9]+)?$/i;
 
 /** The number that an unquoted word stands for; undefined if it is text. */
-export function numberOf(source: string): number | undefined {
-  const word = beyondJson.get(source);
+export function parseYamlNumber(source: string): number | undefined {
+  const word = nonFiniteNumbers.get(source);
   if (word !== undefined) return word;
   // In a word that begins with a point, underscores make it text.
   const digits = source.startsWith(".") ? source : /^[-+0-9]/.test(source) ? source.replaceAll("_", "") : "";
@@ -36,7 +36,7 @@ export function numberOf(source: string): number | undefined {
   return Number.isFinite(value) ? value : undefined;
 }
 
-export const wordOf = (source: string): null | boolean | undefined => words.get(source);
+export const yamlKeywordValueOf = (source: string): null | boolean | undefined => keywordValues.get(source);
 
 export type Scalar = null | boolean | number | string;
 
@@ -44,33 +44,33 @@ export type Scalar = null | boolean | number | string;
  * Matches the words that may mean something other than text. All others are text, which saves the lookup for most
  * values.
  */
-const mayMeanMore = /^(?:[-+.0-9~yYnNtTfFoO]|$)/;
+const mayBeNonStringPattern = /^(?:[-+.0-9~yYnNtTfFoO]|$)/;
 
 /** The value of an unquoted word without a tag. */
-export function plainValue(source: string): Scalar {
-  if (!mayMeanMore.test(source)) return source;
-  const word = wordOf(source);
-  return word === undefined ? (numberOf(source) ?? source) : word;
+export function resolvePlainScalar(source: string): Scalar {
+  if (!mayBeNonStringPattern.test(source)) return source;
+  const word = yamlKeywordValueOf(source);
+  return word === undefined ? (parseYamlNumber(source) ?? source) : word;
 }
 
-const standard = "tag:yaml.org,2002:";
+const standardTagPrefix = "tag:yaml.org,2002:";
 
 /** The value of a scalar with a tag; undefined if they do not match. Unknown tags make it text. */
-export function taggedValue(rawTag: string, source: string): Scalar | undefined {
-  const tag = rawTag.startsWith("!!") ? standard + rawTag.slice(2) : rawTag.replace(/^!<(.*)>$/, "$1");
-  const value = plainValue(source);
+export function resolveTaggedScalar(rawTag: string, source: string): Scalar | undefined {
+  const tag = rawTag.startsWith("!!") ? standardTagPrefix + rawTag.slice(2) : rawTag.replace(/^!<(.*)>$/, "$1");
+  const value = resolvePlainScalar(source);
   switch (tag) {
-    case `${standard}null`:
+    case `${standardTagPrefix}null`:
       return value === null ? null : undefined;
-    case `${standard}bool`:
+    case `${standardTagPrefix}bool`:
       return typeof value === "boolean" ? value : undefined;
-    case `${standard}int`:
+    case `${standardTagPrefix}int`:
       return Number.isInteger(value) ? value : undefined;
-    case `${standard}float`:
+    case `${standardTagPrefix}float`:
       return typeof value === "number" ? value : undefined;
-    case `${standard}timestamp`:
+    case `${standardTagPrefix}timestamp`:
       return /^\d{4}-\d/.test(source) ? source : undefined;
-    case `${standard}binary`:
+    case `${standardTagPrefix}binary`:
       return Buffer.from(source, "base64").toString("utf8");
     default:
       return source;

@@ -10,16 +10,16 @@ import { packAny } from "../../core/proto/index.ts";
 import { apiKeyClient, type NamedFilter } from "../kit/index.ts";
 
 /** The header that carries the client's name if the name is not forwarded to the backend. */
-export const ownHeader = "x-gatewright-client";
+export const internalApiClientHeader = "x-gatewright-client";
 
 /**
  * Changes `config` so that Envoy puts the client's name into a header, and returns the filter that copies it to
  * metadata.
  */
-export function recordClient(config: ApiKeyAuth): NamedFilter {
+export function recordClientInMetadata(config: ApiKeyAuth): NamedFilter {
   config.forwarding ??= create(ForwardingSchema);
-  const header = (config.forwarding.header ||= ownHeader);
+  const header = (config.forwarding.header ||= internalApiClientHeader);
   const onHeaderPresent = { metadataNamespace: apiKeyClient.namespace, key: apiKeyClient.key };
-  const requestRules = [{ header, onHeaderPresent, remove: header === ownHeader }];
+  const requestRules = [{ header, onHeaderPresent, remove: header === internalApiClientHeader }];
   return { name: apiKeyClient.namespace, typedConfig: packAny(ConfigSchema, { requestRules }) };
 }

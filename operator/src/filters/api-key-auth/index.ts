@@ -7,12 +7,18 @@ import {
   KeySourceSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/api_key_auth/v3/api_key_auth_pb";
 import { isFields } from "../../core/lib/index.ts";
-import { type FilterReplay, lacksHeader, mayRespond, responds, unpack } from "../../core/replay/index.ts";
-import { checkChangeable, checkEach, checkHeaderValues, envoyFilter, type PreparedFilter } from "../kit/index.ts";
-import { ownHeader, recordClient } from "./client.ts";
+import {
+  type FilterReplay,
+  lacksHeader,
+  localResponseEffect,
+  possibleResponseEffect,
+  unpack,
+} from "../../core/replay/index.ts";
+import { checkEach, checkHeaderIsMutable, checkHeaderValues, envoyFilter, type PreparedFilter } from "../kit/index.ts";
+import { internalApiClientHeader, recordClientInMetadata } from "./client.ts";
 import { form } from "./form.ts";
 
-const helpersOf = ({ forwarding, keySources }: ApiKeyAuth): Partial<PreparedFilter> => ({
+const describeKeySources = ({ forwarding, keySources }: ApiKeyAuth): Partial<PreparedFilter> => ({
   identityHeaders: { sets: [forwarding?.header ?? ""], reads: keySources.map(({ header }) => header) },
   schemes: keySources.some(({ header }) => header.toLowerCase() === "authorization")
     ? [{ header: "authorization", scheme: "Bearer" }]
@@ -24,28 +30,28 @@ const helpersOf = ({ forwarding, keySources }: ApiKeyAuth): Partial<PreparedFilt
  * Envoy drops `Bearer ` from a header before it compares the rest, so a key with that prefix must also be listed
  * without it.
  */
-function addBareKeys({ credentials, keySources }: ApiKeyAuth): void {
+function addKeysWithoutBearer({ credentials, keySources }: ApiKeyAuth): void {
   if (keySources.every(({ header }) => header === "")) return;
-  const known = new Set(credentials.map(({ key }) => key));
-  for (const credential of credentials.filter(({ key }) => bearer.test(key))) {
-    const key = credential.key.replace(bearer, "");
-    if (!known.has(key)) credentials.push({ ...credential, key });
-    known.add(key);
+  const seenKeys = new Set(credentials.map(({ key }) => key));
+  for (const credential of credentials.filter(({ key }) => bearerPrefix.test(key))) {
+    const key = credential.key.replace(bearerPrefix, "");
+    if (!seenKeys.has(key)) credentials.push({ ...credential, key });
+    seenKeys.add(key);
   }
 }
 
-const bearer = /^Bearer +(?=\S)/i;
+const bearerPrefix = /^Bearer +(?=\S)/i;
 
 // It never verifies credentials, since `explain` must not reveal whether a key is right.
 const replay: FilterReplay = (config, request) => {
   const { keySources, forwarding } = unpack(ApiKeyAuthSchema, config);
   const names = keySources.map(({ header }) => header.toLowerCase());
   if (names.length > 0 && names.every((name) => name !== "" && lacksHeader(request, name)))
-    return responds(401, "missing_api_key", `the request has no ${names.join(" or ")} header`);
+    return localResponseEffect(401, "missing_api_key", `the request has no ${names.join(" or ")} header`);
   if (forwarding?.hideCredentials) for (const name of names) request.headers.delete(name);
-  if (forwarding?.header && forwarding.header !== ownHeader)
+  if (forwarding?.header && forwarding.header !== internalApiClientHeader)
     request.headers.set(forwarding.header.toLowerCase(), [undefined]);
-  return mayRespond(401, "the key is missing or unknown");
+  return possibleResponseEffect(401, "the key is missing or unknown");
 };
 
 export const apiKeyAuth = envoyFilter({
@@ -62,28 +68,28 @@ export const apiKeyAuth = envoyFilter({
         report(["credentials"], "is missing: every request would be refused", "MissingField");
       if (keySources.length === 0)
         report(["key_sources"], "is missing: every request would be refused", "MissingField");
-      const known = new Set<string>();
+      const seenKeys = new Set<string>();
       for (const [index, { key, client }] of credentials.entries()) {
         if (key === "" || client === "") continue;
-        if (known.has(key)) report(["credentials", index, "key"], "is a duplicate");
-        known.add(key);
+        if (seenKeys.has(key)) report(["credentials", index, "key"], "is a duplicate");
+        seenKeys.add(key);
       }
     }),
     checkEach(CredentialSchema, ({ client }, report) => checkHeaderValues({ client }, report)),
     checkEach(KeySourceSchema, ({ header, query, cookie }, report) => {
-      const given = [header, query, cookie].filter((name) => name !== "");
-      if (given.length === 0) report([], "needs one of: header, query, cookie");
-      if (given.length > 1)
+      const sourceNames = [header, query, cookie].filter((name) => name !== "");
+      if (sourceNames.length === 0) report([], "needs one of: header, query, cookie");
+      if (sourceNames.length > 1)
         report([], "can have only one of header, query and cookie: others are ignored", "NotSupported");
     }),
     checkEach(ForwardingSchema, ({ header }, report) => {
-      if (header !== "") checkChangeable(header, ["header"], report);
+      if (header !== "") checkHeaderIsMutable(header, ["header"], report);
     }),
   ],
   form,
   prepare: (config) => {
-    addBareKeys(config);
-    return { ...helpersOf(config), followers: [recordClient(config)] };
+    addKeysWithoutBearer(config);
+    return { ...describeKeySources(config), followers: [recordClientInMetadata(config)] };
   },
   replay,
   redact: ({ credentials, ...config }) => ({

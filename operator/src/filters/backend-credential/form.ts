@@ -1,7 +1,7 @@
 // Translates an HTTPFilter's `backendCredential`: a static header or an OAuth2 client that Envoy uses for a backend.
 import type { BackendCredential, ClientCredentials } from "@gatewright/crd-types/config/v1";
 import { Sensitive } from "../../core/lib/index.ts";
-import { type FormProblem, nameProblems, typedForm, type ValueReader } from "../kit/index.ts";
+import { type FormProblem, headerNameProblems, typedForm, type ValueReader } from "../kit/index.ts";
 
 export type TokenSource = Pick<ClientCredentials, "tokenEndpoint" | "clientID"> &
   Required<Pick<ClientCredentials, "scopes" | "parameters">> & {
@@ -38,7 +38,7 @@ function headerProblem({ header, oauth2 }: BackendCredential): FormProblem | und
   const { name = "authorization" } = header ?? {};
   // In a failover cluster, `x-gatewright-backend` decides whose credential a request gets.
   if (/^x-gatewright-/i.test(name)) return { field: "header.name", message: `the header ${name} cannot be set` };
-  return nameProblems(name, "header.name")[0];
+  return headerNameProblems(name, "header.name")[0];
 }
 
 /** Reads a credential from a Secret. It must be one line of ASCII, since a line break would add headers. */

@@ -3,9 +3,9 @@
 // that it survives changes of the backend's clusters.
 //
 // Only a copy of the backend's cluster adds the credential, since mirrors and filters call the original cluster without
-// passing the guards. If a route added it, the value would be part of the route table and would reach a standby, and
-// `credential_injector` crashes Envoy 1.40 there. Routes can read request headers during the response, so the header is
-// hidden from all routes.
+// passing the guards. If a route added it, the value would be part of the route table and would reach a failover
+// backend, and `credential_injector` crashes Envoy 1.40 there. Routes can read request headers during the response, so
+// the header is hidden from all routes.
 //
 // A new injector accepts requests before it has a token. They wait for it by calling an internal listener, because Lua
 // cannot sleep, and only Envoy knows whether it has a token. After 10 s they get 503 at once, so that they cannot pile
@@ -26,15 +26,15 @@ import {
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { adsConfigSource, packAny } from "../../core/proto/index.ts";
 import {
+  backendCredentialName,
+  buildRequestHeaderRemoval,
   buildScript,
-  credentialName,
   type FilterDefinition,
   firstServerOf,
   luaFiles,
   type NamedFilter,
-  providerCalls,
-  removingHeaders,
-  viaProviderCalls,
+  providerCallClusterName,
+  providerCallsListenerName,
 } from "../kit/index.ts";
 import { type Credential, form } from "./form.ts";
 
@@ -43,8 +43,8 @@ import { type Credential, form } from "./form.ts";
  * edit the secret never goes to a backend or token server that it is not meant for.
  */
 function secretNameOf({ origin, config: { header, tokens } }: RequestFilter<Credential>): string {
-  const use = JSON.stringify([header, tokens?.tokenEndpoint, tokens?.clientID]);
-  return `${origin?.namespace}/${origin?.name}/credential-${hash("sha256", use).slice(0, 10)}`;
+  const secretAudience = JSON.stringify([header, tokens?.tokenEndpoint, tokens?.clientID]);
+  return `${origin?.namespace}/${origin?.name}/credential-${hash("sha256", secretAudience).slice(0, 10)}`;
 }
 
 function credentialSourceOf(filter: RequestFilter<Credential>): NamedFilter {
@@ -74,7 +74,7 @@ function credentialSourceOf(filter: RequestFilter<Credential>): NamedFilter {
   return { name: "envoy.http.injected_credentials.oauth2", typedConfig };
 }
 
-const injectorOf = (filter: RequestFilter<Credential>): NamedFilter => ({
+const buildCredentialInjector = (filter: RequestFilter<Credential>): NamedFilter => ({
   name: "envoy.filters.http.credential_injector",
   typedConfig: packAny(CredentialInjectorSchema, {
     overwrite: true,
@@ -84,43 +84,46 @@ const injectorOf = (filter: RequestFilter<Credential>): NamedFilter => ({
   }),
 });
 
-const tokenClusterName = (filter: RequestFilter<Credential>): string => viaProviderCalls(secretNameOf(filter));
+const tokenClusterName = (filter: RequestFilter<Credential>): string => providerCallClusterName(secretNameOf(filter));
 
-const tokenResponse = luaFiles("backend-credential/token-answer.lua");
-const handOutToken = luaFiles("backend-credential/hand-out-token.lua");
-const addToken = luaFiles("backend-credential/add-token.lua");
+const tokenResponseScript = luaFiles("backend-credential/token-answer.lua");
+const handOutTokenScript = luaFiles("backend-credential/hand-out-token.lua");
+const addTokenScript = luaFiles("backend-credential/add-token.lua");
 
 /** The script that checks the responses of a token server, in that server's cluster. */
-export const buildTokenCheck = (): NamedFilter => buildScript("token_answer", tokenResponse);
+export const buildTokenResponseCheck = (): NamedFilter => buildScript("token_answer", tokenResponseScript);
 
 /**
  * Unlike other scripts, this one has its own VM, which is created with its cluster. So the script knows the cluster's
  * age.
  */
-const buildHandOut = (): NamedFilter => ({
+const buildTokenHandoutScript = (): NamedFilter => ({
   name: "gatewright.hand_out_token",
   typedConfig: packAny(LuaSchema, {
-    defaultSourceCode: { specifier: { case: "inlineString", value: handOutToken() } },
+    defaultSourceCode: { specifier: { case: "inlineString", value: handOutTokenScript() } },
     statPrefix: "hand_out_token",
   }),
 });
 
 export const backendCredential: FilterDefinition<Credential> = {
-  name: credentialName,
+  name: backendCredentialName,
   traits: { isInstant: true, changesMessages: true, runsInCluster: true },
   form,
-  // Removes what the client sent in the credential's header. If the credential is for a standby, the header stays,
-  // since the primary may need the client's value.
-  build: ({ config, isOfStandby }) => ({ filters: isOfStandby ? [] : [removingHeaders([config.header])] }),
+  // Removes what the client sent in the credential's header. If the credential is for a failover backend, the header
+  // stays, since the primary may need the client's value.
+  build: ({ config, isOfStandby }) => ({ filters: isOfStandby ? [] : [buildRequestHeaderRemoval([config.header])] }),
   buildInCluster: (filter) =>
     filter.config.tokens === undefined
-      ? injectorOf(filter)
-      : buildScript("add_token", addToken, { holder: tokenClusterName(filter), timer: providerCalls }),
+      ? buildCredentialInjector(filter)
+      : buildScript("add_token", addTokenScript, {
+          holder: tokenClusterName(filter),
+          timer: providerCallsListenerName,
+        }),
   tokenClusterOf: (filter) =>
     filter.config.tokens && {
       name: tokenClusterName(filter),
       provider: firstServerOf(filter).cluster,
-      filters: () => [injectorOf(filter), buildHandOut()],
+      filters: () => [buildCredentialInjector(filter), buildTokenHandoutScript()],
     },
   secretsOf: (filter) => [{ name: secretNameOf(filter), value: filter.config.secret }],
   urlOf: ({ tokens }) =>

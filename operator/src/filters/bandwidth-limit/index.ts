@@ -3,7 +3,7 @@ import {
   BandwidthLimitSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/bandwidth_limit/v3/bandwidth_limit_pb";
 import { isToken } from "../../core/lib/index.ts";
-import { passes } from "../../core/replay/index.ts";
+import { replayNoEffect } from "../../core/replay/index.ts";
 import { checkEach, envoyFilter } from "../kit/index.ts";
 import { warnOfTruncation } from "./truncation.ts";
 
@@ -24,5 +24,5 @@ export const bandwidthLimit = envoyFilter({
     }),
   ],
   remarkOn: warnOfTruncation,
-  replay: passes,
+  replay: replayNoEffect,
 });

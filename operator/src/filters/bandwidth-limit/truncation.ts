@@ -4,7 +4,7 @@ import {
   BandwidthLimitSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/bandwidth_limit/v3/bandwidth_limit_pb";
 import { describeRoute, type ExtensionConfig, type RequestFilter } from "../../core/ir/index.ts";
-import type { FilterPassage, FilterWarning, OtherFilters } from "../kit/index.ts";
+import type { FilterRegistry, FilterWarning, RouteFilterContext } from "../kit/index.ts";
 
 /**
  * Warns if Envoy can truncate a response: an earlier filter may wait for its server while `bandwidth_limit` still
@@ -12,20 +12,20 @@ import type { FilterPassage, FilterWarning, OtherFilters } from "../kit/index.ts
  */
 export function warnOfTruncation(
   limit: RequestFilter<ExtensionConfig>,
-  { route: { origin }, lists }: FilterPassage,
-  { traitsOf, shortNameOf }: OtherFilters,
+  { route: { origin }, lists }: RouteFilterContext,
+  { traitsOf, shortNameOf }: FilterRegistry,
 ): FilterWarning | undefined {
-  const all = lists.flat();
-  const waiting = all.slice(0, all.indexOf(limit)).find((each) => {
+  const requestFilters = lists.flat();
+  const pausingFilter = requestFilters.slice(0, requestFilters.indexOf(limit)).find((each) => {
     const { changesMessages, changesAnyHeader } = traitsOf(each);
     return changesMessages && changesAnyHeader && (each.servers ?? []).length > 0;
   });
-  if (waiting === undefined) return undefined;
+  if (pausingFilter === undefined) return undefined;
   if (fromBinary(BandwidthLimitSchema, limit.config.value).enableMode === BandwidthLimit_EnableMode.REQUEST)
     return undefined;
   const route = describeRoute(origin.kind, `${origin.namespace}/${origin.name}`);
   return [
     "truncation",
-    `Envoy can truncate a response for ${route} if ${shortNameOf(waiting.filter)} calls its server for that response; let the limit run before that filter`,
+    `Envoy can truncate a response for ${route} if ${shortNameOf(pausingFilter.filter)} calls its server for that response; let the limit run before that filter`,
   ];
 }

@@ -1,5 +1,5 @@
 import type { BasicAuth } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/basic_auth/v3/basic_auth_pb";
-import { checkChangeable, checkHeaderValues, inlineText, type ReportField } from "../kit/index.ts";
+import { checkHeaderIsMutable, checkHeaderValues, inlineText, type ReportField } from "../kit/index.ts";
 
 /** Checks a configuration of `basic_auth`. Its messages must not quote a secret, since they appear in statuses. */
 export function checkBasicAuth(config: BasicAuth, report: ReportField): void {
@@ -7,19 +7,19 @@ export function checkBasicAuth(config: BasicAuth, report: ReportField): void {
   checkHeaderValues({ realm: config.realm }, report);
   const text = inlineText(users);
   if (text === undefined) report(["users"], "is missing: every request would be refused", "MissingField");
-  else for (const problem of userProblems(text)) report(["users"], problem);
-  if (forwardUsernameHeader !== "") checkChangeable(forwardUsernameHeader, ["forward_username_header"], report);
+  else for (const problem of htpasswdProblems(text)) report(["users"], problem);
+  if (forwardUsernameHeader !== "") checkHeaderIsMutable(forwardUsernameHeader, ["forward_username_header"], report);
   // Envoy names the metadata after the filter's position in the chain, which is an internal detail.
   if (emitDynamicMetadata) report(["emit_dynamic_metadata"], "is not supported; forward the user name", "NotSupported");
   if (allowMissing)
     report(["allow_missing"], "is not supported: requests would be allowed without a password", "NotSupported");
 }
 
-const otherHash =
+const unsupportedHashMessage =
   "has no {SHA} hash, the only kind that Envoy reads: write it with `htpasswd -s FILE USER`, or let a server check bcrypt and apr1 through forwardAuth";
 
 /** Validates a file in the format of `htpasswd -s`. */
-function userProblems(text: string): readonly string[] {
+function htpasswdProblems(text: string): readonly string[] {
   const problems: string[] = [];
   const names = new Set<string>();
   for (const [index, line] of text.split("\n").entries()) {
@@ -28,7 +28,7 @@ function userProblems(text: string): readonly string[] {
     const at = `line ${index + 1}`;
     if (line !== line.trimEnd()) problems.push(`${at} ends with a space or a carriage return, which Envoy rejects`);
     else if (hash === undefined || name === "") problems.push(`${at} is not of the form user:{SHA}hash`);
-    else if (!/^\{SHA\}[A-Za-z0-9+/]{27}=$/.test(hash)) problems.push(`${at} ${otherHash}`);
+    else if (!/^\{SHA\}[A-Za-z0-9+/]{27}=$/.test(hash)) problems.push(`${at} ${unsupportedHashMessage}`);
     else if (names.has(name)) problems.push(`${at} names a user for the second time`);
     names.add(name);
   }

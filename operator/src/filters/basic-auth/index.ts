@@ -3,7 +3,13 @@ import {
   type BasicAuth,
   BasicAuthSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/basic_auth/v3/basic_auth_pb";
-import { type FilterReplay, lacksHeader, mayRespond, responds, unpack } from "../../core/replay/index.ts";
+import {
+  type FilterReplay,
+  lacksHeader,
+  localResponseEffect,
+  possibleResponseEffect,
+  unpack,
+} from "../../core/replay/index.ts";
 import { checkEach, envoyFilter, type PreparedFilter } from "../kit/index.ts";
 import { checkBasicAuth } from "./checks.ts";
 import { form } from "./form.ts";
@@ -23,9 +29,9 @@ const replay: FilterReplay = (config, request) => {
   const { authenticationHeader, allowMissing, forwardUsernameHeader } = unpack(BasicAuthSchema, config);
   const name = authenticationHeader.toLowerCase() || "authorization";
   if (!allowMissing && lacksHeader(request, name))
-    return responds(401, "no_credential_for_basic_auth", `the request has no ${name} header`);
+    return localResponseEffect(401, "no_credential_for_basic_auth", `the request has no ${name} header`);
   request.unsettled.add(forwardUsernameHeader.toLowerCase());
-  return mayRespond(401, "the user name or password is wrong");
+  return possibleResponseEffect(401, "the user name or password is wrong");
 };
 
 export const basicAuth = envoyFilter({

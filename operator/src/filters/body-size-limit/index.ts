@@ -1,5 +1,5 @@
 import { BodySizeLimitSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/body_size_limit/v3/body_size_limit_pb";
-import { limitsBody, unpack } from "../../core/replay/index.ts";
+import { bodyLimitEffect, unpack } from "../../core/replay/index.ts";
 import { envoyFilter } from "../kit/index.ts";
 import { form } from "./form.ts";
 
@@ -14,5 +14,5 @@ export const bodySizeLimit = envoyFilter({
   prepare: ({ maxRequestBytes }) => ({ maxBodyBytes: Number(maxRequestBytes ?? Infinity) }),
   form,
   replay: (config, request) =>
-    limitsBody(request, `the body has more than ${unpack(BodySizeLimitSchema, config).maxRequestBytes} bytes`),
+    bodyLimitEffect(request, `the body has more than ${unpack(BodySizeLimitSchema, config).maxRequestBytes} bytes`),
 });

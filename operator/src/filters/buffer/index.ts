@@ -6,8 +6,8 @@ import {
 import { ConfigSchema as HeaderToMetadataSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_to_metadata/v3/header_to_metadata_pb";
 import type { ExtensionConfig } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { passes } from "../../core/replay/index.ts";
-import { connectionBufferBytes, envoyFilter, type FilterTraits, limitBody } from "../kit/index.ts";
+import { replayNoEffect } from "../../core/replay/index.ts";
+import { buildBodySizeLimit, connectionBufferBytes, envoyFilter, type FilterTraits } from "../kit/index.ts";
 
 const traits: FilterTraits = { keepsPath: true, limitsBody: true, needs: ["wholeBody"] };
 
@@ -38,9 +38,9 @@ export const buffer = envoyFilter({
       typedConfig: packAny(BufferSchema, override.value),
       maxBodyBytes: maxRequestBytes ?? Infinity,
       // `buffer` does not count the part of a body that has arrived while another filter waited.
-      ...(maxRequestBytes !== undefined && { leaders: [limitBody(maxRequestBytes)] }),
+      ...(maxRequestBytes !== undefined && { leaders: [buildBodySizeLimit(maxRequestBytes)] }),
     };
   },
-  // The replay of `limitBody` reports the limit.
-  replay: passes,
+  // The replay of `buildBodySizeLimit` reports the limit.
+  replay: replayNoEffect,
 });

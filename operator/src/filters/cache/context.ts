@@ -1,18 +1,19 @@
-// Builds the per-route context of the response cache's Lua script: which entries it may use, and their limits. A mark
-// is a flag in filter state which says that a request has skipped a filter by its `except`.
+// Builds the settings that the response cache's Lua script gets for one backend of a route (its `filter_context`): the
+// parts of the cache key, when to bypass the cache, and size limits. A request that skips a filter by the filter's
+// `except` gets a flag in filter state; the context calls the keys of these flags `marks`.
 import { hash } from "node:crypto";
 import type { JsonObject } from "@bufbuild/protobuf";
 import {
   filtersToBackend,
   isAlwaysSkipped,
-  isGuardedLater,
+  mayHaveReceiverGuards,
   type RequestFilter,
   type Route,
   type VirtualHost,
   type WeightedBackend,
 } from "../../core/ir/index.ts";
-import { type OtherFilters, routeBufferBytes, skipMarkOfFilter } from "../kit/index.ts";
-import { cachingOf, restrictsCacheUnlessSkipped } from "./caching.ts";
+import { type FilterRegistry, routeBufferBytes, skipFlagOfFilter } from "../kit/index.ts";
+import { decideCaching, restrictsCacheUnlessSkipped } from "./caching.ts";
 import type { CacheLimits } from "./limits.ts";
 
 type CacheContext = JsonObject & {
@@ -20,19 +21,25 @@ type CacheContext = JsonObject & {
   readonly filter: string;
   /** The namespace whose share of the memory the entries take. */
   readonly namespace: string;
-  /** A request with an unsafe method, such as POST, removes the entries of its URL that have this scope. */
+  /**
+   * The route table and namespace. A request with an unsafe method, such as POST, invalidates its URL's entries in this
+   * scope.
+   */
   readonly scope: string;
-  /** An entry is served only to requests with the same owner. See `ownerOf`. */
+  /** The part of the cache key that keeps rules and backends apart. See `cacheKeyPrefixOf`. */
   readonly owner: string;
-  /** The mark of the requests that skip the cache. */
+  /** The filter state flag of the requests that skip the cache itself. */
   readonly skippedBy?: string;
-  /** The marks of the other filters. Requests share entries only if they have skipped the same filters. */
+  /** The flags for skipping the other filters. Requests share entries only if they have skipped the same filters. */
   readonly marks?: string[];
   /** Why no request may use the cache. */
   readonly bypass?: string;
-  /** Set for a backend with standbys. Only responses from the endpoints with this label are stored. */
+  /** Set for a backend with failover: the label of the primary's endpoints. Only their responses are stored. */
   readonly primary?: string;
-  /** Whether a filter or extension may have replaced the credentials of a request by other headers. */
+  /**
+   * Whether an earlier filter or extension may have removed the request's credentials. The cache then treats the
+   * request as authenticated, and stores only responses that are marked as public.
+   */
   readonly mayHaveLogin: boolean;
   /**
    * Overrides of `bypass` and `mayHaveLogin` for requests that skip filters. An entry matches if the request has all
@@ -46,11 +53,11 @@ type CacheContext = JsonObject & {
   readonly bufferBytes: number;
 };
 
-const digestOf = (content: string | Uint8Array): string => hash("sha256", content, "base64url").slice(0, 11);
+const shortHashOf = (content: string | Uint8Array): string => hash("sha256", content, "base64url").slice(0, 11);
 
 /** The script's context for one backend of a route. Undefined if the requests to this backend pass no cache. */
 export function cacheContextOf(
-  others: OtherFilters,
+  filterRegistry: FilterRegistry,
   host: VirtualHost,
   route: Route,
   backend: WeightedBackend,
@@ -58,36 +65,43 @@ export function cacheContextOf(
 ): CacheContext | undefined {
   if (route.origin.kind === "GRPCRoute") return undefined;
   const filters = filtersToBackend(host, route, backend);
-  const caching = cachingOf(others, filters);
+  const cacheDecision = decideCaching(filterRegistry, filters);
   // A backend whose node may run guards (with mTLS) gets no cache, since a stored response would skip those guards.
-  if (caching === undefined || isGuardedLater(backend)) return undefined;
+  if (cacheDecision === undefined || mayHaveReceiverGuards(backend)) return undefined;
   const { namespace } = route.origin;
   const {
     config: { defaultTtlMs },
     origin = route.origin,
-  } = caching.filter;
-  const effectsOf = (own = caching) => {
-    const bypass = own.bypass?.reason ?? (backend.isMerged && "sessions");
-    return { ...(bypass && { bypass }), mayHaveLogin: own.mayHaveLogin || host.rerouting !== undefined };
+  } = cacheDecision.filter;
+  const restrictionsOf = (decision = cacheDecision) => {
+    const bypass = decision.bypass?.reason ?? (backend.isMerged && "sessions");
+    return { ...(bypass && { bypass }), mayHaveLogin: decision.mayHaveLogin || host.rerouting !== undefined };
   };
-  const skippable = filters.filter((each) => restrictsCacheUnlessSkipped(each, others) && !isAlwaysSkipped(each));
-  const logins = skippable.filter((each) => others.traitsOf(each).authenticates);
-  const whenSkipped = [skippable, logins.length < skippable.length ? logins : []].flatMap((skipped) => {
-    const rest = filters.filter((each) => !skipped.includes(each));
-    return skipped.length === 0 ? [] : { marks: skipped.map(skipMarkOfFilter), ...effectsOf(cachingOf(others, rest)) };
+  const skippableFilters = filters.filter(
+    (each) => restrictsCacheUnlessSkipped(each, filterRegistry) && !isAlwaysSkipped(each),
+  );
+  const skippableAuthFilters = skippableFilters.filter((each) => filterRegistry.traitsOf(each).authenticates);
+  const whenSkipped = [
+    skippableFilters,
+    skippableAuthFilters.length < skippableFilters.length ? skippableAuthFilters : [],
+  ].flatMap((skipped) => {
+    const remainingFilters = filters.filter((each) => !skipped.includes(each));
+    return skipped.length === 0
+      ? []
+      : { marks: skipped.map(skipFlagOfFilter), ...restrictionsOf(decideCaching(filterRegistry, remainingFilters)) };
   });
   const marks = filters
-    .filter((each) => (each.except ?? each.exceptOnHost) && each !== caching.filter)
-    .map(skipMarkOfFilter);
+    .filter((each) => (each.except ?? each.exceptOnHost) && each !== cacheDecision.filter)
+    .map(skipFlagOfFilter);
   return {
     filter: `${origin.namespace}/${origin.name}`,
     namespace,
     scope: `${host.routeTable} ${namespace}`,
-    owner: ownerOf(others, route, backend, filters),
-    ...effectsOf(),
+    owner: cacheKeyPrefixOf(filterRegistry, route, backend, filters),
+    ...restrictionsOf(),
     ...(whenSkipped.length > 0 && { whenSkipped }),
     ...(backend.primaryLabel && { primary: backend.primaryLabel }),
-    ...(caching.filter.except && { skippedBy: skipMarkOfFilter(caching.filter) }),
+    ...(cacheDecision.filter.except && { skippedBy: skipFlagOfFilter(cacheDecision.filter) }),
     ...(marks.length > 0 && { marks }),
     ...(defaultTtlMs !== undefined && { defaultTtl: defaultTtlMs / 1000 }),
     ...limits,
@@ -96,31 +110,32 @@ export function cacheContextOf(
 }
 
 /**
- * The owner of cache entries: a value that identifies the rule and the backend. It changes with everything that shapes
- * their requests and stored responses, but not with weights, timeouts or the keys of authentication filters.
+ * Returns the rule's name and a hash of all settings that affect its requests and responses, so that an edit of one
+ * invalidates the cached entries. Weights, timeouts and the keys of authentication filters are not hashed.
  */
-function ownerOf(
-  others: OtherFilters,
+function cacheKeyPrefixOf(
+  filterRegistry: FilterRegistry,
   route: Route,
   backend: WeightedBackend,
   filters: readonly RequestFilter[],
 ): string {
   const { name, match, action, requestHeaders, responseHeaders, cors } = route;
   const { weight: _, filters: __, ...backendFields } = backend;
-  const shape = [
-    // A rule without a name is identified by its index, which passes to another rule if the two are swapped.
+  const keyInputs = [
+    // The match is hashed, because a rule without a name is identified by its index, which passes to another rule if
+    // the two are swapped.
     [match.path, match.headers, match.queryParams],
     [requestHeaders, responseHeaders, cors !== undefined, action.kind === "forward" && action.rewrite, backendFields],
-    filters.flatMap((filter) => shapeOf(others, filter)),
+    filters.flatMap((filter) => cacheKeyInputsOf(filterRegistry, filter)),
   ];
-  return `${name.slice(0, name.lastIndexOf("/"))} ${digestOf(JSON.stringify(shape))}`;
+  return `${name.slice(0, name.lastIndexOf("/"))} ${shortHashOf(JSON.stringify(keyInputs))}`;
 }
 
-function shapeOf({ traitsOf, buildFilter }: OtherFilters, filter: RequestFilter): readonly unknown[] {
+function cacheKeyInputsOf({ traitsOf, buildFilter }: FilterRegistry, filter: RequestFilter): readonly unknown[] {
   const { storesResponses, authenticates, changesMessages } = traitsOf(filter);
   if (storesResponses) return [filter.config];
   if (authenticates) return [filter.filter];
   if (!changesMessages) return [];
   const { filters, after = [], last } = buildFilter(filter);
-  return [...filters, ...after, last].map((each) => digestOf(each?.typedConfig?.value ?? ""));
+  return [...filters, ...after, last].map((each) => shortHashOf(each?.typedConfig?.value ?? ""));
 }

@@ -12,35 +12,39 @@
 import type { Cache } from "@gatewright/crd-types/config/v1";
 import { parseDurationMs } from "../../core/lib/index.ts";
 import { type FilterDefinition, luaFiles, typedForm } from "../kit/index.ts";
-import { type CacheSettings, idleCacheWarning, mayCache } from "./caching.ts";
+import { type CacheSettings, hostMayHaveCache, ineffectiveCacheWarning } from "./caching.ts";
 import { cacheContextOf } from "./context.ts";
 import { type CacheLimits, cacheLimitsIn } from "./limits.ts";
 import { replayCache } from "./replay.ts";
 import { unkeyedHeadersWarning } from "./unkeyed.ts";
 
-const settingsOf = ({ defaultTTL, afterLogin, version = "" }: Cache): CacheSettings => ({
+const cacheSettingsOf = ({ defaultTTL, afterLogin, version = "" }: Cache): CacheSettings => ({
   sharesAfterLogin: afterLogin === "SharePublic",
   version,
   ...(defaultTTL !== undefined && { defaultTtlMs: parseDurationMs(defaultTTL) ?? 0 }),
 });
 
-const source = luaFiles("cache/fields.lua", "cache/rules.lua", "cache/store.lua", "cache/exchange.lua");
+const cacheScript = luaFiles("cache/fields.lua", "cache/rules.lua", "cache/store.lua", "cache/exchange.lua");
 
 /** The headers by which a backend marks a response as not to be shared with other clients. */
-const originals = ["cache-control", "cdn-cache-control", "vary"];
+const cacheControlHeaders = ["cache-control", "cdn-cache-control", "vary"];
 
 export const cache: FilterDefinition<CacheSettings, CacheLimits> = {
   name: "cache",
   traits: { isInstant: true, storesResponses: true },
-  form: typedForm({ field: "cache", config: settingsOf }),
+  form: typedForm({ field: "cache", config: cacheSettingsOf }),
   settingsIn: cacheLimitsIn,
   storedBytesIn: (spec) => cacheLimitsIn(spec).settings.maxBytes,
   // The cache adds nothing to the list of filters that it is in: its script runs after all of them.
   build: () => ({ filters: [] }),
-  finalScriptOf: (host, limits, others) =>
-    mayCache(host)
-      ? { source, originals, contextOf: (route, backend) => cacheContextOf(others, host, route, backend, limits) }
+  finalScriptOf: (host, limits, filterRegistry) =>
+    hostMayHaveCache(host)
+      ? {
+          source: cacheScript,
+          originals: cacheControlHeaders,
+          contextOf: (route, backend) => cacheContextOf(filterRegistry, host, route, backend, limits),
+        }
       : undefined,
-  remarkOn: (...use) => idleCacheWarning(...use) ?? unkeyedHeadersWarning(...use),
+  remarkOn: (...use) => ineffectiveCacheWarning(...use) ?? unkeyedHeadersWarning(...use),
   replays: { cache: replayCache },
 };

@@ -1,18 +1,18 @@
 // Simulates the response cache for the `explain` command: whether a request bypasses it, and why.
 import type { FilterReplay, ReplayRequest } from "../../core/replay/index.ts";
-import { contextOf } from "../kit/index.ts";
+import { luaFilterContextOf } from "../kit/index.ts";
 import { type Fields, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 
 const bypassHeaders = ["range", "if-match", "if-unmodified-since", "upgrade"];
 export const credentialHeaders = ["authorization", "cookie", "x-forwarded-client-cert"];
 
-const bypasses: Readonly<Record<string, string>> = {
+const bypassExplanations: Readonly<Record<string, string>> = {
   login: "the request is authenticated",
   sessions: "session persistence chooses among several backends, whose responses the cache could not keep apart",
 };
 
 export const describeBypass = (reason: string): string =>
-  bypasses[reason] ?? `${reason} would not change a stored response`;
+  bypassExplanations[reason] ?? `${reason} would not change a stored response`;
 
 function reasonToBypass({ method, headers }: ReplayRequest): string | undefined {
   if (method !== "GET" && method !== "HEAD") return `the method is ${method}`;
@@ -22,10 +22,10 @@ function reasonToBypass({ method, headers }: ReplayRequest): string | undefined 
 }
 
 export const replayCache: FilterReplay = (config, request) => {
-  const { owner, skippedBy, whenSkipped, ...usual } = contextOf(config);
+  const { owner, skippedBy, whenSkipped, ...defaultContext } = luaFilterContextOf(config);
   const hasSkipped = ({ marks }: Fields) =>
     listOf(marks).every((mark) => request.filterState.get(textOf(mark)) === "true");
-  const { bypass, mayHaveLogin } = listOf(whenSkipped).map(fieldsOf).find(hasSkipped) ?? usual;
+  const { bypass, mayHaveLogin } = listOf(whenSkipped).map(fieldsOf).find(hasSkipped) ?? defaultContext;
   if (owner === undefined || (typeof skippedBy === "string" && request.filterState.get(skippedBy) === "true"))
     return {};
   const reason = typeof bypass === "string" ? describeBypass(bypass) : reasonToBypass(request);

@@ -1,22 +1,22 @@
 // Warns if a filter adds a header with client details, such as the country, that the response cache's key lacks.
 import { describeRoute, keyOfOrigin, type RequestFilter } from "../../core/ir/index.ts";
-import type { FilterPassage, FilterWarning, OtherFilters } from "../kit/index.ts";
-import { cachingOf } from "./caching.ts";
+import type { FilterRegistry, FilterWarning, RouteFilterContext } from "../kit/index.ts";
+import { decideCaching } from "./caching.ts";
 
 export function unkeyedHeadersWarning(
   cache: RequestFilter,
-  { route, lists }: FilterPassage,
-  others: OtherFilters,
+  { route, lists }: RouteFilterContext,
+  filterRegistry: FilterRegistry,
 ): FilterWarning | undefined {
   const { origin, action, responseHeaders: { set = [], add = [] } = {} } = route;
-  const { filter, mayHaveLogin } = cachingOf(others, lists.flat()) ?? {};
+  const { filter, mayHaveLogin } = decideCaching(filterRegistry, lists.flat()) ?? {};
   // For authenticated requests, the cache shares only what is marked as public.
   if (filter !== cache || mayHaveLogin || action.kind !== "forward" || origin.kind === "GRPCRoute") return undefined;
-  const varying = [...set, ...add].flatMap(({ name, value }) =>
+  const varyHeaders = [...set, ...add].flatMap(({ name, value }) =>
     name.toLowerCase() === "vary" ? value.toLowerCase().split(/[\s,]+/) : [],
   );
-  const added = lists.flat().flatMap((each) => others.headersOf(each)?.describesClient ?? []);
-  const name = added.find((each) => !varying.includes(each));
+  const clientDetailHeaders = lists.flat().flatMap((each) => filterRegistry.headersOf(each)?.describesClient ?? []);
+  const name = clientDetailHeaders.find((each) => !varyHeaders.includes(each));
   if (name === undefined) return undefined;
   const message =
     `clients of ${describeRoute(origin.kind, keyOfOrigin(origin))} share cached responses regardless of what a filter puts into ${name}, ` +

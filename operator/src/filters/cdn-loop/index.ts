@@ -1,6 +1,6 @@
 import { CdnLoopConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cdn_loop/v3/cdn_loop_pb";
 import { isToken } from "../../core/lib/index.ts";
-import { mayRespond } from "../../core/replay/index.ts";
+import { possibleResponseEffect } from "../../core/replay/index.ts";
 import { checkEach, envoyFilter } from "../kit/index.ts";
 
 /** Whether a text is a valid `cdn-id`: https://www.rfc-editor.org/rfc/rfc8586#section-2 */
@@ -22,6 +22,6 @@ export const cdnLoop = envoyFilter({
   replay: (_, { headers }) => {
     const isMarked = headers.has("cdn-loop");
     headers.set("cdn-loop", [undefined]);
-    return isMarked ? mayRespond(502, "cdn-loop shows a loop") : {};
+    return isMarked ? possibleResponseEffect(502, "cdn-loop shows a loop") : {};
   },
 });

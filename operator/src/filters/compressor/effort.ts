@@ -15,18 +15,18 @@ const brotliLimits = [
 ] as const;
 
 /** Lowers the costly settings of a compressor in place, and says what it has changed. */
-export function limitEffort({ compressorLibrary: library }: Compressor): readonly string[] {
+export function capCompressionSettings({ compressorLibrary: library }: Compressor): readonly string[] {
   if (library?.typedConfig === undefined) return [];
   const [brotli, zstd] = [anyUnpack(library.typedConfig, BrotliSchema), anyUnpack(library.typedConfig, ZstdSchema)];
   if (zstd !== undefined && zstd.strategy > Zstd_Strategy.LAZY2) {
     library.typedConfig = anyPack(ZstdSchema, { ...zstd, strategy: Zstd_Strategy.LAZY2 });
-    return [lowered("strategy", "LAZY2")];
+    return [loweredSettingMessage("strategy", "LAZY2")];
   }
-  const exceeded = brotliLimits.filter(([field, most]) => (brotli?.[field] ?? 0) > most);
+  const exceeded = brotliLimits.filter(([field, maximum]) => (brotli?.[field] ?? 0) > maximum);
   if (brotli !== undefined && exceeded.length > 0)
     library.typedConfig = anyPack(BrotliSchema, { ...brotli, ...Object.fromEntries(exceeded) });
-  return exceeded.map(([field, most]) => lowered(field, most));
+  return exceeded.map(([field, maximum]) => loweredSettingMessage(field, maximum));
 }
 
-const lowered = (field: string, most: number | string): string =>
-  `Envoy compresses with ${field} ${most}, because a higher value would delay the requests of other routes; set it to at most ${most}`;
+const loweredSettingMessage = (field: string, maximum: number | string): string =>
+  `Envoy compresses with ${field} ${maximum}, because a higher value would delay the requests of other routes; set it to at most ${maximum}`;

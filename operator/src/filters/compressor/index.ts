@@ -4,10 +4,16 @@ import {
   type Compressor,
   CompressorSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/compressor/v3/compressor_pb";
-import { passes } from "../../core/replay/index.ts";
-import { checkEach, compressionLibraries, envoyFilter, noDictionary, type PreparedFilter } from "../kit/index.ts";
-import { limitEffort } from "./effort.ts";
-import { restoringEtags } from "./etags.ts";
+import { replayNoEffect } from "../../core/replay/index.ts";
+import {
+  checkEach,
+  compressionLibraries,
+  dictionaryUnsupportedMessage,
+  envoyFilter,
+  type PreparedFilter,
+} from "../kit/index.ts";
+import { capCompressionSettings } from "./effort.ts";
+import { etagRestoreFilters } from "./etags.ts";
 import { form } from "./form.ts";
 
 /** The highest level of zstd that is allowed. Higher ones take tens to hundreds of MiB for each response. */
@@ -18,7 +24,7 @@ const maxZstdLevel = 9;
  * hold a stream back.
  */
 function prepareCompressor(config: Compressor): Partial<PreparedFilter> {
-  limitEffort(config);
+  capCompressionSettings(config);
   const isZstd = config.compressorLibrary?.typedConfig?.typeUrl.endsWith(`/${ZstdCompressorSchema.typeName}`) === true;
   const common = config.responseDirectionConfig?.commonConfig;
   // A response of unknown length is given a fake length of 0 (`kit/envoy-filter.ts`). The compressor skips it only if
@@ -26,7 +32,7 @@ function prepareCompressor(config: Compressor): Partial<PreparedFilter> {
   if (isZstd && common?.minContentLength === 0) common.minContentLength = 1;
   return {
     ...(isZstd && { needsLength: true }),
-    ...(config.responseDirectionConfig?.weakenEtagOnCompress && restoringEtags()),
+    ...(config.responseDirectionConfig?.weakenEtagOnCompress && etagRestoreFilters()),
   };
 }
 
@@ -40,7 +46,7 @@ export const compressor = envoyFilter({
   prepare: prepareCompressor,
   checks: [
     checkEach(ZstdCompressorSchema, ({ dictionary, compressionLevel = 0 }, report) => {
-      if (dictionary !== undefined) report(["dictionary"], noDictionary);
+      if (dictionary !== undefined) report(["dictionary"], dictionaryUnsupportedMessage);
       if (compressionLevel > maxZstdLevel)
         report(
           ["compression_level"],
@@ -50,9 +56,12 @@ export const compressor = envoyFilter({
     }),
   ],
   opaqueWarningsOf: ({ value }) =>
-    limitEffort(fromBinary(CompressorSchema, value)).map((message) => ({ rule: "costly-compression", message })),
+    capCompressionSettings(fromBinary(CompressorSchema, value)).map((message) => ({
+      rule: "costly-compression",
+      message,
+    })),
   nested: compressionLibraries("compressor"),
   form,
-  replay: passes,
-  replays: { etags: passes },
+  replay: replayNoEffect,
+  replays: { etags: replayNoEffect },
 });

@@ -1,6 +1,13 @@
 import { fromBinary } from "@bufbuild/protobuf";
 import { CorsPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cors/v3/cors_pb";
-import { type FilterReplay, headerOf, matchesString, mayRespond, responds, unpack } from "../../core/replay/index.ts";
+import {
+  type FilterReplay,
+  headerOf,
+  localResponseEffect,
+  matchesString,
+  possibleResponseEffect,
+  unpack,
+} from "../../core/replay/index.ts";
 import { checkEach, checkHeaderValues, envoyFilter } from "../kit/index.ts";
 
 const replay: FilterReplay = (config, request) => {
@@ -14,8 +21,9 @@ const replay: FilterReplay = (config, request) => {
   const isPreflight = request.method === "OPTIONS" && headerOf(request, "access-control-request-method") !== "";
   if (!isPreflight || (!isAllowed && policy.forwardNotMatchingPreflights !== false))
     return { text: `${verdict}, so it adds ${isAllowed ? "" : "no "}CORS headers to the response` };
-  if (policy.filterEnabled !== undefined) return mayRespond(200, "it is enabled for this preflight", "share");
-  return responds(
+  if (policy.filterEnabled !== undefined)
+    return possibleResponseEffect(200, "it is enabled for this preflight", "share");
+  return localResponseEffect(
     200,
     "cors_response",
     `answers the preflight: ${verdict}${isAllowed && policy.allowMethods ? ` for ${policy.allowMethods}` : ""}`,

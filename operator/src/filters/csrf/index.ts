@@ -1,5 +1,5 @@
 import { CsrfPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/csrf/v3/csrf_pb";
-import { mayRespond } from "../../core/replay/index.ts";
+import { possibleResponseEffect } from "../../core/replay/index.ts";
 import { envoyFilter } from "../kit/index.ts";
 
 export const csrf = envoyFilter({
@@ -12,6 +12,6 @@ export const csrf = envoyFilter({
   perRoute: CsrfPolicySchema,
   replay: (_, { method }) =>
     ["POST", "PUT", "DELETE", "PATCH"].includes(method)
-      ? mayRespond(403, "the origin is missing or is another site")
+      ? possibleResponseEffect(403, "the origin is missing or is another site")
       : {},
 });

@@ -1,10 +1,10 @@
 import { CustomResponseSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/custom_response/v3/custom_response_pb";
-import { checkEach, envoyFilter, unfinished } from "../kit/index.ts";
+import { checkEach, envoyFilter, workInProgressReason } from "../kit/index.ts";
 
 export const customResponse = envoyFilter({
   name: "envoy.filters.http.custom_response",
   does: "replaces responses, chosen by their status, for example with error pages of your own",
-  reason: unfinished,
+  reason: workInProgressReason,
   traits: { keepsPath: true, changesMessages: true, readsLate: true },
   perRoute: CustomResponseSchema,
   checks: [

@@ -1,7 +1,7 @@
 import { ZstdSchema as ZstdDecompressorSchema } from "@gatewright/crd-types/proto/envoy/extensions/compression/zstd/decompressor/v3/zstd_pb";
 import { DecompressorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/decompressor/v3/decompressor_pb";
-import { passes } from "../../core/replay/index.ts";
-import { checkEach, compressionLibraries, envoyFilter, noDictionary } from "../kit/index.ts";
+import { replayNoEffect } from "../../core/replay/index.ts";
+import { checkEach, compressionLibraries, dictionaryUnsupportedMessage, envoyFilter } from "../kit/index.ts";
 
 export const decompressor = envoyFilter({
   name: "envoy.filters.http.decompressor",
@@ -11,9 +11,9 @@ export const decompressor = envoyFilter({
   perRoute: DecompressorSchema,
   checks: [
     checkEach(ZstdDecompressorSchema, ({ dictionaries }, report) => {
-      if (dictionaries.length > 0) report(["dictionaries"], noDictionary);
+      if (dictionaries.length > 0) report(["dictionaries"], dictionaryUnsupportedMessage);
     }),
   ],
   nested: compressionLibraries("decompressor"),
-  replay: passes,
+  replay: replayNoEffect,
 });

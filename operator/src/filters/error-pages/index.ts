@@ -5,18 +5,18 @@ import { isUtf8 } from "node:buffer";
 import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type * as api from "@gatewright/crd-types/config/v1";
 import { fieldsOf } from "../../core/lib/index.ts";
-import { type FilterReplay, passes } from "../../core/replay/index.ts";
+import { type FilterReplay, replayNoEffect } from "../../core/replay/index.ts";
 import {
+  buildResponseHeaderMutation,
   buildScript,
-  callProblems,
-  contextOf,
   type FilterDefinition,
   firstServerOf,
   type FormProblem,
   luaFiles,
-  mutatingResponse,
+  luaFilterContextOf,
   type ServerCall,
   serverCallOf,
+  serverCallProblems,
   typedForm,
   type ValueReader,
   writeHeader,
@@ -56,7 +56,7 @@ function statusProblem({ statusCode, statuses }: Pick<ErrorPages, "statusCode" |
 
 /** Tells the script who made the response, and with which status, which Lua cannot ask. */
 const withDetails = () =>
-  mutatingResponse(
+  buildResponseHeaderMutation(
     writeHeader(
       "x-gatewright-details",
       "%RESPONSE_CODE% by %RESPONSE_CODE_DETAILS%",
@@ -69,7 +69,7 @@ const statusSource = luaFiles("kit/server-call.lua", "error-pages/fetch.lua", "e
 const bodySource = luaFiles("error-pages/body.lua");
 
 const replay: FilterReplay = (config) => {
-  const context = contextOf(config);
+  const context = luaFilterContextOf(config);
   const statuses = Object.keys(fieldsOf(context["statuses"])).join(", ");
   const { statusCode } = context;
   const status = typeof statusCode === "number" ? ` with the status ${statusCode}` : "";
@@ -87,7 +87,7 @@ export const errorPages: FilterDefinition<ErrorPages> = {
   traits: { keepsPath: true, replacesResponses: true },
   form: typedForm({
     field: "errorPages",
-    problem: (pages) => callProblems(pages, ["{status}"])[0] ?? statusProblem(pages),
+    problem: (pages) => serverCallProblems(pages, ["{status}"])[0] ?? statusProblem(pages),
     servers: ({ backendRef, bodyFrom }) =>
       bodyFrom ? [] : [{ field: "backendRef", ref: backendRef, purpose: "errorPages", isForClients: true }],
     config: (pages, values): ErrorPages => ({
@@ -108,5 +108,5 @@ export const errorPages: FilterDefinition<ErrorPages> = {
       filters: statusCode === 200 ? [script, withDetails()] : [script],
     };
   },
-  replays: { error_pages: replay, error_page_body: passes },
+  replays: { error_pages: replay, error_page_body: replayNoEffect },
 };

@@ -1,13 +1,14 @@
-// A TrafficExtension (Lua, wasm or a dynamic module) runs in a stage: a fixed position in the filter chain, which knows
-// no routes. These two filters set a mark in filter state that tells the stage whether to run it.
+// A TrafficExtension (Lua, wasm or a dynamic module) has a fixed position in the listener's filter chain, which all
+// routes share. To run it for only some requests, these two filters set a flag in filter state that Envoy tests at that
+// position.
 import type { Origin, RequestFilter } from "../../core/ir/index.ts";
-import { extensionGateName, type FilterDefinition, formatFilterState } from "../kit/index.ts";
+import { buildSetFilterState, extensionGateName, type FilterDefinition } from "../kit/index.ts";
 
 /** The key in filter state that a request has if any extension of its Service runs for it. */
-export const anyMarkKey = "gatewright.route.extended";
+export const anyServiceExtensionFlag = "gatewright.route.extended";
 
 /** The key in filter state for one TrafficExtension, by the key of that object. */
-export const markKeyOf = (extension: string): string => `${anyMarkKey}.${extension}`;
+export const serviceExtensionFlagOf = (extension: string): string => `${anyServiceExtensionFlag}.${extension}`;
 
 /**
  * A Gateway runs a Service's extension only for the requests that have passed this filter:
@@ -18,7 +19,7 @@ export const extensionMark: FilterDefinition<{ readonly key: string; readonly is
   traits: { isInstant: true },
   traitsFor: ({ isGuard }) => ({ isInstant: true, ...(isGuard && { isGuard }) }),
   build: ({ config: { key } }) => ({
-    filters: [formatFilterState({ [anyMarkKey]: "true", [markKeyOf(key)]: "true" })],
+    filters: [buildSetFilterState({ [anyServiceExtensionFlag]: "true", [serviceExtensionFlagOf(key)]: "true" })],
   }),
   replays: {},
 };
@@ -36,7 +37,7 @@ export const extensionGate: FilterDefinition<{ readonly isGuard: boolean; readon
 };
 
 /** Represents an extension in the analysis of which clients can pass. */
-export const guardingGate = (origin: Origin, except: RequestFilter["except"]): RequestFilter => ({
+export const guardExtensionStub = (origin: Origin, except: RequestFilter["except"]): RequestFilter => ({
   filter: extensionGateName,
   config: { isGuard: true, isFirst: false },
   origin,

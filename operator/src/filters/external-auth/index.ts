@@ -7,18 +7,23 @@ import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_statu
 import type { FilterServer } from "../../core/ir/index.ts";
 import { controlHeaders } from "../../core/lib/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
-import { passes } from "../../core/replay/index.ts";
+import { replayNoEffect } from "../../core/replay/index.ts";
 import {
   authorizationNamespace,
+  buildBodySizeLimit,
+  canonicalHeaderName,
   type FilterDefinition,
   firstServerOf,
-  limitBody,
   type NamedFilter,
-  normalName,
   removeForgedHeaders,
 } from "../kit/index.ts";
-import { replayExternalAuth, replayUnverified } from "./replay.ts";
-import { authTimeout, exactNames, removeOtherSpellingsOfAny, removeUnverified } from "./shared.ts";
+import { replayExternalAuth, replayUnverifiedRemoval } from "./replay.ts";
+import {
+  authTimeout,
+  buildHeaderVariantCleanup,
+  buildUnverifiedHeaderRemoval,
+  exactHeaderNameMatchers,
+} from "./shared.ts";
 
 export { extAuthz } from "./opaque.ts";
 
@@ -51,8 +56,8 @@ export const externalAuth: FilterDefinition<ExternalAuth> = {
       ...(maxBodyBytes !== undefined && { forUpgrades: buildAuthFilters(withoutBody) }),
       after:
         auth.protocol === "grpc"
-          ? [removeOtherSpellingsOfAny()]
-          : removeUnverified(auth.responseHeaders, forgeableHeaders(auth)),
+          ? [buildHeaderVariantCleanup()]
+          : buildUnverifiedHeaderRemoval(auth.responseHeaders, forgeableHeaders(auth)),
     };
   },
   headersOf: ({ protocol, requestHeaders, responseHeaders }) => ({
@@ -60,7 +65,7 @@ export const externalAuth: FilterDefinition<ExternalAuth> = {
     reads: (header) =>
       (protocol === "grpc" && requestHeaders.length === 0) || [...requestHeaders, "authorization"].includes(header),
   }),
-  replays: { ext_authz: replayExternalAuth, hop_headers: replayUnverified, other_spellings: passes },
+  replays: { ext_authz: replayExternalAuth, hop_headers: replayUnverifiedRemoval, other_spellings: replayNoEffect },
 };
 
 /**
@@ -69,7 +74,9 @@ export const externalAuth: FilterDefinition<ExternalAuth> = {
  */
 const forgeableHeaders = ({ requestHeaders, responseHeaders }: ExternalAuth): readonly string[] =>
   requestHeaders.filter(
-    (name) => !["authorization", "cookie"].includes(name) && responseHeaders.map(normalName).includes(normalName(name)),
+    (name) =>
+      !["authorization", "cookie"].includes(name) &&
+      responseHeaders.map(canonicalHeaderName).includes(canonicalHeaderName(name)),
   );
 
 /**
@@ -77,7 +84,7 @@ const forgeableHeaders = ({ requestHeaders, responseHeaders }: ExternalAuth): re
  * body that has arrived while an earlier filter waited would not be refused: the server would get only its start.
  */
 const buildAuthFilters = (auth: ExternalAuth & FilterServer): readonly NamedFilter[] => [
-  ...(auth.maxBodyBytes === undefined ? [] : [limitBody(auth.maxBodyBytes)]),
+  ...(auth.maxBodyBytes === undefined ? [] : [buildBodySizeLimit(auth.maxBodyBytes)]),
   buildExtAuthz(auth),
 ];
 
@@ -85,15 +92,15 @@ const buildAuthFilters = (auth: ExternalAuth & FilterServer): readonly NamedFilt
 function buildExtAuthz(auth: ExternalAuth & FilterServer): NamedFilter {
   const { requestHeaders, maxBodyBytes } = auth;
   const typedConfig = packAny(ExtAuthzSchema, {
-    services: servicesOf(auth),
+    services: buildAuthService(auth),
     transportApiVersion: ApiVersion.V3,
     statusOnError: { code: StatusCode.ServiceUnavailable },
     validateMutations: true,
     decoderHeaderMutationRules: mutationRules,
-    ...(requestHeaders.length > 0 && { allowedHeaders: exactNames(requestHeaders) }),
+    ...(requestHeaders.length > 0 && { allowedHeaders: exactHeaderNameMatchers(requestHeaders) }),
     ...(maxBodyBytes !== undefined && {
       // The buffer is twice the limit, because after an earlier filter has paused the request, Envoy resumes reading
-      // only while the buffer is at most half full. `limitBody` enforces the limit itself.
+      // only while the buffer is at most half full. `buildBodySizeLimit` enforces the limit itself.
       withRequestBody: { maxRequestBytes: 2 * maxBodyBytes },
     }),
     // The server may base its decision on the client certificate.
@@ -102,7 +109,7 @@ function buildExtAuthz(auth: ExternalAuth & FilterServer): NamedFilter {
   return { name: "envoy.filters.http.ext_authz", typedConfig };
 }
 
-function servicesOf(auth: ExternalAuth & FilterServer): NonNullable<Init<typeof ExtAuthzSchema>["services"]> {
+function buildAuthService(auth: ExternalAuth & FilterServer): NonNullable<Init<typeof ExtAuthzSchema>["services"]> {
   const { cluster, authority, pathPrefix, responseHeaders } = auth;
   if (auth.protocol === "grpc")
     return {
@@ -124,8 +131,8 @@ function servicesOf(auth: ExternalAuth & FilterServer): NonNullable<Init<typeof 
       ...(pathPrefix !== undefined && { pathPrefix }),
       ...(responseHeaders.length > 0 && {
         authorizationResponse: {
-          allowedUpstreamHeaders: exactNames(responseHeaders),
-          dynamicMetadataFromHeaders: exactNames([
+          allowedUpstreamHeaders: exactHeaderNameMatchers(responseHeaders),
+          dynamicMetadataFromHeaders: exactHeaderNameMatchers([
             "connection",
             ...forgeableHeaders(auth).filter((name) => responseHeaders.includes(name)),
           ]),

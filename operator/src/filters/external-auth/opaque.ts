@@ -14,26 +14,31 @@ import type { FilterServer, RequestFilter } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import {
   authorizationNamespace,
+  buildBodySizeLimit,
   type BuiltFilters,
-  callingFilter,
-  checkChangeable,
   checkEach,
-  fixedHeadersOf,
-  grpcServiceAt,
-  limitBody,
+  checkHeaderIsMutable,
+  defineCalloutFilter,
+  grpcServiceForServer,
+  headerVariantsPattern,
   mutationRulesFor,
-  namesServer,
-  otherRoute,
+  protectedHeadersOf,
   rejectFields,
   removeForgedHeaders,
   type ReportField,
-  spellingsOf,
+  reroutingUnsupportedMessage,
+  useBackendRefMessage,
 } from "../kit/index.ts";
-import { authTimeout, exactNames, removeOtherSpellingsOfAny, removeUnverified } from "./shared.ts";
+import {
+  authTimeout,
+  buildHeaderVariantCleanup,
+  buildUnverifiedHeaderRemoval,
+  exactHeaderNameMatchers,
+} from "./shared.ts";
 
 const name = "envoy.filters.http.ext_authz";
 
-export const extAuthz = callingFilter({
+export const extAuthz = defineCalloutFilter({
   name,
   refusals: /^ext_authz_/,
   does: "asks an HTTP or gRPC server whether a request may pass",
@@ -53,7 +58,7 @@ export const extAuthz = callingFilter({
     checkEach(ExtAuthzSchema, checkFields),
     checkEach(HttpServiceSchema, checkHttpService),
     checkEach(HttpUriSchema, ({ uri, httpUpstreamType }, report) =>
-      rejectFields(report, { uri, cluster: httpUpstreamType.case }, namesServer),
+      rejectFields(report, { uri, cluster: httpUpstreamType.case }, useBackendRefMessage),
     ),
     checkEach(AuthorizationRequestSchema, ({ allowedHeaders }, report) =>
       rejectFields(report, { allowed_headers: allowedHeaders }, "is deprecated; use allowedHeaders of the filter"),
@@ -69,49 +74,62 @@ function setServer(config: ExtAuthz, server: FilterServer): void {
       httpUpstreamType: { case: "cluster", value: server.cluster },
       timeout: services.value.serverUri?.timeout ?? authTimeout,
     });
-  else config.services = { case: "grpcService", value: grpcServiceAt(server, services.value) };
+  else config.services = { case: "grpcService", value: grpcServiceForServer(server, services.value) };
 }
 
-const responseOf = ({ services }: ExtAuthz) =>
+const authorizationResponseOf = ({ services }: ExtAuthz) =>
   services.case === "httpService" ? services.value.authorizationResponse : undefined;
 
 const copiedHeadersOf = (config: ExtAuthz): readonly string[] =>
-  (responseOf(config)?.allowedUpstreamHeaders?.patterns ?? []).flatMap(({ matchPattern }) =>
+  (authorizationResponseOf(config)?.allowedUpstreamHeaders?.patterns ?? []).flatMap(({ matchPattern }) =>
     matchPattern.case === "exact" ? matchPattern.value.toLowerCase() : [],
   );
 
 function build(config: ExtAuthz, { guardedHeaders = [] }: RequestFilter): BuiltFilters {
-  const copied = copiedHeadersOf(config);
-  const otherGuarded = guardedHeaders.filter((header) => !copied.map(spellingsOf).includes(spellingsOf(header)));
-  const fixed = fixedHeadersOf({ guardedHeaders: otherGuarded });
+  const copiedHeaders = copiedHeadersOf(config);
+  const otherGuarded = guardedHeaders.filter(
+    (header) => !copiedHeaders.map(headerVariantsPattern).includes(headerVariantsPattern(header)),
+  );
+  const protectedHeaders = protectedHeadersOf({ guardedHeaders: otherGuarded });
   // The server may normally change no header with a protected prefix, such as `x-forwarded-`. A prefix loses that
   // protection if the server is meant to set such a header, for example `x-forwarded-user`.
-  const prefixes = fixed.prefixes.filter((prefix) => !copied.some((header) => header.startsWith(prefix)));
-  config.decoderHeaderMutationRules = mutationRulesFor({ ...fixed, prefixes }, config.decoderHeaderMutationRules);
+  const prefixes = protectedHeaders.prefixes.filter(
+    (prefix) => !copiedHeaders.some((header) => header.startsWith(prefix)),
+  );
+  config.decoderHeaderMutationRules = mutationRulesFor(
+    { ...protectedHeaders, prefixes },
+    config.decoderHeaderMutationRules,
+  );
   config.validateMutations = true;
   config.transportApiVersion = ApiVersion.V3;
-  const response = responseOf(config);
-  if (response && copied.length > 0) {
-    const patterns = [...(response.dynamicMetadataFromHeaders?.patterns ?? []), ...exactNames(["connection"]).patterns];
+  const response = authorizationResponseOf(config);
+  if (response && copiedHeaders.length > 0) {
+    const patterns = [
+      ...(response.dynamicMetadataFromHeaders?.patterns ?? []),
+      ...exactHeaderNameMatchers(["connection"]).patterns,
+    ];
     response.dynamicMetadataFromHeaders = create(ListStringMatcherSchema, { patterns });
   }
   const { withRequestBody: body, ...withoutBody } = config;
-  const pack = (stated: ExtAuthz) => ({ name, typedConfig: packAny(ExtAuthzSchema, stated) });
-  // As in `index.ts`, `limitBody` enforces the limit, and `ext_authz` gets a buffer of twice that size.
-  const limits = body && !body.allowPartialMessage ? [limitBody(body.maxRequestBytes)] : [];
+  const pack = (filterConfig: ExtAuthz) => ({ name, typedConfig: packAny(ExtAuthzSchema, filterConfig) });
+  // As in `index.ts`, `buildBodySizeLimit` enforces the limit, and `ext_authz` gets a buffer of twice that size.
+  const limits = body && !body.allowPartialMessage ? [buildBodySizeLimit(body.maxRequestBytes)] : [];
   if (body && limits.length > 0) body.maxRequestBytes = Math.min(2 * body.maxRequestBytes, 2 ** 32 - 1);
   return {
-    before: removeForgedHeaders({ sets: copied, reads: [] }),
+    before: removeForgedHeaders({ sets: copiedHeaders, reads: [] }),
     filters: [...limits, pack(config)],
     ...(body && { forUpgrades: [pack(withoutBody)] }),
-    after: config.services.case === "httpService" ? removeUnverified(copied) : [removeOtherSpellingsOfAny()],
+    after:
+      config.services.case === "httpService"
+        ? buildUnverifiedHeaderRemoval(copiedHeaders)
+        : [buildHeaderVariantCleanup()],
   };
 }
 
 function checkFields(config: ExtAuthz, report: ReportField): void {
   const { clearRouteCache, clearRouteCacheHeaders, bootstrapMetadataLabelsKey, transportApiVersion } = config;
   const rerouting = { clear_route_cache: clearRouteCache, clear_route_cache_headers: clearRouteCacheHeaders.length };
-  rejectFields(report, rerouting, otherRoute);
+  rejectFields(report, rerouting, reroutingUnsupportedMessage);
   rejectFields(report, { bootstrap_metadata_labels_key: bootstrapMetadataLabelsKey });
   rejectFields(report, { transport_api_version: transportApiVersion === ApiVersion.V2 }, "must be V3");
 }
@@ -126,6 +144,7 @@ function checkHttpService(service: HttpService, report: ReportField): void {
     const at = ["authorization_response", "allowed_upstream_headers", "patterns", index];
     if (matchPattern.case !== "exact")
       report(at, "must be exact, so that a client's header of that name can be removed", "NotSupported");
-    else checkChangeable(matchPattern.value, [], (_, message, reason) => report([...at, "exact"], message, reason));
+    else
+      checkHeaderIsMutable(matchPattern.value, [], (_, message, reason) => report([...at, "exact"], message, reason));
   }
 }

@@ -2,10 +2,10 @@
 import { ExtAuthzSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_authz/v3/ext_authz_pb";
 import { listOf, textOf } from "../../core/lib/index.ts";
 import { type FilterReplay, unpack } from "../../core/replay/index.ts";
-import { contextOf } from "../kit/index.ts";
+import { luaFilterContextOf } from "../kit/index.ts";
 
-export const replayUnverified: FilterReplay = (config, request) => {
-  for (const name of listOf(contextOf(config)["claimed"])) request.headers.delete(textOf(name));
+export const replayUnverifiedRemoval: FilterReplay = (config, request) => {
+  for (const name of listOf(luaFilterContextOf(config)["claimed"])) request.headers.delete(textOf(name));
   return {};
 };
 

@@ -4,31 +4,34 @@ import { buildScript, luaFiles, type NamedFilter } from "../kit/index.ts";
 
 export const authTimeout = durationFromMs(5_000);
 
-const hopSource = luaFiles("external-auth/hop-headers.lua");
+const hopHeadersScript = luaFiles("external-auth/hop-headers.lua");
 
 /**
  * `ext_authz` copies the headers `copied` from the server's response to the request, even those that the response's
  * `Connection` header marks as hop-by-hop. This script runs afterwards and removes the marked ones. It also removes the
  * headers `claimed`, which the client has sent to the server, unless they now have the server's value.
  */
-export const removeUnverified = (copied: readonly string[], claimed: readonly string[] = []): readonly NamedFilter[] =>
-  copied.length === 0
+export const buildUnverifiedHeaderRemoval = (
+  copiedHeaders: readonly string[],
+  clientSentHeaders: readonly string[] = [],
+): readonly NamedFilter[] =>
+  copiedHeaders.length === 0
     ? []
     : [
-        buildScript("hop_headers", hopSource, {
-          copied: [...copied],
-          ...(claimed.length > 0 && { claimed: [...claimed] }),
+        buildScript("hop_headers", hopHeadersScript, {
+          copied: [...copiedHeaders],
+          ...(clientSentHeaders.length > 0 && { claimed: [...clientSentHeaders] }),
         }),
       ];
 
-const spellingsSource = luaFiles("external-auth/other-spellings.lua");
+const headerVariantsScript = luaFiles("external-auth/other-spellings.lua");
 
 /**
  * A gRPC server may set any header, so we cannot remove the client's variants of their names beforehand. This script
  * removes them afterwards.
  */
-export const removeOtherSpellingsOfAny = (): NamedFilter => buildScript("other_spellings", spellingsSource);
+export const buildHeaderVariantCleanup = (): NamedFilter => buildScript("other_spellings", headerVariantsScript);
 
-export const exactNames = (names: readonly string[]) => ({
+export const exactHeaderNameMatchers = (names: readonly string[]) => ({
   patterns: names.map((name) => ({ matchPattern: { case: "exact", value: name } as const, ignoreCase: true })),
 });

@@ -30,15 +30,15 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/processing_mode_pb";
 import { packAny } from "../../core/proto/index.ts";
 import {
+  buildBodySizeLimit,
   buildScript,
+  buildSetFilterState,
   type BuiltFilters,
   connectionBufferBytes,
-  type FixedHeaders,
-  formatFilterState,
-  limitBody,
   luaFiles,
   mutationRulesFor,
   type NamedFilter,
+  type ProtectedHeaders,
   routeBufferBytes,
 } from "../kit/index.ts";
 
@@ -51,7 +51,7 @@ export const processorTraits = { isGuard: true, changesMessages: true, changesAn
 export const buffersBody = ({ processingMode: mode }: ExternalProcessor): boolean =>
   [mode?.requestBodyMode, mode?.responseBodyMode].includes(BodyMode.BUFFERED);
 
-function unbuffered(config: ExternalProcessor): ExternalProcessor {
+function withoutBufferedBodies(config: ExternalProcessor): ExternalProcessor {
   const copy = clone(ExternalProcessorSchema, config);
   for (const field of ["requestBodyMode", "responseBodyMode"] as const)
     if (copy.processingMode?.[field] === BodyMode.BUFFERED) copy.processingMode[field] = BodyMode.NONE;
@@ -59,7 +59,7 @@ function unbuffered(config: ExternalProcessor): ExternalProcessor {
 }
 
 /** Tells the server if headers are left out, so that middleware can fail instead of silently skipping its handler. */
-const withModes = (service: GrpcService, mode: ProcessingMode | undefined): GrpcService =>
+const withSkippedHeadersHint = (service: GrpcService, mode: ProcessingMode | undefined): GrpcService =>
   [mode?.requestHeaderMode, mode?.responseHeaderMode].includes(HeaderMode.SKIP)
     ? { ...service, initialMetadata: [...service.initialMetadata, create(HeaderValueSchema, skipsHeadersMetadata)] }
     : service;
@@ -67,18 +67,20 @@ const withModes = (service: GrpcService, mode: ProcessingMode | undefined): Grpc
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/ext_proc_filter */
 export function buildProcessor(
   config: ExternalProcessor,
-  fixed: FixedHeaders,
+  protectedHeaders: ProtectedHeaders,
   bufferBytes = routeBufferBytes,
 ): BuiltFilters {
-  const confined = (stated: ExternalProcessor): NamedFilter => ({
+  const buildRestrictedExtProc = (processorConfig: ExternalProcessor): NamedFilter => ({
     name: "envoy.filters.http.ext_proc",
     typedConfig: packAny(ExternalProcessorSchema, {
-      ...stated,
-      ...(stated.grpcService && { grpcService: withModes(stated.grpcService, stated.processingMode) }),
+      ...processorConfig,
+      ...(processorConfig.grpcService && {
+        grpcService: withSkippedHeadersHint(processorConfig.grpcService, processorConfig.processingMode),
+      }),
       // The route is kept, or the server could move the request to another rule, whose guards it has not passed.
       routeCacheAction: RouteCacheAction.RETAIN,
       disableClearRouteCache: false,
-      mutationRules: mutationRulesFor(fixed, stated.mutationRules),
+      mutationRules: mutationRulesFor(protectedHeaders, processorConfig.mutationRules),
     }),
   });
   const buffersRequest = config.processingMode?.requestBodyMode === BodyMode.BUFFERED;
@@ -87,20 +89,24 @@ export function buildProcessor(
   const missesTrailers = buffersRequest && config.processingMode?.requestTrailerMode !== HeaderMode.SEND;
   const skipsHeaders = config.processingMode?.requestHeaderMode === HeaderMode.SKIP;
   // Envoy knows the duration once the request has ended.
-  const received = formatFilterState({ "gatewright.processor.received": "%BYTES_RECEIVED% %REQUEST_DURATION%" });
+  const storeReceivedBytes = buildSetFilterState({
+    "gatewright.processor.received": "%BYTES_RECEIVED% %REQUEST_DURATION%",
+  });
   return {
     before: [
-      formatFilterState({ "gatewright.processor.method": "%REQ(:method)%" }),
+      buildSetFilterState({ "gatewright.processor.method": "%REQ(:method)%" }),
       ...(buffersBody(config) ? [buildScript("before_processor", beforeSource, context)] : []),
     ],
-    // `limitBody` returns 413 for a body that is too large. `ext_proc` alone would wait forever if the buffer has
-    // overflowed during an earlier filter, because Envoy then reads no more of the body.
-    filters: [...(buffersRequest ? [limitBody(bufferBytes)] : []), confined(config)],
-    ...(buffersRequest && { withoutBackend: [limitBody(connectionBufferBytes), confined(config)] }),
-    ...(buffersBody(config) && { forUpgrades: [confined(unbuffered(config))] }),
+    // `buildBodySizeLimit` returns 413 for a body that is too large. `ext_proc` alone would wait forever if the buffer
+    // has overflowed during an earlier filter, because Envoy then reads no more of the body.
+    filters: [...(buffersRequest ? [buildBodySizeLimit(bufferBytes)] : []), buildRestrictedExtProc(config)],
+    ...(buffersRequest && {
+      withoutBackend: [buildBodySizeLimit(connectionBufferBytes), buildRestrictedExtProc(config)],
+    }),
+    ...(buffersBody(config) && { forUpgrades: [buildRestrictedExtProc(withoutBufferedBodies(config))] }),
     after: [
       buildScript("restore_method", methodSource),
-      ...(missesTrailers ? [received] : []),
+      ...(missesTrailers ? [storeReceivedBytes] : []),
       ...(buffersBody(config)
         ? [buildScript("after_processor", afterSource, { ...context, missesTrailers, skipsHeaders })]
         : []),

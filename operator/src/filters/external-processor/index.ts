@@ -11,15 +11,21 @@ import {
   ProcessingMode_HeaderSendMode as HeaderMode,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/processing_mode_pb";
 import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
-import { passes } from "../../core/replay/index.ts";
-import { type FilterDefinition, firstServerOf, fixedHeadersOf, grpcServiceAt, routeBufferBytes } from "../kit/index.ts";
+import { replayNoEffect } from "../../core/replay/index.ts";
+import {
+  type FilterDefinition,
+  firstServerOf,
+  grpcServiceForServer,
+  protectedHeadersOf,
+  routeBufferBytes,
+} from "../kit/index.ts";
 import { buildProcessor, processorTraits } from "./build.ts";
 import { type ExternalProcessor, form, hasBufferedBody, type ProcessedParts } from "./form.ts";
-import { safeOverrides } from "./modes.ts";
+import { safeModeOverrides } from "./modes.ts";
 import { replayProcessor } from "./replay.ts";
 
 export { extProc } from "./opaque.ts";
-export { endpointPicker, pickedEndpoint, pickerHeaderFilter } from "./picker.ts";
+export { endpointPicker, pickedEndpointMetadata, pickerHeaderFilterName } from "./picker.ts";
 
 /** A gRPC server reads and changes messages, within limits: filters/external-processor/build.ts. */
 export const externalProcessor: FilterDefinition<ExternalProcessor> = {
@@ -35,7 +41,7 @@ export const externalProcessor: FilterDefinition<ExternalProcessor> = {
   build: (filter) => {
     const { request, response, timeoutMs, failsOpen, changesPath, bufferBytes } = filter.config;
     const config = create(ExternalProcessorSchema, {
-      grpcService: grpcServiceAt(firstServerOf(filter)),
+      grpcService: grpcServiceForServer(firstServerOf(filter)),
       processingMode: {
         requestHeaderMode: headerModes[request.headers],
         requestBodyMode: bodyModes[request.body],
@@ -48,11 +54,16 @@ export const externalProcessor: FilterDefinition<ExternalProcessor> = {
       failureModeAllow: failsOpen,
       statusOnError: { code: StatusCode.ServiceUnavailable },
     });
-    config.allowedOverrideModes = hasBufferedBody(filter.config) ? safeOverrides(config.processingMode) : [];
+    config.allowedOverrideModes = hasBufferedBody(filter.config) ? safeModeOverrides(config.processingMode) : [];
     config.allowModeOverride = config.allowedOverrideModes.length > 0;
-    return buildProcessor(config, fixedHeadersOf(filter, changesPath), bufferBytes);
+    return buildProcessor(config, protectedHeadersOf(filter, changesPath), bufferBytes);
   },
-  replays: { ext_proc: replayProcessor, before_processor: passes, restore_method: passes, after_processor: passes },
+  replays: {
+    ext_proc: replayProcessor,
+    before_processor: replayNoEffect,
+    restore_method: replayNoEffect,
+    after_processor: replayNoEffect,
+  },
 };
 
 const headerModes = { Send: HeaderMode.SEND, Skip: HeaderMode.SKIP } as const;

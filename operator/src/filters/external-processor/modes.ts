@@ -9,21 +9,22 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/processing_mode_pb";
 
 /** The modes of a body, ordered by how much they send to the server. */
-const ranks: readonly BodyMode[] = [BodyMode.NONE, BodyMode.STREAMED, BodyMode.BUFFERED];
+const bodyModesByExposure: readonly BodyMode[] = [BodyMode.NONE, BodyMode.STREAMED, BodyMode.BUFFERED];
 
-const upTo = (mode: BodyMode): readonly BodyMode[] => ranks.slice(0, ranks.indexOf(mode) + 1);
+const bodyModesUpTo = (mode: BodyMode): readonly BodyMode[] =>
+  bodyModesByExposure.slice(0, bodyModesByExposure.indexOf(mode) + 1);
 
 /** The modes to which a server may switch. Empty if a body is in full duplex, where Envoy allows no switch. */
-export function safeOverrides(configured: ProcessingMode = create(ProcessingModeSchema)): ProcessingMode[] {
-  return upTo(configured.requestBodyMode).flatMap((requestBodyMode) =>
-    upTo(configured.responseBodyMode).flatMap((responseBodyMode) =>
-      spellingsOf(configured).map((mode) => ({ ...mode, requestBodyMode, responseBodyMode })),
+export function safeModeOverrides(configured: ProcessingMode = create(ProcessingModeSchema)): ProcessingMode[] {
+  return bodyModesUpTo(configured.requestBodyMode).flatMap((requestBodyMode) =>
+    bodyModesUpTo(configured.responseBodyMode).flatMap((responseBodyMode) =>
+      equivalentModes(configured).map((mode) => ({ ...mode, requestBodyMode, responseBodyMode })),
     ),
   );
 }
 
 /** A mode with its defaults left out, and spelled out. A server may send either, and Envoy compares numbers. */
-function spellingsOf(configured: ProcessingMode): readonly ProcessingMode[] {
+function equivalentModes(configured: ProcessingMode): readonly ProcessingMode[] {
   const explicit = {
     ...configured,
     responseHeaderMode: configured.responseHeaderMode || HeaderMode.SEND,
@@ -38,6 +39,6 @@ function spellingsOf(configured: ProcessingMode): readonly ProcessingMode[] {
   return hasDefaults ? [configured, explicit] : [configured];
 }
 
-export const isSafeOverride = (wanted: ProcessingMode, configured: ProcessingMode | undefined): boolean =>
-  upTo(configured?.requestBodyMode ?? BodyMode.NONE).includes(wanted.requestBodyMode) &&
-  upTo(configured?.responseBodyMode ?? BodyMode.NONE).includes(wanted.responseBodyMode);
+export const isSafeModeOverride = (requested: ProcessingMode, configured: ProcessingMode | undefined): boolean =>
+  bodyModesUpTo(configured?.requestBodyMode ?? BodyMode.NONE).includes(requested.requestBodyMode) &&
+  bodyModesUpTo(configured?.responseBodyMode ?? BodyMode.NONE).includes(requested.responseBodyMode);

@@ -9,36 +9,40 @@ import {
   ProcessingMode_HeaderSendMode as HeaderMode,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/processing_mode_pb";
 import {
-  callingFilter,
   checkEach,
-  fixedHeadersOf,
-  grpcServiceAt,
-  otherRoute,
+  defineCalloutFilter,
+  grpcServiceForServer,
+  protectedHeadersOf,
   rejectFields,
   type ReportField,
+  reroutingUnsupportedMessage,
   routeBufferBytes,
 } from "../kit/index.ts";
 import { buffersBody, buildProcessor, processorTraits } from "./build.ts";
-import { isSafeOverride, safeOverrides } from "./modes.ts";
+import { isSafeModeOverride, safeModeOverrides } from "./modes.ts";
 
-export const extProc = callingFilter({
+export const extProc = defineCalloutFilter({
   name: "envoy.filters.http.ext_proc",
   refusals: /^ext_proc_/,
   does: "lets a gRPC server read and change requests and responses, or respond itself",
   schema: ExternalProcessorSchema,
   traits: { ...processorTraits, keepsPath: true, readsLate: true },
   traitsFor: (config) => (buffersBody(config) ? { readsBody: true, bufferBytes: routeBufferBytes } : {}),
-  setServer: (config, server) => void (config.grpcService = grpcServiceAt(server, config.grpcService)),
-  build: (config, filter) => buildProcessor(withOverrides(config), fixedHeadersOf(filter)),
+  setServer: (config, server) => void (config.grpcService = grpcServiceForServer(server, config.grpcService)),
+  build: (config, filter) => buildProcessor(withAllowedOverrideModes(config), protectedHeadersOf(filter)),
   setsMetadata: ({ metadataOptions }, { namespace = "" }) =>
     metadataOptions?.receivingNamespaces?.untyped.includes(namespace) === true,
-  checks: [checkFields, checkModes, checkOverrides, checkData].map((check) =>
+  checks: [checkFields, checkModes, checkOverrides, checkAttributesAndMetadata].map((check) =>
     checkEach(ExternalProcessorSchema, check),
   ),
 });
 
 function checkFields(config: ExternalProcessor, report: ReportField): void {
-  rejectFields(report, { route_cache_action: config.routeCacheAction === RouteCacheAction.CLEAR }, otherRoute);
+  rejectFields(
+    report,
+    { route_cache_action: config.routeCacheAction === RouteCacheAction.CLEAR },
+    reroutingUnsupportedMessage,
+  );
   rejectFields(report, {
     http_service: config.httpService,
     allow_content_length_header: config.allowContentLengthHeader,
@@ -48,14 +52,14 @@ function checkFields(config: ExternalProcessor, report: ReportField): void {
 }
 
 /** Lists the modes to which a server may switch. Without a list, Envoy would allow every mode. */
-const withOverrides = (config: ExternalProcessor): ExternalProcessor =>
+const withAllowedOverrideModes = (config: ExternalProcessor): ExternalProcessor =>
   config.allowModeOverride && config.allowedOverrideModes.length === 0
-    ? { ...config, allowedOverrideModes: safeOverrides(config.processingMode) }
+    ? { ...config, allowedOverrideModes: safeModeOverrides(config.processingMode) }
     : config;
 
 function checkOverrides(config: ExternalProcessor, report: ReportField): void {
   const { allowModeOverride, allowedOverrideModes, processingMode } = config;
-  const canSwitch = buffersBody(config) && safeOverrides(processingMode).length > 0;
+  const canSwitch = buffersBody(config) && safeModeOverrides(processingMode).length > 0;
   rejectFields(
     report,
     { allow_mode_override: allowModeOverride && !canSwitch },
@@ -67,7 +71,7 @@ function checkOverrides(config: ExternalProcessor, report: ReportField): void {
     "needs allowModeOverride",
   );
   for (const [index, mode] of allowedOverrideModes.entries())
-    if (!isSafeOverride(mode, processingMode))
+    if (!isSafeModeOverride(mode, processingMode))
       report(
         ["allowed_override_modes", index],
         "may not ask for more of a body than processingMode: the limits for bodies and upgrades depend on processingMode",
@@ -96,13 +100,16 @@ function checkModes(
  * Matches the attributes that a server may get: those of the request, its response and its connection. The others
  * describe the proxy. https://www.envoyproxy.io/docs/envoy/v1.40.2/intro/arch_overview/advanced/attributes
  */
-const attribute =
+const allowedAttributePattern =
   /^(?:(?:request|response|source|destination|connection)\.[a-z][a-z0-9]+(?:_[a-z0-9]+)*|xds\.route_name)$/;
 
-function checkData({ requestAttributes, responseAttributes, metadataOptions }: ExternalProcessor, report: ReportField) {
+function checkAttributesAndMetadata(
+  { requestAttributes, responseAttributes, metadataOptions }: ExternalProcessor,
+  report: ReportField,
+) {
   for (const [field, names] of Object.entries({ request: requestAttributes, response: responseAttributes }))
     for (const [index, name] of names.entries())
-      if (!attribute.test(name))
+      if (!allowedAttributePattern.test(name))
         report([`${field}_attributes`, index], "must be an attribute such as request.path", "NotSupported");
   for (const kind of ["untyped", "typed"] as const)
     for (const [index, name] of (metadataOptions?.receivingNamespaces?.[kind] ?? []).entries())

@@ -16,17 +16,17 @@ import {
   ProcessingMode_HeaderSendMode as HeaderMode,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/processing_mode_pb";
 import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
-import { passes } from "../../core/replay/index.ts";
+import { replayNoEffect } from "../../core/replay/index.ts";
 import {
+  buildRequestHeaderRemoval,
   buildScript,
+  buildSetFilterState,
   type FilterDefinition,
   firstServerOf,
-  fixedHeadersOf,
-  formatFilterState,
-  grpcServiceAt,
+  grpcServiceForServer,
   luaFiles,
   type NamedFilter,
-  removingHeaders,
+  protectedHeadersOf,
 } from "../kit/index.ts";
 import { buildProcessor } from "./build.ts";
 
@@ -41,25 +41,28 @@ type RewrittenTarget = {
 
 const source = luaFiles("external-processor/target.lua");
 
-const keysOf = (when: string) => ({ path: `gatewright.picker.${when}-path`, host: `gatewright.picker.${when}-host` });
-const [sent, shown] = [keysOf("sent"), keysOf("shown")];
+const filterStateKeysFor = (when: string) => ({
+  path: `gatewright.picker.${when}-path`,
+  host: `gatewright.picker.${when}-host`,
+});
+const [originalTargetKeys, rewrittenTargetKeys] = [filterStateKeysFor("sent"), filterStateKeysFor("shown")];
 
 /** Quotes a text for CEL, so that no character of it ends the expression or the format string. */
-const quote = (text: string): string =>
+const toCelString = (text: string): string =>
   `"${text.replaceAll(/[^\w/\x80-\uffff]/g, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, "0")}`)}"`;
 
 /** The filters that go before and after the picker. */
 function rewriteForPicker({ host, path }: RewrittenTarget): Record<"before" | "after", readonly NamedFilter[]> {
   const formats = {
     ...(path && {
-      [sent.path]: "%CEL(request.url_path)%",
-      [shown.path]: `%CEL(re.extract(request.url_path, ${quote(path.pattern)}, ${quote(path.substitution)}))%`,
+      [originalTargetKeys.path]: "%CEL(request.url_path)%",
+      [rewrittenTargetKeys.path]: `%CEL(re.extract(request.url_path, ${toCelString(path.pattern)}, ${toCelString(path.substitution)}))%`,
     }),
-    ...(host !== undefined && { [sent.host]: "%REQ(:authority)%", [shown.host]: host }),
+    ...(host !== undefined && { [originalTargetKeys.host]: "%REQ(:authority)%", [rewrittenTargetKeys.host]: host }),
   };
   return {
-    before: [formatFilterState(formats), buildScript("picker_target", source, shown)],
-    after: [buildScript("picker_target", source, sent)].map((filter) => ({
+    before: [buildSetFilterState(formats), buildScript("picker_target", source, rewrittenTargetKeys)],
+    after: [buildScript("picker_target", source, originalTargetKeys)].map((filter) => ({
       ...filter,
       name: "gatewright.sent_target",
     })),
@@ -70,7 +73,7 @@ function rewriteForPicker({ host, path }: RewrittenTarget): Record<"before" | "a
  * The metadata that the picker and Envoy exchange. Under `key`, the picker names the endpoints that it has chosen.
  * Under `servedKey`, Envoy tells the picker which endpoint has responded.
  */
-export const pickedEndpoint = {
+export const pickedEndpointMetadata = {
   namespace: "envoy.lb",
   key: "x-gateway-destination-endpoint",
   servedKey: "x-gateway-destination-endpoint-served",
@@ -82,9 +85,9 @@ export const endpointPicker: FilterDefinition<{ readonly failsOpen: boolean; rea
   refusals: /^ext_proc_/,
   traits: { keepsPath: true, changesMessages: true, changesAnyHeader: true, needs: ["finalRequest"] },
   build: (filter) => {
-    const namespaces = { untyped: [pickedEndpoint.namespace] };
+    const namespaces = { untyped: [pickedEndpointMetadata.namespace] };
     const config = create(ExternalProcessorSchema, {
-      grpcService: grpcServiceAt(firstServerOf(filter)),
+      grpcService: grpcServiceForServer(firstServerOf(filter)),
       processingMode: {
         requestHeaderMode: HeaderMode.SEND,
         requestBodyMode: BodyMode.FULL_DUPLEX_STREAMED,
@@ -97,25 +100,25 @@ export const endpointPicker: FilterDefinition<{ readonly failsOpen: boolean; rea
       statusOnError: { code: StatusCode.ServiceUnavailable },
       metadataOptions: { receivingNamespaces: namespaces, forwardingNamespaces: namespaces },
     });
-    const built = buildProcessor(config, fixedHeadersOf(filter));
+    const built = buildProcessor(config, protectedHeadersOf(filter));
     const { before = [], after = [] } = filter.config.rewritten ? rewriteForPicker(filter.config.rewritten) : {};
     return {
       ...built,
-      before: [withoutClientsChoice(), ...before, ...(built.before ?? [])],
+      before: [buildEndpointHeaderRemoval(), ...before, ...(built.before ?? [])],
       after: [...(built.after ?? []), ...after],
     };
   },
   // `explain` uses the replays of `externalProcessor` and `header_mutation` for this filter.
-  replays: { picker_target: passes },
+  replays: { picker_target: replayNoEffect },
 };
 
-export const pickerHeaderFilter = "gatewright.picker.header";
+export const pickerHeaderFilterName = "gatewright.picker.header";
 
 /**
  * Removes the header in which pickers also name the endpoint, so that a client cannot choose the endpoint by sending
  * it.
  */
-const withoutClientsChoice = () => ({
-  ...removingHeaders([pickedEndpoint.key]),
-  name: pickerHeaderFilter,
+const buildEndpointHeaderRemoval = () => ({
+  ...buildRequestHeaderRemoval([pickedEndpointMetadata.key]),
+  name: pickerHeaderFilterName,
 });

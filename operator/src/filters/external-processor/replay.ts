@@ -8,12 +8,12 @@ import {
   ProcessingMode_HeaderSendMode as HeaderMode,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_proc/v3/processing_mode_pb";
 import { type FilterReplay, unpack } from "../../core/replay/index.ts";
-import { pickedEndpoint } from "./picker.ts";
+import { pickedEndpointMetadata } from "./picker.ts";
 
-const choiceOf = (options: MetadataOptions | undefined): string =>
-  options?.receivingNamespaces?.untyped.includes(pickedEndpoint.namespace) ? "chooses the endpoint, and " : "";
+const endpointChoiceClause = (options: MetadataOptions | undefined): string =>
+  options?.receivingNamespaces?.untyped.includes(pickedEndpointMetadata.namespace) ? "chooses the endpoint, and " : "";
 
-const overflow = {
+const bufferOverflowBranch = {
   on: "filter",
   status: 500,
   text: "500, if the body of the response does not fit the buffer",
@@ -43,11 +43,11 @@ export const replayProcessor: FilterReplay = (config, request) => {
     { on: "server", status: 504, text: "504, if the server does not respond in time" },
   ] as const;
   return {
-    text: `the server ${choiceOf(metadataOptions)}may change: ${parts.join(", ") || "nothing"}${failureModeAllow ? "; if it fails, the request continues" : ""}`,
+    text: `the server ${endpointChoiceClause(metadataOptions)}may change: ${parts.join(", ") || "nothing"}${failureModeAllow ? "; if it fails, the request continues" : ""}`,
     branches: [
       { on: "server", text: "the server's response, if it responds to the request itself" },
       ...(failureModeAllow ? [] : failures),
-      ...(mode?.responseBodyMode === BodyMode.BUFFERED ? [overflow] : []),
+      ...(mode?.responseBodyMode === BodyMode.BUFFERED ? [bufferOverflowBranch] : []),
     ],
   };
 };

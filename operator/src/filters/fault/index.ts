@@ -3,16 +3,16 @@ import {
   type FilterReplay,
   formatPercent,
   fractionOf,
-  matchesAll,
-  mayRespond,
-  responds,
+  localResponseEffect,
+  matchesAllHeaders,
+  possibleResponseEffect,
   unpack,
 } from "../../core/replay/index.ts";
 import { envoyFilter } from "../kit/index.ts";
 
 const replay: FilterReplay = (config, request) => {
   const { abort, headers, upstreamCluster, downstreamNodes, maxActiveFaults } = unpack(HTTPFaultSchema, config);
-  const applies = matchesAll(headers, request);
+  const applies = matchesAllHeaders(headers, request);
   if (abort === undefined || applies === false) return {};
   if (abort.errorType.case !== "httpStatus")
     return { branches: [{ on: "filter", text: "an error, if it aborts the request" }] };
@@ -20,8 +20,12 @@ const replay: FilterReplay = (config, request) => {
   const isUnconditional =
     applies && upstreamCluster === "" && downstreamNodes.length === 0 && maxActiveFaults === undefined;
   return fraction === 1 && isUnconditional
-    ? responds(abort.errorType.value, "fault_filter_abort", "answers the request")
-    : mayRespond(abort.errorType.value, `the request is among the ${formatPercent(fraction)} that it aborts`, "share");
+    ? localResponseEffect(abort.errorType.value, "fault_filter_abort", "answers the request")
+    : possibleResponseEffect(
+        abort.errorType.value,
+        `the request is among the ${formatPercent(fraction)} that it aborts`,
+        "share",
+      );
 };
 
 export const fault = envoyFilter({

@@ -7,30 +7,33 @@ import type { PathMatch } from "../../core/ir/index.ts";
 import { framingHeaders, listOf, textOf } from "../../core/lib/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
 import {
+  buildRewrittenPathFilters,
   buildScript,
-  callProblems,
-  contextOf,
+  canonicalHeaderName,
   type FilterDefinition,
   firstServerOf,
+  headerNameProblems,
+  isBrowserNavigation,
   luaFiles,
-  nameProblems,
-  navigatesBy,
-  normalName,
+  luaFilterContextOf,
   overridingHeaders,
   requestVariables,
   type ServerCall,
   serverCallOf,
-  storingRewrites,
+  serverCallProblems,
   type Substitution,
   templateProblems,
   typedForm,
 } from "../kit/index.ts";
 
-/** Paths of another rule. Here and in `AskedRewrite`, a regex has only the text with which its paths start. */
-export type AskedPaths = { readonly path: PathMatch; readonly method?: string; readonly except: PathMatch[] };
+/**
+ * Paths of another rule that the server must also authorize if a rewrite leads there. Here and in `RewriteToAuthorize`,
+ * a regex has only the text with which its paths start.
+ */
+export type PathsToAuthorize = { readonly path: PathMatch; readonly method?: string; readonly except: PathMatch[] };
 
-/** A route's rewrite, and the rewritten paths that the server must authorize too. */
-export type AskedRewrite = { readonly match: PathMatch; readonly asked: AskedPaths[] } & (
+/** A route's rewrite, and in `asked` the rewritten paths that the server must authorize too. */
+export type RewriteToAuthorize = { readonly match: PathMatch; readonly asked: PathsToAuthorize[] } & (
   | /** It replaces the prefix `from`, or else the whole path. */ { readonly from?: string; readonly to: string }
   | Substitution
 );
@@ -45,34 +48,41 @@ type ForwardAuth = ServerCall & {
   /** If set, the client is redirected to this URL instead of getting a 401. */
   readonly signInUrl?: string;
   /** By the first word of the route's name. Translation sets it, and never leaves it empty. */
-  readonly rewrites?: Readonly<Record<string, AskedRewrite>>;
+  readonly rewrites?: Readonly<Record<string, RewriteToAuthorize>>;
 };
 
 const script = luaFiles("kit/server-call.lua", "kit/login-page.lua", "forward-auth/ask.lua");
-const secondPath = luaFiles("forward-auth/second-path.lua");
+const rewrittenPathScript = luaFiles("forward-auth/second-path.lua");
 const hopHeaders = [...framingHeaders, "expect"].map((name) => `["${name}"] = true`).join(", ");
 const source = () => `local hop = {${hopHeaders}}\n${script()}`;
-const sourceForRewrites = () => `${secondPath()}\n${source()}`;
+const sourceForRewrites = () => `${rewrittenPathScript()}\n${source()}`;
 
 /** Each rewrite is an entry of the context, so that a request converts only that of its route into a Lua table. */
-const rewriteKey = "rewrite ";
+const rewriteKeyPrefix = "rewrite ";
 
-const alsoAsked = " (also for a rewritten path that leads to another rule with this filter)";
+const rewriteCheckNote = " (also for a rewritten path that leads to another rule with this filter)";
 
 const replay: FilterReplay = (config, request) => {
-  const { responseHeaders, signInUrl, ...others } = contextOf(config);
-  const rewrites = Object.keys(others).some((key) => key.startsWith(rewriteKey));
+  const { responseHeaders, signInUrl, ...otherContext } = luaFilterContextOf(config);
+  const rewrites = Object.keys(otherContext).some((key) => key.startsWith(rewriteKeyPrefix));
   const names = listOf(responseHeaders).map(textOf);
   for (const name of request.headers.keys())
-    if (names.some((reserved) => normalName(reserved) === normalName(name))) request.headers.delete(name);
+    if (names.some((reserved) => canonicalHeaderName(reserved) === canonicalHeaderName(name)))
+      request.headers.delete(name);
   for (const name of names) request.unsettled.add(name);
-  const [status, answer] = navigatesBy(request, "POST") ? [401, "401 with a link"] : [302, "302"];
+  const [status, responseText] = isBrowserNavigation(request, "POST") ? [401, "401 with a link"] : [302, "302"];
   const isOverridden = overridingHeaders.method.some((name) => request.headers.has(name));
   return {
-    text: `if the server returns 2xx${isOverridden ? " for the method and for its override" : ""}${rewrites ? alsoAsked : ""}, the request continues${names.length > 0 ? ` with its ${names.join(", ")}` : ""}`,
+    text: `if the server returns 2xx${isOverridden ? " for the method and for its override" : ""}${rewrites ? rewriteCheckNote : ""}, the request continues${names.length > 0 ? ` with its ${names.join(", ")}` : ""}`,
     branches: [
       ...(signInUrl
-        ? [{ on: "server", status, text: `${answer} to ${textOf(signInUrl)}, if the server returns 401` } as const]
+        ? [
+            {
+              on: "server",
+              status,
+              text: `${responseText} to ${textOf(signInUrl)}, if the server returns 401`,
+            } as const,
+          ]
         : []),
       { on: "server", text: `the server's response, if it is 3xx${signInUrl ? "" : ", 401"} or 403` },
       { on: "server", status: 503, text: "503, if the server returns anything else or does not respond" },
@@ -91,8 +101,8 @@ export const forwardAuth: FilterDefinition<ForwardAuth> = {
     field: "forwardAuth",
     problem: (auth) =>
       [
-        ...callProblems(auth, []),
-        ...(auth.responseHeaders ?? []).flatMap((name, index) => nameProblems(name, `responseHeaders[${index}]`)),
+        ...serverCallProblems(auth, []),
+        ...(auth.responseHeaders ?? []).flatMap((name, index) => headerNameProblems(name, `responseHeaders[${index}]`)),
         ...templateProblems(auth.signInURL ?? "", "signInURL", requestVariables),
       ][0],
     servers: ({ backendRef }) => [{ field: "backendRef", ref: backendRef }],
@@ -110,11 +120,11 @@ export const forwardAuth: FilterDefinition<ForwardAuth> = {
       ...config,
       responseHeaders: [...config.responseHeaders],
       cluster: firstServerOf(filter).cluster,
-      ...Object.fromEntries(rewrites.map(([route, each]) => [rewriteKey + route, each])),
+      ...Object.fromEntries(rewrites.map(([route, each]) => [rewriteKeyPrefix + route, each])),
     };
     const byRegex = rewrites.flatMap(([route, each]) => ("pattern" in each ? [[route, each] as const] : []));
-    const asking = buildScript("forward_auth", rewrites.length > 0 ? sourceForRewrites : source, context);
-    return { filters: [...(byRegex.length > 0 ? storingRewrites(byRegex) : []), asking] };
+    const subrequestScript = buildScript("forward_auth", rewrites.length > 0 ? sourceForRewrites : source, context);
+    return { filters: [...(byRegex.length > 0 ? buildRewrittenPathFilters(byRegex) : []), subrequestScript] };
   },
   headersOf: ({ responseHeaders }) => ({ writes: responseHeaders, reads: () => true }),
   replays: { forward_auth: replay },

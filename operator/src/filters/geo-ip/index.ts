@@ -1,12 +1,12 @@
 import type { GeoIP } from "@gatewright/crd-types/config/v1";
 import { framingHeaders, type GeoIpLookup } from "../../core/lib/index.ts";
 import {
-  buildLookup,
-  databasesIn,
+  buildGeoIpLookup,
+  canonicalHeaderName,
   type FilterDefinition,
-  fixedHeadersOf,
   type FormProblem,
-  normalName,
+  geoIpDatabasesFor,
+  protectedHeadersOf,
   typedForm,
 } from "../kit/index.ts";
 
@@ -25,8 +25,8 @@ export const geoIP: FilterDefinition<GeoIpLookup["headers"]> = {
       ...(asnHeader !== undefined && { asn: asnHeader.toLowerCase() }),
     }),
   }),
-  build: ({ config }) => ({ filters: buildLookup({ headers: config, isRequired: false }) }),
-  databasesOf: databasesIn,
+  build: ({ config }) => ({ filters: buildGeoIpLookup({ headers: config, isRequired: false }) }),
+  databasesOf: geoIpDatabasesFor,
   headersOf: (headers) => ({
     writes: Object.values(headers),
     describesClient: Object.values(headers),
@@ -44,15 +44,15 @@ export const geoIP: FilterDefinition<GeoIpLookup["headers"]> = {
 };
 
 function problem(spec: GeoIP): FormProblem | undefined {
-  const { names, prefixes } = fixedHeadersOf({
+  const { names, prefixes } = protectedHeadersOf({
     guardedHeaders: ["host", "authorization", "cookie", ...framingHeaders],
   });
   for (const field of ["countryHeader", "asnHeader"] as const) {
-    const name = normalName(spec[field] ?? "");
+    const name = canonicalHeaderName(spec[field] ?? "");
     if (names.includes(name) || prefixes.some((prefix) => name.startsWith(prefix)))
       return { field, message: `may not be ${spec[field]}, which routing or guards depend on` };
   }
-  return normalName(spec.countryHeader ?? "") === normalName(spec.asnHeader ?? "")
+  return canonicalHeaderName(spec.countryHeader ?? "") === canonicalHeaderName(spec.asnHeader ?? "")
     ? { field: "asnHeader", message: "must differ from countryHeader" }
     : undefined;
 }

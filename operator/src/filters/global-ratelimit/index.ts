@@ -24,21 +24,21 @@ import { parseDurationMs } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { type FilterReplay, unpack } from "../../core/replay/index.ts";
 import {
-  buildDigest,
+  buildKeyDigestScript,
+  descriptorEntriesFor,
   digestNameOf,
   type FilterDefinition,
   firstServerOf,
-  grpcServiceAt,
+  grpcServiceForServer,
   identityTraits,
   ipv6Warnings,
-  keyEntries,
   keysProblem,
-  keyTraits,
   mergeLimitHeaders,
   type NamedFilter,
+  rateLimitKeyTraits,
   typedForm,
 } from "../kit/index.ts";
-import { globalLimitTraits, ownerEntry } from "./shared.ts";
+import { filterNameDescriptorAction, globalLimitTraits } from "./shared.ts";
 
 export { ratelimit } from "./opaque.ts";
 
@@ -58,12 +58,12 @@ const timeoutMsOf = ({ timeout = "250ms" }: GlobalRateLimit): number => parseDur
 function buildRateLimit(filter: RequestFilter<GlobalRateLimit>): NamedFilter {
   const { config } = filter;
   const { requests, per = "1s", keys, failureMode, mode, rateLimitHeaders } = config;
-  const actions = [ownerEntry(filter), ...keyEntries(keys).map(({ action }) => action)];
+  const actions = [filterNameDescriptorAction(filter), ...descriptorEntriesFor(keys).map(({ action }) => action)];
   const limit = { requestsPerUnit: requests, unit: units[per] ?? RateLimitUnit.SECOND };
   const typedConfig = packAny(RateLimitSchema, {
     domain,
     rateLimitService: {
-      grpcService: grpcServiceAt(firstServerOf(filter)),
+      grpcService: grpcServiceForServer(firstServerOf(filter)),
       transportApiVersion: ApiVersion.V3,
     },
     rateLimits: [
@@ -106,12 +106,12 @@ export const globalRateLimit: FilterDefinition<GlobalRateLimit> = {
   traitsFor: ({ keys }) => ({
     ...globalLimitTraits,
     ...identityTraits([digestNameOf(keys)]),
-    ...keyTraits([{ digest: digestNameOf(keys) }, ...(keys?.clientAddress ? (["address"] as const) : [])]),
+    ...rateLimitKeyTraits([{ digest: digestNameOf(keys) }, ...(keys?.clientAddress ? (["address"] as const) : [])]),
   }),
   rateOf: ({ requests, per = "1s", keys, mode }) => {
     const perSecond = (requests * 1000) / (parseDurationMs(per) ?? 1000);
-    const own = `${keys?.clientAddress ? "address " : ""}${digestNameOf(keys)}`;
-    return mode === "AUDIT" ? undefined : { perSecond, burst: requests, keys: own };
+    const keyNames = `${keys?.clientAddress ? "address " : ""}${digestNameOf(keys)}`;
+    return mode === "AUDIT" ? undefined : { perSecond, burst: requests, keys: keyNames };
   },
   form: typedForm({
     field: "globalRateLimit",
@@ -127,18 +127,27 @@ export const globalRateLimit: FilterDefinition<GlobalRateLimit> = {
   }),
   build: (filter) => {
     const digest = digestNameOf(filter.config.keys);
-    const merging = filter.config.rateLimitHeaders === true ? [mergeLimitHeaders()] : [];
-    return { filters: [...merging, ...(digest === "" ? [] : [buildDigest(digest)]), buildRateLimit(filter)] };
+    const headerMergeFilters = filter.config.rateLimitHeaders === true ? [mergeLimitHeaders()] : [];
+    return {
+      filters: [
+        ...headerMergeFilters,
+        ...(digest === "" ? [] : [buildKeyDigestScript(digest)]),
+        buildRateLimit(filter),
+      ],
+    };
   },
   remarkOn: (filter, { lists }, { shortNameOf, traitsOf }) => {
     if (filter.config.failureMode === "Closed" || filter.config.mode === "AUDIT") return undefined;
     const all = lists.flat();
-    const login = all.findIndex((each) => shortNameOf(each.filter) === "basicAuth");
-    if (login < all.indexOf(filter) || all.slice(0, login).some((each) => traitsOf(each).limit === "local"))
+    const basicAuthIndex = all.findIndex((each) => shortNameOf(each.filter) === "basicAuth");
+    if (
+      basicAuthIndex < all.indexOf(filter) ||
+      all.slice(0, basicAuthIndex).some((each) => traitsOf(each).limit === "local")
+    )
       return undefined;
     return [
       "limit-fails-open",
-      `while the rate limit service is down, nothing limits password guessing at HTTPFilter ${keyOfOrigin(all[login]?.origin)}; set failureMode: Closed, or add a localRateLimit before the authentication filter`,
+      `while the rate limit service is down, nothing limits password guessing at HTTPFilter ${keyOfOrigin(all[basicAuthIndex]?.origin)}; set failureMode: Closed, or add a localRateLimit before the authentication filter`,
     ];
   },
   headersOf: ({ keys }) => ({

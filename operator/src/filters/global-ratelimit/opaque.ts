@@ -13,24 +13,24 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ratelimit/v3/rate_limit_pb";
 import { packAny } from "../../core/proto/index.ts";
 import {
-  callingFilter,
+  buildHeaderSaveAndRestore,
   checkEach,
+  defineCalloutFilter,
   descriptorChecks,
-  fixedHeadersOf,
-  grpcServiceAt,
+  grpcServiceForServer,
   keyPartOf,
-  keyTraits,
   mergeLimitHeaders,
-  ofRoutePatch,
+  protectedHeadersOf,
+  rateLimitKeyTraits,
   rejectFields,
   type ReportField,
-  restoreFixedHeaders,
+  routePatchHint,
 } from "../kit/index.ts";
-import { globalLimitTraits, ownerEntry } from "./shared.ts";
+import { filterNameDescriptorAction, globalLimitTraits } from "./shared.ts";
 
 const name = "envoy.filters.http.ratelimit";
 
-export const ratelimit = callingFilter({
+export const ratelimit = defineCalloutFilter({
   name,
   refusals: /^(request_rate_limited|rate_limiter_error)$/,
   does: "asks a rate limit service whether a request may pass",
@@ -39,19 +39,20 @@ export const ratelimit = callingFilter({
   traitsFor: ({ rateLimits }) => {
     const actions = rateLimits.flatMap((each) => each.actions);
     const readsMetadata = actions.some(({ actionSpecifier }) => actionSpecifier.case === "metadata");
-    return { ...(readsMetadata && { needs: ["identity"] }), ...keyTraits(actions.flatMap(keyPartOf)) };
+    return { ...(readsMetadata && { needs: ["identity"] }), ...rateLimitKeyTraits(actions.flatMap(keyPartOf)) };
   },
   setServer: (config, server) => {
-    const grpcService = grpcServiceAt(server, config.rateLimitService?.grpcService);
+    const grpcService = grpcServiceForServer(server, config.rateLimitService?.grpcService);
     config.rateLimitService = create(RateLimitServiceConfigSchema, { grpcService, transportApiVersion: ApiVersion.V3 });
   },
   build: (config, filter) => {
-    for (const { actions } of config.rateLimits) actions.unshift(fromJson(RateLimit_ActionSchema, ownerEntry(filter)));
-    const merging = config.enableXRatelimitHeaders === HeadersVersion.OFF ? [] : [mergeLimitHeaders()];
+    for (const { actions } of config.rateLimits)
+      actions.unshift(fromJson(RateLimit_ActionSchema, filterNameDescriptorAction(filter)));
+    const headerMergeFilters = config.enableXRatelimitHeaders === HeadersVersion.OFF ? [] : [mergeLimitHeaders()];
     // The rate limit service can add any request header, so the fixed headers are restored after it.
     return {
-      ...restoreFixedHeaders(fixedHeadersOf(filter)),
-      filters: [...merging, { name, typedConfig: packAny(RateLimitSchema, config) }],
+      ...buildHeaderSaveAndRestore(protectedHeadersOf(filter)),
+      filters: [...headerMergeFilters, { name, typedConfig: packAny(RateLimitSchema, config) }],
     };
   },
   checks: [
@@ -66,11 +67,15 @@ export const ratelimit = callingFilter({
   ],
 });
 
-const nesting = "and nest the descriptors in the service's own files below `- key: filter`";
+const nestDescriptorsHint = "and nest the descriptors in the service's own files below `- key: filter`";
 
 function checkFields({ domain, rateLimits, stage, metadataNamespace }: RateLimit, report: ReportField): void {
   if (rateLimits.length === 0)
-    report(["rate_limits"], `is missing: no request would be counted${ofRoutePatch}, ${nesting}`, "MissingField");
+    report(
+      ["rate_limits"],
+      `is missing: no request would be counted${routePatchHint}, ${nestDescriptorsHint}`,
+      "MissingField",
+    );
   if (domain.includes("_"))
     report(["domain"], "cannot contain _, which the service uses as the separator in a counter's name", "NotSupported");
   rejectFields(report, { stage, metadata_namespace: metadataNamespace });

@@ -11,6 +11,6 @@ export const globalLimitTraits = {
  * The first entry of each descriptor, which names the HTTPFilter. Two HTTPFilters never share a counter: the service
  * joins the entries with `_`, which no name of an object contains.
  */
-export const ownerEntry = ({ origin }: RequestFilter) => ({
+export const filterNameDescriptorAction = ({ origin }: RequestFilter) => ({
   genericKey: { descriptorKey: "filter", descriptorValue: `${origin?.namespace}/${origin?.name}` },
 });

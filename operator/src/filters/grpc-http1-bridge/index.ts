@@ -1,5 +1,5 @@
 import { ConfigSchema as GrpcHttp1BridgeSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/grpc_http1_bridge/v3/config_pb";
-import { converts } from "../../core/replay/index.ts";
+import { replayProtocolConversion } from "../../core/replay/index.ts";
 import { envoyFilter } from "../kit/index.ts";
 
 export const grpcHttp1Bridge = envoyFilter({
@@ -9,5 +9,5 @@ export const grpcHttp1Bridge = envoyFilter({
   byDefault: true,
   traits: { changesMessages: true, reselectsRoute: true },
   perRoute: GrpcHttp1BridgeSchema,
-  replay: converts,
+  replay: replayProtocolConversion,
 });

@@ -1,5 +1,5 @@
 import { FilterConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/grpc_http1_reverse_bridge/v3/config_pb";
-import { converts } from "../../core/replay/index.ts";
+import { replayProtocolConversion } from "../../core/replay/index.ts";
 import { checkEach, checkHeaderValues, envoyFilter } from "../kit/index.ts";
 
 export const grpcHttp1ReverseBridge = envoyFilter({
@@ -14,5 +14,5 @@ export const grpcHttp1ReverseBridge = envoyFilter({
       checkHeaderValues({ content_type: contentType }, report),
     ),
   ],
-  replay: converts,
+  replay: replayProtocolConversion,
 });

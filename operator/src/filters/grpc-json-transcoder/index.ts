@@ -4,7 +4,7 @@ import {
   type GrpcJsonTranscoder,
   GrpcJsonTranscoderSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/grpc_json_transcoder/v3/transcoder_pb";
-import { converts } from "../../core/replay/index.ts";
+import { replayProtocolConversion } from "../../core/replay/index.ts";
 import { checkEach, envoyFilter, type ReportField } from "../kit/index.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/grpc_json_transcoder_filter */
@@ -46,5 +46,5 @@ export const grpcJsonTranscoder = envoyFilter({
   traits: { restricts: true, changesMessages: true },
   perRoute: GrpcJsonTranscoderSchema,
   checks: [checkEach(GrpcJsonTranscoderSchema, checkTranscoder)],
-  replay: converts,
+  replay: replayProtocolConversion,
 });

@@ -1,5 +1,5 @@
 import { FilterConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/grpc_stats/v3/config_pb";
-import { passes } from "../../core/replay/index.ts";
+import { replayNoEffect } from "../../core/replay/index.ts";
 import { checkEach, envoyFilter } from "../kit/index.ts";
 
 export const grpcStats = envoyFilter({
@@ -19,5 +19,5 @@ export const grpcStats = envoyFilter({
         );
     }),
   ],
-  replay: passes,
+  replay: replayNoEffect,
 });

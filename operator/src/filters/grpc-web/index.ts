@@ -1,5 +1,5 @@
 import { GrpcWebSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/grpc_web/v3/grpc_web_pb";
-import { converts, headerOf } from "../../core/replay/index.ts";
+import { headerOf, replayProtocolConversion } from "../../core/replay/index.ts";
 import { envoyFilter } from "../kit/index.ts";
 
 export const grpcWeb = envoyFilter({
@@ -10,5 +10,7 @@ export const grpcWeb = envoyFilter({
   traits: { changesMessages: true },
   perRoute: GrpcWebSchema,
   replay: (config, request, isSecret) =>
-    headerOf(request, "content-type").startsWith("application/grpc-web") ? converts(config, request, isSecret) : {},
+    headerOf(request, "content-type").startsWith("application/grpc-web")
+      ? replayProtocolConversion(config, request, isSecret)
+      : {},
 });

@@ -6,48 +6,52 @@ import { HeaderMutationPerRouteSchema } from "@gatewright/crd-types/proto/envoy/
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { fieldsOf, isFramingHeader, isToken, listOf, textOf } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { unwrapped, writeHeader } from "../kit/index.ts";
+import { unwrapTypedStruct, writeHeader } from "../kit/index.ts";
 import { headerMutation } from "./index.ts";
 
 const snakeCase = (name: string): string => name.replaceAll(/[A-Z]/g, "_$&").toLowerCase();
 
-const at = (root: unknown, ...path: readonly string[]): unknown =>
+const readFieldInEitherCase = (root: unknown, ...path: readonly string[]): unknown =>
   path.reduce((value, name) => fieldsOf(value)[name] ?? fieldsOf(value)[snakeCase(name)], root);
 
 /** The mutations of requests in an opaque `header_mutation` or `transform`. */
 const mutationsIn = ({ typedConfig }: HTTPFilterSpec): readonly unknown[] => [
-  ...listOf(at(unwrapped(typedConfig), "mutations", "requestMutations")),
-  ...listOf(at(unwrapped(typedConfig), "requestTransformation", "headersMutations")),
+  ...listOf(readFieldInEitherCase(unwrapTypedStruct(typedConfig), "mutations", "requestMutations")),
+  ...listOf(readFieldInEitherCase(unwrapTypedStruct(typedConfig), "requestTransformation", "headersMutations")),
 ];
 
-/** Whether the filter is meant to remove request headers by a pattern, which `fallbackRemoval` cannot do for it. */
+/**
+ * Whether the filter is meant to remove request headers by a pattern, which `buildFallbackHeaderRemoval` cannot do for
+ * it.
+ */
 export const removesByPattern = (spec: HTTPFilterSpec): boolean =>
-  mutationsIn(spec).some((mutation) => at(mutation, "removeOnMatch") !== undefined);
+  mutationsIn(spec).some((mutation) => readFieldInEitherCase(mutation, "removeOnMatch") !== undefined);
 
-function replacedBy(mutation: unknown): unknown {
-  const action = at(mutation, "append", "appendAction");
+function headerReplacedBy(mutation: unknown): unknown {
+  const action = readFieldInEitherCase(mutation, "append", "appendAction");
   const overwrites =
     /^OVERWRITE/i.test(textOf(action)) ||
     action === Action.OVERWRITE_IF_EXISTS_OR_ADD ||
     action === Action.OVERWRITE_IF_EXISTS;
-  return overwrites || at(mutation, "append", "append") === false
-    ? at(mutation, "append", "header", "key")
-    : at(mutation, "remove");
+  return overwrites || readFieldInEitherCase(mutation, "append", "append") === false
+    ? readFieldInEitherCase(mutation, "append", "header", "key")
+    : readFieldInEitherCase(mutation, "remove");
 }
 
 /** Envoy cannot route a request that lacks one of these. */
-const isVital = (name: string): boolean => isFramingHeader(name) || name === "host" || name === "x-forwarded-proto";
+const isNeededForRouting = (name: string): boolean =>
+  isFramingHeader(name) || name === "host" || name === "x-forwarded-proto";
 
 /** A filter that removes the request headers which this one is meant to remove or overwrite. Undefined if there are none. */
-export function fallbackRemoval(spec: HTTPFilterSpec): RequestFilter | undefined {
-  const typed = (list: string) => listOf(at(spec.headerMutation, "request", list));
+export function buildFallbackHeaderRemoval(spec: HTTPFilterSpec): RequestFilter | undefined {
+  const typedFormEntries = (list: string) => listOf(readFieldInEitherCase(spec.headerMutation, "request", list));
   const names = [
-    ...typed("remove"),
-    ...typed("set").map((each) => at(each, "name")),
-    ...mutationsIn(spec).map(replacedBy),
+    ...typedFormEntries("remove"),
+    ...typedFormEntries("set").map((each) => readFieldInEitherCase(each, "name")),
+    ...mutationsIn(spec).map(headerReplacedBy),
   ]
     .map((name) => textOf(name).toLowerCase())
-    .filter((name) => isToken(name) && name.length <= 256 && !isVital(name));
+    .filter((name) => isToken(name) && name.length <= 256 && !isNeededForRouting(name));
   if (names.length === 0) return undefined;
   // Overwriting a header with nothing removes it under every variant of its name.
   const requestMutations = names.map((name) => writeHeader(name, "", Action.OVERWRITE_IF_EXISTS_OR_ADD));

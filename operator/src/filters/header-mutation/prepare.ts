@@ -9,18 +9,18 @@ import {
 import { packAny } from "../../core/proto/index.ts";
 import {
   headersChangedBy,
+  headerVariantsPattern,
   type Mutation,
   type PreparedFilter,
   removeHeader,
-  removeSpellings,
-  spellingsOf,
+  removeHeaderVariants,
 } from "../kit/index.ts";
 
 export function prepareHeaderMutation({ mutations }: HeaderMutationPerRoute): PreparedFilter {
   if (mutations === undefined) return { typedConfig: packAny(HeaderMutationSchema, {}) };
   const { $typeName: _, queryParameterMutations, ...others } = mutations;
-  const requestMutations = withRemovals(mutations.requestMutations, "REQ");
-  const responseMutations = withRemovals(mutations.responseMutations, "RESP");
+  const requestMutations = removeBeforeOverwrite(mutations.requestMutations, "REQ");
+  const responseMutations = removeBeforeOverwrite(mutations.responseMutations, "RESP");
   const clientHeaders = headersChangedBy(mutations.requestMutations.filter(describesClient)).map((name) =>
     name.toLowerCase(),
   );
@@ -43,9 +43,15 @@ const describesClient = ({ action }: HeaderMutation): boolean =>
 /** A temporary header. It holds a new value that is made from the old one, while the old header is removed. */
 const tempHeader = "x-gatewright-value";
 
-/** Removes each header before it is overwritten. `read` is the command that reads the headers which `mutations` change. */
-function withRemovals(mutations: readonly HeaderMutation[], read: "REQ" | "RESP"): (HeaderMutation | Mutation)[] {
-  const removeFirst = read === "REQ" ? removeSpellings : removeHeader;
+/**
+ * Removes each header before it is overwritten. `readCommand` is the command that reads the headers which `mutations`
+ * change.
+ */
+function removeBeforeOverwrite(
+  mutations: readonly HeaderMutation[],
+  readCommand: "REQ" | "RESP",
+): (HeaderMutation | Mutation)[] {
+  const removeFirst = readCommand === "REQ" ? removeHeaderVariants : removeHeader;
   const replaced = new Set<string>();
   return mutations.flatMap((mutation): readonly (HeaderMutation | Mutation)[] => {
     if (mutation.action.case !== "append") return [mutation];
@@ -57,17 +63,17 @@ function withRemovals(mutations: readonly HeaderMutation[], read: "REQ" | "RESP"
     const { key, value } = header;
     if (appendAction === Action.OVERWRITE_IF_EXISTS) return [write(key, value, true)];
     if (appendAction !== Action.OVERWRITE_IF_EXISTS_OR_ADD) return [mutation];
-    const spellings = spellingsOf(key);
+    const variantsPattern = headerVariantsPattern(key);
     // Variants of the name are removed only the first time, because an earlier mutation may have set one on purpose.
-    const removal = replaced.has(spellings) ? removeHeader(key) : removeFirst(key);
-    replaced.add(spellings);
-    const mayReadItself = value.includes("%") && spellingsOf(value).includes(spellings);
+    const removal = replaced.has(variantsPattern) ? removeHeader(key) : removeFirst(key);
+    replaced.add(variantsPattern);
+    const mayReadItself = value.includes("%") && headerVariantsPattern(value).includes(variantsPattern);
     if (!mayReadItself) return [removal, mutation];
     return [
       removeHeader(tempHeader),
       write(tempHeader, value),
       removal,
-      write(key, `%${read}(${tempHeader})%`),
+      write(key, `%${readCommand}(${tempHeader})%`),
       removeHeader(tempHeader),
     ];
   });

@@ -4,14 +4,14 @@ import { HeaderMutationPerRouteSchema } from "@gatewright/crd-types/proto/envoy/
 import { type ExtensionConfig, keyOfOrigin, type RequestFilter } from "../../core/ir/index.ts";
 import { memoize } from "../../core/lib/index.ts";
 import { matchesString } from "../../core/replay/index.ts";
-import { type FilterPassage, type FilterWarning, type OtherFilters, vouchesForHeaders } from "../kit/index.ts";
+import { type FilterRegistry, type FilterWarning, type RouteFilterContext, setsTrustedHeaders } from "../kit/index.ts";
 
 const actionsOf = memoize((bytes: Uint8Array) =>
   (fromBinary(HeaderMutationPerRouteSchema, bytes).mutations?.requestMutations ?? []).map(({ action }) => action),
 );
 
 /** Whether the filter removes a header, and neither copies nor replaces it. */
-function discards({ value: bytes }: ExtensionConfig, header: string): boolean {
+function discardsHeader({ value: bytes }: ExtensionConfig, header: string): boolean {
   const actions = actionsOf(bytes);
   const written = actions.flatMap((each) => (each.case === "append" ? (each.value.header ?? []) : []));
   return (
@@ -27,17 +27,18 @@ function discards({ value: bytes }: ExtensionConfig, header: string): boolean {
 /** The filter was probably meant to remove a client's copy. If both have the same target, the removal runs last. */
 export function warnOfRemoval(
   filter: RequestFilter<ExtensionConfig>,
-  { lists }: FilterPassage,
-  { headersOf, traitsOf }: OtherFilters,
+  { lists }: RouteFilterContext,
+  { headersOf, traitsOf }: FilterRegistry,
 ): FilterWarning | undefined {
   if (!filter.isTargeting && !filter.isOfService) return undefined;
   const all = lists.flat();
   const earlier = all.slice(0, all.indexOf(filter));
   for (const [index, authFilter] of earlier.entries()) {
-    if (!vouchesForHeaders(traitsOf(authFilter)) || authFilter.origin?.namespace !== filter.origin?.namespace) continue;
+    if (!setsTrustedHeaders(traitsOf(authFilter)) || authFilter.origin?.namespace !== filter.origin?.namespace)
+      continue;
     const isUsed = (name: string) => earlier.slice(index + 1).some((each) => headersOf(each)?.reads(name));
     const header = headersOf(authFilter)?.writes.find(
-      (name) => name !== "authorization" && name !== "cookie" && discards(filter.config, name) && !isUsed(name),
+      (name) => name !== "authorization" && name !== "cookie" && discardsHeader(filter.config, name) && !isUsed(name),
     );
     if (header !== undefined)
       return [

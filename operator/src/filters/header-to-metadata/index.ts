@@ -1,6 +1,6 @@
 import { ConfigSchema as HeaderToMetadataSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_to_metadata/v3/header_to_metadata_pb";
 import { type FilterReplay, unpack } from "../../core/replay/index.ts";
-import { envoyFilter, hasEntry } from "../kit/index.ts";
+import { envoyFilter, includesMetadataEntry } from "../kit/index.ts";
 import { headerToMetadataChecks } from "./checks.ts";
 import { form } from "./form.ts";
 
@@ -24,7 +24,7 @@ export const headerToMetadata = envoyFilter({
   }),
   setsMetadata: ({ requestRules }, entry) =>
     requestRules.some(({ onHeaderPresent, onHeaderMissing }) =>
-      hasEntry(name, [onHeaderPresent, onHeaderMissing], entry),
+      includesMetadataEntry(name, [onHeaderPresent, onHeaderMissing], entry),
     ),
   checks: headerToMetadataChecks,
   form,

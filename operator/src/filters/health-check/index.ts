@@ -1,9 +1,9 @@
 import { HealthCheckSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/health_check/v3/health_check_pb";
-import { type FilterReplay, matchesAll, unpack } from "../../core/replay/index.ts";
+import { type FilterReplay, matchesAllHeaders, unpack } from "../../core/replay/index.ts";
 import { checkEach, envoyFilter } from "../kit/index.ts";
 
 const replay: FilterReplay = (config, request) =>
-  matchesAll(unpack(HealthCheckSchema, config).headers, request) === false
+  matchesAllHeaders(unpack(HealthCheckSchema, config).headers, request) === false
     ? {}
     : { branches: [{ on: "filter", text: "200 or 503, if it answers the request as a health check" }] };
 

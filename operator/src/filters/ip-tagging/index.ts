@@ -4,7 +4,7 @@ import {
   IPTaggingSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ip_tagging/v3/ip_tagging_pb";
 import { type FilterReplay, unpack } from "../../core/replay/index.ts";
-import { checkChangeable, checkEach, checkHeaderValues, envoyFilter } from "../kit/index.ts";
+import { checkEach, checkHeaderIsMutable, checkHeaderValues, envoyFilter } from "../kit/index.ts";
 
 const headerOf = ({ ipTagHeader }: IPTagging): string => ipTagHeader?.header.toLowerCase() ?? "x-envoy-ip-tags";
 
@@ -28,7 +28,7 @@ export const ipTagging = envoyFilter({
         report(["ip_tags_datasource"], "is not supported: it names a file; use ipTags", "NotSupported");
       else if (ipTags.length === 0) report(["ip_tags"], "is missing");
       if (ipTagHeader !== undefined && ipTagHeader.header !== "")
-        checkChangeable(ipTagHeader.header, ["ip_tag_header", "header"], report);
+        checkHeaderIsMutable(ipTagHeader.header, ["ip_tag_header", "header"], report);
     }),
   ],
   replay,

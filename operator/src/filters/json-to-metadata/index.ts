@@ -3,8 +3,8 @@ import {
   JsonToMetadata_RuleSchema,
   JsonToMetadataSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/json_to_metadata/v3/json_to_metadata_pb";
-import { passes } from "../../core/replay/index.ts";
-import { checkEach, envoyFilter, hasEntry } from "../kit/index.ts";
+import { replayNoEffect } from "../../core/replay/index.ts";
+import { checkEach, envoyFilter, includesMetadataEntry } from "../kit/index.ts";
 
 const lacksValue = (pair: JsonToMetadata_KeyValuePair | undefined): boolean =>
   pair !== undefined && pair.valueType.case !== "value";
@@ -19,7 +19,7 @@ export const jsonToMetadata = envoyFilter({
   perRoute: JsonToMetadataSchema,
   setsMetadata: ({ requestRules }, entry) =>
     (requestRules?.rules ?? []).some(({ onPresent, onMissing, onError }) =>
-      hasEntry(name, [onPresent, onMissing, onError], entry),
+      includesMetadataEntry(name, [onPresent, onMissing, onError], entry),
     ),
   checks: [
     checkEach(JsonToMetadataSchema, ({ requestRules, responseRules }, report) => {
@@ -32,5 +32,5 @@ export const jsonToMetadata = envoyFilter({
       if (lacksValue(onError)) report(["on_error"], "needs a value");
     }),
   ],
-  replay: passes,
+  replay: replayNoEffect,
 });

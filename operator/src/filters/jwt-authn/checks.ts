@@ -9,12 +9,12 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import { isFields, parseJson } from "../../core/lib/index.ts";
 import {
-  checkChangeable,
   checkEach,
+  checkHeaderIsMutable,
   inlineText,
   type MessageCheck,
-  otherRoute,
   type ReportField,
+  reroutingUnsupportedMessage,
 } from "../kit/index.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/jwt_authn_filter */
@@ -35,7 +35,7 @@ export const jwtChecks: readonly MessageCheck[] = [
   }),
   checkEach(JwtProviderSchema, checkProvider),
   checkEach(JwtClaimToHeaderSchema, ({ headerName, claimName, claimPath }, report) => {
-    if (headerName !== "") checkChangeable(headerName, ["header_name"], report);
+    if (headerName !== "") checkHeaderIsMutable(headerName, ["header_name"], report);
     if (claimName === "" && claimPath.length === 0) report([], "needs one of: claimName, claimPath");
     if (claimName !== "" && claimPath.length > 0) report(["claim_path"], "cannot be given together with claimName");
   }),
@@ -43,8 +43,8 @@ export const jwtChecks: readonly MessageCheck[] = [
 
 function checkProvider(provider: JwtProvider, report: ReportField): void {
   const { jwksSourceSpecifier: source, clearRouteCache, forwardPayloadHeader } = provider;
-  if (clearRouteCache) report(["clear_route_cache"], otherRoute, "NotSupported");
-  if (forwardPayloadHeader !== "") checkChangeable(forwardPayloadHeader, ["forward_payload_header"], report);
+  if (clearRouteCache) report(["clear_route_cache"], reroutingUnsupportedMessage, "NotSupported");
+  if (forwardPayloadHeader !== "") checkHeaderIsMutable(forwardPayloadHeader, ["forward_payload_header"], report);
   if (source.case === "remoteJwks")
     report(["remote_jwks"], "is not supported; use keysURL of the typed form jwt", "NotSupported");
   if (source.case === "localJwks") checkKeys(source.value, report);

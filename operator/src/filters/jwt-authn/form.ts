@@ -1,5 +1,5 @@
 import type { JWTProvider, TokenSources } from "@gatewright/crd-types/config/v1";
-import { claimsKey, fetchFieldOf, type FormProblem, providerProblem, type TypedForm } from "../kit/index.ts";
+import { claimsKey, firstJwksFetchField, type FormProblem, providerProblem, type TypedForm } from "../kit/index.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/jwt_authn_filter */
 export const form: TypedForm<"jwt"> = {
@@ -48,7 +48,7 @@ export const form: TypedForm<"jwt"> = {
 
 function keysProblem(provider: JWTProvider): FormProblem | undefined {
   if (provider.keysFrom === undefined) return providerProblem(provider);
-  const field = fetchFieldOf(provider);
+  const field = firstJwksFetchField(provider);
   return field === undefined ? undefined : { field, message: "cannot be combined with keysFrom" };
 }
 

@@ -2,7 +2,7 @@
 // token, since it must not reveal whether that is valid.
 import { fromBinary } from "@bufbuild/protobuf";
 import { JwtAuthenticationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
-import { type FilterReplay, headerOf, responds, unpack } from "../../core/replay/index.ts";
+import { type FilterReplay, headerOf, localResponseEffect, unpack } from "../../core/replay/index.ts";
 import { envoyFilter } from "../kit/index.ts";
 import { jwtChecks } from "./checks.ts";
 import { form } from "./form.ts";
@@ -17,7 +17,8 @@ const replay: FilterReplay = (config, request) => {
     request.method === "OPTIONS" &&
     ["origin", "access-control-request-method"].every((name) => headerOf(request, name) !== "");
   if (bypassCorsPreflight && isPreflight) return { text: "lets the CORS preflight pass" };
-  if (lacksToken(message, request)) return responds(401, "jwt_authn_access_denied", "the request has no token");
+  if (lacksToken(message, request))
+    return localResponseEffect(401, "jwt_authn_access_denied", "the request has no token");
   for (const provider of Object.values(providers)) {
     const names = [provider.forwardPayloadHeader, ...provider.claimToHeaders.map(({ headerName }) => headerName)];
     const removed = provider.forward ? [] : tokenHeadersOf(provider);

@@ -17,26 +17,29 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import type { ExtensionConfig, RequestFilter } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { asksForKeys, type BuiltFilters, type KnownFilter, newKeysOf } from "../kit/index.ts";
+import { buildOnDemandRemoteJwks, type BuiltFilters, type KnownFilter, refetchesJwks } from "../kit/index.ts";
 
 /**
  * For each provider whose keys the operator fetches, adds a copy that asks for new keys, and lets the rule accept the
  * copy too. That is safe, because only the typed form has such providers, and its one rule accepts any provider.
  */
-function withNewKeys({ config, keySources = [] }: RequestFilter<ExtensionConfig>): ExtensionConfig {
+function addRefetchingProviders({ config, keySources = [] }: RequestFilter<ExtensionConfig>): ExtensionConfig {
   const message = fromBinary(JwtAuthenticationSchema, config.value);
-  const added = keySources.flatMap(({ name = "", ...source }) => {
+  const addedRequirements = keySources.flatMap(({ name = "", ...source }) => {
     const provider = message.providers[name];
     if (provider === undefined) return [];
     const value = `${name}/new`;
-    const remote = create(RemoteJwksSchema, newKeysOf(source));
+    const remote = create(RemoteJwksSchema, buildOnDemandRemoteJwks(source));
     message.providers[value] = { ...provider, jwksSourceSpecifier: { case: "remoteJwks", value: remote } };
     return create(JwtRequirementSchema, { requiresType: { case: "providerName", value } });
   });
   for (const { requirementType: type } of message.rules) {
     if (type.case !== "requires") continue;
-    const { requiresType: own } = type.value;
-    const requirements = [...(own.case === "requiresAny" ? own.value.requirements : [type.value]), ...added];
+    const { requiresType: requirement } = type.value;
+    const requirements = [
+      ...(requirement.case === "requiresAny" ? requirement.value.requirements : [type.value]),
+      ...addedRequirements,
+    ];
     type.value = create(JwtRequirementSchema, { requiresType: { case: "requiresAny", value: { requirements } } });
   }
   return packAny(JwtAuthenticationSchema, message);
@@ -46,8 +49,8 @@ function withNewKeys({ config, keySources = [] }: RequestFilter<ExtensionConfig>
 export const withKeyRefetch = (jwt: KnownFilter): KnownFilter => ({
   ...jwt,
   build: (filter): BuiltFilters => {
-    if (!asksForKeys(filter)) return jwt.build(filter);
-    const built = jwt.build({ ...filter, config: withNewKeys(filter) });
+    if (!refetchesJwks(filter)) return jwt.build(filter);
+    const built = jwt.build({ ...filter, config: addRefetchingProviders(filter) });
     const end = built.filters.findIndex(({ name }) => name === jwt.name) + 1;
     return {
       ...built,

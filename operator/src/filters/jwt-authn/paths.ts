@@ -10,12 +10,12 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import { escapeRegex, literalPrefix } from "../../core/lib/index.ts";
 import {
-  anyParameters,
-  ignoringParameters,
-  inAnyCase,
+  caseInsensitivePattern,
+  hasPathParametersPattern,
   keptSlashesPattern,
-  type MatchInit,
-  withParameters,
+  narrowToPathParameters,
+  patternIgnoringParameters,
+  type RouteMatchInit,
   withPathRegex,
 } from "../kit/index.ts";
 
@@ -24,32 +24,34 @@ import {
  * matches a rule in only one of these interpretations must also meet the requirements of the later rules that it may
  * match.
  */
-export function coverJwtPaths(config: JwtAuthentication): JwtAuthentication {
+export function hardenJwtRulePaths(config: JwtAuthentication): JwtAuthentication {
   const all = config.rules.map((rule) => {
-    const pattern = rule.match && patternOf(rule.match);
+    const pattern = rule.match && pathPatternOfMatch(rule.match);
     return { rule, pattern, start: literalPrefix(pattern ?? "").toLowerCase(), required: requirementsOf(rule, config) };
   });
-  const rules = all.flatMap(({ rule, pattern, start, required }, index) => {
+  const rules = all.flatMap(({ rule, pattern, start: pathPrefix, required }, index) => {
     if (rule.match === undefined || pattern === undefined) return [rule];
-    const together = all
+    const overlappingRequirements = all
       .slice(index)
-      .filter((other) => other.start.startsWith(start) || start.startsWith(other.start))
+      .filter((other) => other.start.startsWith(pathPrefix) || pathPrefix.startsWith(other.start))
       .flatMap((other) => other.required);
     const { $typeName: _, ...match } = rule.match;
-    const regex = ignoringParameters(pattern);
-    const ambiguous = withPathRegex(match, regex ?? anyParameters, { invertMatch: regex !== undefined });
+    const regex = patternIgnoringParameters(pattern);
+    const ambiguousPathMatch = withPathRegex(match, regex ?? hasPathParametersPattern, {
+      invertMatch: regex !== undefined,
+    });
     const slashes = keptSlashesPattern(pattern);
-    const variants = [ambiguous, ...(slashes === undefined ? [] : [withPathRegex(match, slashes)])];
+    const variants = [ambiguousPathMatch, ...(slashes === undefined ? [] : [withPathRegex(match, slashes)])];
     const pathSpecifier = {
       case: "safeRegex",
-      value: { regex: ignoringParameters(inAnyCase(pattern)) ?? anyParameters },
+      value: { regex: patternIgnoringParameters(caseInsensitivePattern(pattern)) ?? hasPathParametersPattern },
     } as const;
     return [
       ...(match.pathSpecifier.case === "safeRegex"
-        ? variants.flatMap((each) => requiring(together, withParameters(each)))
+        ? variants.flatMap((each) => buildRuleRequiringAll(overlappingRequirements, narrowToPathParameters(each)))
         : []),
       rule,
-      ...(required.length > 0 ? requiring(together, { ...match, pathSpecifier }) : []),
+      ...(required.length > 0 ? buildRuleRequiringAll(overlappingRequirements, { ...match, pathSpecifier }) : []),
     ];
   });
   return { ...config, rules };
@@ -63,7 +65,7 @@ function requirementsOf(
   return requirement?.requiresType.case === undefined ? [] : [requirement];
 }
 
-function requiring(all: readonly JwtRequirement[], match: MatchInit): readonly RequirementRule[] {
+function buildRuleRequiringAll(all: readonly JwtRequirement[], match: RouteMatchInit): readonly RequirementRule[] {
   const requirements = all.filter(
     (one, index) => all.findIndex((other) => equals(JwtRequirementSchema, one, other)) === index,
   );
@@ -76,7 +78,7 @@ function requiring(all: readonly JwtRequirement[], match: MatchInit): readonly R
     : [create(RequirementRuleSchema, { match, requirementType: { case: "requires", value } })];
 }
 
-function patternOf({ pathSpecifier: path, caseSensitive = true }: RouteMatch): string | undefined {
+function pathPatternOfMatch({ pathSpecifier: path, caseSensitive = true }: RouteMatch): string | undefined {
   if (path.case === "safeRegex") return path.value.regex;
   if (path.case !== "path" && path.case !== "prefix" && path.case !== "pathSeparatedPrefix") return undefined;
   if (path.case === "prefix" && path.value.length <= 1) return undefined;

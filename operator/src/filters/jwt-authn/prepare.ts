@@ -10,8 +10,8 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import { claimPaths } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { type AuthScheme, buildScript, luaFiles, type PreparedFilter, tokenCache } from "../kit/index.ts";
-import { coverJwtPaths } from "./paths.ts";
+import { type AuthScheme, buildScript, jwtCacheSettings, luaFiles, type PreparedFilter } from "../kit/index.ts";
+import { hardenJwtRulePaths } from "./paths.ts";
 
 export function prepareJwt(config: JwtAuthentication): PreparedFilter {
   const providers = Object.values(config.providers);
@@ -21,16 +21,16 @@ export function prepareJwt(config: JwtAuthentication): PreparedFilter {
   ]);
   const reads = providers.flatMap(({ fromHeaders }) => fromHeaders.map(({ name }) => name));
   for (const provider of providers) {
-    provider.claimToHeaders = provider.claimToHeaders.flatMap(forEachClaimPath);
+    provider.claimToHeaders = provider.claimToHeaders.flatMap(expandClaimPaths);
     if (provider.jwksSourceSpecifier.case === "localJwks")
-      provider.jwtCacheConfig ??= create(JwtCacheConfigSchema, tokenCache);
+      provider.jwtCacheConfig ??= create(JwtCacheConfigSchema, jwtCacheSettings);
   }
   const cookies = providers.flatMap(({ fromCookies }) => fromCookies);
   return {
-    typedConfig: packAny(JwtAuthenticationSchema, coverJwtPaths(config)),
+    typedConfig: packAny(JwtAuthenticationSchema, hardenJwtRulePaths(config)),
     leaders: cookies.length === 0 ? [] : [buildScript("token_cookies", tokenCookies, { names: cookies })],
     identityHeaders: { sets, reads },
-    hiddenParameters: providers.flatMap(hiddenTokens),
+    hiddenParameters: providers.flatMap(removedTokenParameters),
     schemes: providers.flatMap(schemesOf),
   };
 }
@@ -41,7 +41,7 @@ const tokenCookies = luaFiles("jwt-authn/token-cookies.lua");
  * Expands an entry of `claimToHeaders` into one for each interpretation of the claim's name: a dot may mean nesting, or
  * be part of a key. Envoy itself would split `claimName` at each dot.
  */
-function forEachClaimPath(copy: JwtClaimToHeader): readonly JwtClaimToHeader[] {
+function expandClaimPaths(copy: JwtClaimToHeader): readonly JwtClaimToHeader[] {
   const { headerName, claimName } = copy;
   if (!claimName.includes(".")) return [copy];
   return claimPaths(claimName).map((path) =>
@@ -59,7 +59,7 @@ const schemesOf = (provider: JwtProvider): readonly AuthScheme[] =>
         .filter(({ valuePrefix }) => /^\S+ $/.test(valuePrefix))
         .map(({ name, valuePrefix }) => ({ header: name.toLowerCase(), scheme: valuePrefix.trim() }));
 
-function hiddenTokens(provider: JwtProvider): readonly string[] {
+function removedTokenParameters(provider: JwtProvider): readonly string[] {
   if (provider.forward) return [];
   return hasDefaultSources(provider) ? ["access_token"] : provider.fromParams;
 }

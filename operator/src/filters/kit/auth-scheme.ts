@@ -4,7 +4,7 @@ import { fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
 import type { NamedFilter } from "./filter.ts";
 import type { AuthScheme } from "./prepared.ts";
-import { buildScript, contextOf, luaFiles } from "./script.ts";
+import { buildScript, luaFiles, luaFilterContextOf } from "./script.ts";
 
 /** A script that first rewrites these schemes to the spelling that the filter expects. */
 export function normalizeSchemes(all: readonly AuthScheme[] = []): readonly NamedFilter[] {
@@ -15,7 +15,7 @@ export function normalizeSchemes(all: readonly AuthScheme[] = []): readonly Name
 const source = luaFiles("kit/auth-scheme.lua");
 
 export const replayAuthScheme: FilterReplay = (config, { headers }) => {
-  for (const entry of listOf(contextOf(config)["schemes"])) {
+  for (const entry of listOf(luaFilterContextOf(config)["schemes"])) {
     const { header, scheme } = fieldsOf(entry);
     const [, sent = "", credentials] = /^(\S+)\s+(.*)$/.exec(headers.get(textOf(header))?.join(",") ?? "") ?? [];
     if (sent.toLowerCase() === textOf(scheme).toLowerCase())

@@ -13,7 +13,7 @@ export const failoverBufferBytes = 2_097_152;
 export const connectionBufferBytes = 32_768;
 
 /** Returns 413 for a larger request, even if its body has arrived while an earlier filter waited. */
-export const limitBody = (maxBytes: number): NamedFilter => ({
+export const buildBodySizeLimit = (maxBytes: number): NamedFilter => ({
   name: "envoy.filters.http.body_size_limit",
   typedConfig: packAny(BodySizeLimitSchema, { maxRequestBytes: BigInt(maxBytes) }),
 });

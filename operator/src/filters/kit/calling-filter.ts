@@ -1,5 +1,5 @@
-// Defines Envoy's filters that call a server (`ext_authz`, `ext_proc`, `ratelimit`) in the opaque form, in which an
-// HTTPFilter has Envoy's own config as `typedConfig`.
+// Defines Envoy's filters that call a server (`ext_authz`, `ext_proc`, `ratelimit`) for an HTTPFilter that has Envoy's
+// own config as `typedConfig`.
 //
 // It has the same restrictions as the typed forms: we choose the cluster, and protect the headers of
 // `fixed-headers.ts`. Users write the filter's main configuration, because the one for routes lacks most settings. A
@@ -20,14 +20,14 @@ import {
 import { memoize } from "../../core/lib/index.ts";
 import type { ExtensionConfig, FilterServer, RequestFilter } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { checkChangeable, checkCommands, checkEach, type MessageCheck, type ReportField } from "./checks.ts";
+import { checkEach, checkFormatString, checkHeaderIsMutable, type MessageCheck, type ReportField } from "./checks.ts";
 import type { KnownFilter } from "./envoy-filter.ts";
 import { type BuiltFilters, firstServerOf, type HeaderUse, type MetadataEntry } from "./filter.ts";
-import { type FixedHeaders, fixedHeadersPattern } from "./fixed-headers.ts";
+import { type ProtectedHeaders, protectedHeadersPattern } from "./fixed-headers.ts";
 import { withDecodedConfig } from "./metadata.ts";
 import type { FilterTraits } from "./traits.ts";
 
-type CallingFilterDefinition<Desc extends DescMessage> = Pick<
+type CalloutFilterDefinition<Desc extends DescMessage> = Pick<
   KnownFilter,
   "name" | "does" | "traits" | "checks" | "refusals"
 > & {
@@ -43,12 +43,12 @@ type CallingFilterDefinition<Desc extends DescMessage> = Pick<
   readonly setsMetadata?: (config: MessageShape<Desc>, entry: MetadataEntry) => boolean;
 };
 
-export function callingFilter<Desc extends DescMessage>(definition: CallingFilterDefinition<Desc>): KnownFilter {
+export function defineCalloutFilter<Desc extends DescMessage>(definition: CalloutFilterDefinition<Desc>): KnownFilter {
   const { name, does, schema, traits, checks, isHttp, setServer, build, traitsFor, headersOf } = definition;
-  const traitsIn = memoize(
+  const cachedTraitsOf = memoize(
     (bytes: Uint8Array): FilterTraits => ({ ...traits, ...traitsFor(fromBinary(schema, bytes)) }),
   );
-  function calling(bytes: Uint8Array, server: FilterServer) {
+  function decodeWithServer(bytes: Uint8Array, server: FilterServer) {
     const config = fromBinary(schema, bytes);
     setServer(config, server);
     return config;
@@ -59,16 +59,16 @@ export function callingFilter<Desc extends DescMessage>(definition: CallingFilte
     ...(definition.refusals && { refusals: definition.refusals }),
     reason: "sends requests' data to a server, with settings that the typed form does not have",
     traits,
-    traitsFor: ({ value }) => traitsIn(value),
+    traitsFor: ({ value }) => cachedTraitsOf(value),
     perRoute: schema,
     nested: [],
     checks: [...serverChecks, ...checks],
     server: {
       transportOf: (typedConfig) => (isHttp?.(typedConfig) ? "http" : "grpc"),
-      withStandIn: (bytes) => calling(bytes, { cluster: "server", authority: "server" }),
+      withStandIn: (bytes) => decodeWithServer(bytes, { cluster: "server", authority: "server" }),
     },
     prepare: (bytes) => ({ typedConfig: packAny<DescMessage>(schema, fromBinary(schema, bytes)) }),
-    build: (filter) => build(calling(filter.config.value, firstServerOf(filter)), filter),
+    build: (filter) => build(decodeWithServer(filter.config.value, firstServerOf(filter)), filter),
     ...(headersOf && { headersOf: ({ value }: ExtensionConfig) => headersOf(fromBinary(schema, value)) }),
     ...(definition.setsMetadata && { setsMetadata: withDecodedConfig(schema, definition.setsMetadata) }),
     // `explain` uses the replays of the typed form for this filter.
@@ -77,10 +77,10 @@ export function callingFilter<Desc extends DescMessage>(definition: CallingFilte
 }
 
 /** Returns the user's gRPC service with the server's cluster filled in. An authority in it is kept. */
-export function grpcServiceAt({ cluster, authority }: FilterServer, configured?: GrpcService): GrpcService {
+export function grpcServiceForServer({ cluster, authority }: FilterServer, configured?: GrpcService): GrpcService {
   const service = configured ? clone(GrpcServiceSchema, configured) : create(GrpcServiceSchema);
-  const own = service.targetSpecifier.case === "envoyGrpc" ? service.targetSpecifier.value : undefined;
-  const value = own ?? create(GrpcService_EnvoyGrpcSchema);
+  const envoyGrpc = service.targetSpecifier.case === "envoyGrpc" ? service.targetSpecifier.value : undefined;
+  const value = envoyGrpc ?? create(GrpcService_EnvoyGrpcSchema);
   value.clusterName = cluster;
   value.authority ||= authority;
   service.targetSpecifier = { case: "envoyGrpc", value };
@@ -88,12 +88,17 @@ export function grpcServiceAt({ cluster, authority }: FilterServer, configured?:
 }
 
 /**
- * Envoy's rules for header mutations that protect the `fixed` headers. They are combined with the user's rules, which
- * can only forbid more. The user's regular expression comes last, so that a flag in it, such as `(?i)`, does not affect
- * ours.
+ * Envoy's rules for header mutations that keep a server from changing the protected headers. They are combined with the
+ * user's rules, which can only forbid more. The user's regular expression comes last, so that a flag in it, such as
+ * `(?i)`, does not affect ours.
  */
-export function mutationRulesFor(fixed: FixedHeaders, configured?: HeaderMutationRules): HeaderMutationRules {
-  const regex = [fixedHeadersPattern(fixed), configured?.disallowExpression?.regex ?? []].flat().join("|");
+export function mutationRulesFor(
+  protectedHeaders: ProtectedHeaders,
+  configured?: HeaderMutationRules,
+): HeaderMutationRules {
+  const regex = [protectedHeadersPattern(protectedHeaders), configured?.disallowExpression?.regex ?? []]
+    .flat()
+    .join("|");
   const { disallowAll, disallowSystem, disallowIsError } = configured ?? {};
   return create(HeaderMutationRulesSchema, {
     ...(disallowAll && { disallowAll }),
@@ -103,7 +108,7 @@ export function mutationRulesFor(fixed: FixedHeaders, configured?: HeaderMutatio
   });
 }
 
-export const namesServer = "is not supported: remove it, since spec.backendRef names the server";
+export const useBackendRefMessage = "is not supported: remove it, since spec.backendRef names the server";
 
 /** Reports each field whose value is set, by its name in Envoy's API. */
 export function rejectFields(
@@ -116,11 +121,11 @@ export function rejectFields(
 
 const serverChecks: readonly MessageCheck[] = [
   checkEach(GrpcServiceSchema, ({ targetSpecifier, retryPolicy }, report) => {
-    rejectFields(report, { google_grpc: targetSpecifier.case === "googleGrpc" }, namesServer);
+    rejectFields(report, { google_grpc: targetSpecifier.case === "googleGrpc" }, useBackendRefMessage);
     rejectFields(report, { retry_policy: retryPolicy });
   }),
   checkEach(GrpcService_EnvoyGrpcSchema, ({ clusterName, retryPolicy }, report) => {
-    rejectFields(report, { cluster_name: clusterName }, namesServer);
+    rejectFields(report, { cluster_name: clusterName }, useBackendRefMessage);
     rejectFields(report, { retry_policy: retryPolicy });
   }),
   checkEach(HeaderMutationRulesSchema, ({ allowAllRouting, allowEnvoy, allowExpression }, report) => {
@@ -135,8 +140,8 @@ const serverChecks: readonly MessageCheck[] = [
   // ends.
   checkEach(HeaderValueSchema, ({ key, value, rawValue }, report) => {
     if (/^x-envoy-/i.test(key)) report(["key"], "may not be one of Envoy's own headers", "NotSupported");
-    else checkChangeable(key, ["key"], report);
+    else checkHeaderIsMutable(key, ["key"], report);
     rejectFields(report, { raw_value: rawValue.length });
-    checkCommands(value, ["value"], report);
+    checkFormatString(value, ["value"], report);
   }),
 ];

@@ -30,11 +30,11 @@ export function checkEach<Desc extends DescMessage>(
 }
 
 /** Why a filter may not make Envoy select the route again. */
-export const otherRoute =
+export const reroutingUnsupportedMessage =
   "is not supported: the request could go to another route, and bypass the filters of its original route";
 
 /** Checks a format string with commands such as `%REQ(x-tenant)%`. */
-export function checkCommands(
+export function checkFormatString(
   text: string,
   fields: readonly string[],
   report: ReportField,
@@ -54,7 +54,7 @@ export function checkHeaderValues(values: Readonly<Record<string, string>>, repo
  * Reports a header that a filter may not set or remove. Envoy accepts some such changes, but they break requests, even
  * those of other rules.
  */
-export function checkChangeable(name: string, fields: readonly string[], report: ReportField): void {
+export function checkHeaderIsMutable(name: string, fields: readonly string[], report: ReportField): void {
   if (name.startsWith(":") || name.toLowerCase() === "host") report(fields, `may not be ${name}`);
   else if (isFramingHeader(name)) report(fields, `may not be ${name}, which is a connection header`, "NotSupported");
   else if (!isToken(name)) report(fields, `${JSON.stringify(name)} is not a valid header name`, "InvalidValue");
@@ -67,4 +67,4 @@ export function inlineText(source: DataSource | undefined): string | undefined {
   return specifier?.case === "inlineBytes" ? Buffer.from(specifier.value).toString() : undefined;
 }
 
-export const noDictionary = "is not supported: an invalid dictionary crashes Envoy";
+export const dictionaryUnsupportedMessage = "is not supported: an invalid dictionary crashes Envoy";

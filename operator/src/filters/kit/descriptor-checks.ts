@@ -6,7 +6,7 @@ import {
   RateLimit_ActionSchema,
   RateLimit_HitsAddendSchema,
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { checkCommands, checkEach, type MessageCheck } from "./checks.ts";
+import { checkEach, checkFormatString, type MessageCheck } from "./checks.ts";
 
 /** Validates the actions that build the descriptors of local and global rate limits. */
 export const descriptorChecks: readonly MessageCheck[] = [
@@ -14,7 +14,7 @@ export const descriptorChecks: readonly MessageCheck[] = [
     if ((number === undefined) === (format === "")) report([], "needs exactly one of: number, format");
     else if (format !== "" && !/^%[^%]+%$/.test(format))
       report(["format"], "must be a single variable, such as %REQ(x-cost)%");
-    else checkCommands(format, ["format"], report);
+    else checkFormatString(format, ["format"], report);
   }),
   ...[
     RateLimit_Action_GenericKeySchema,
@@ -22,7 +22,9 @@ export const descriptorChecks: readonly MessageCheck[] = [
     RateLimit_Action_QueryParameterValueMatchSchema,
     RateLimit_Action_RemoteAddressMatchSchema,
   ].map((schema) =>
-    checkEach(schema, ({ descriptorValue }, report) => checkCommands(descriptorValue, ["descriptor_value"], report)),
+    checkEach(schema, ({ descriptorValue }, report) =>
+      checkFormatString(descriptorValue, ["descriptor_value"], report),
+    ),
   ),
   checkEach(RateLimit_ActionSchema, ({ actionSpecifier }, report) => {
     if (actionSpecifier.case === "dynamicMetadata") report(["dynamic_metadata"], "is deprecated; use metadata");
@@ -30,4 +32,5 @@ export const descriptorChecks: readonly MessageCheck[] = [
 ];
 
 /** The end of a message about a field that people miss when they paste only one patch of an EnvoyFilter. */
-export const ofRoutePatch = "; if you paste an EnvoyFilter, take that field from its patch for a route or virtual host";
+export const routePatchHint =
+  "; if you paste an EnvoyFilter, take that field from its patch for a route or virtual host";

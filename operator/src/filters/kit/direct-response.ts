@@ -34,7 +34,7 @@ export function directResponseHeaders({ status, headers }: FixedResponse, modifi
   };
 }
 
-function asFormat({ body, encoding }: Pick<FixedResponse, "body" | "encoding">) {
+function escapeBodyAsFormat({ body, encoding }: Pick<FixedResponse, "body" | "encoding">) {
   if (encoding === undefined) return { case: "inlineString", value: body.replaceAll("%", "%%") } as const;
   const bytes = Buffer.from(body, encoding).toString("latin1");
   return { case: "inlineBytes", value: Buffer.from(bytes.replaceAll("%", "%%"), "latin1") } as const;
@@ -46,14 +46,14 @@ function asFormat({ body, encoding }: Pick<FixedResponse, "body" | "encoding">) 
  */
 export const buildDirectResponse = ({
   status,
-  answer,
+  answer: response,
 }: RouteAction & { kind: "respond" }): Init<typeof DirectResponseActionSchema> => ({
   status,
-  ...(answer?.body && {
+  ...(response?.body && {
     bodyFormat: {
       format: {
         case: "textFormatSource",
-        value: { specifier: asFormat(answer) },
+        value: { specifier: escapeBodyAsFormat(response) },
       },
     },
   }),

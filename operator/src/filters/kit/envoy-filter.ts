@@ -6,18 +6,18 @@ import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-
 import type { ExtensionConfig } from "../../core/ir/index.ts";
 import { memoize } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { type FilterReplay, passes } from "../../core/replay/index.ts";
+import { type FilterReplay, replayNoEffect } from "../../core/replay/index.ts";
 import { normalizeSchemes, replayAuthScheme } from "./auth-scheme.ts";
 import type { MessageCheck } from "./checks.ts";
 import type { FilterDefinition, MetadataEntry, NamedFilter } from "./filter.ts";
 import { removeForgedHeaders } from "./identity-headers.ts";
-import { replayLookup } from "./geo-ip-lookup.ts";
+import { replayGeoIpLookup } from "./geo-ip-lookup.ts";
 import { writeHeader } from "./messages.ts";
-import { entriesInFormat, withDecodedConfig } from "./metadata.ts";
+import { metadataReadByFormat, withDecodedConfig } from "./metadata.ts";
 import type { PreparedFilter } from "./prepared.ts";
-import { preservingQuery, replayQueryMutation } from "./query.ts";
+import { replayQueryMutation, wrapWithQueryScripts } from "./query.ts";
 import { buildScript, luaFiles } from "./script.ts";
-import { mutatingResponse, removingHeaders } from "./spellings.ts";
+import { buildRequestHeaderRemoval, buildResponseHeaderMutation } from "./spellings.ts";
 import { typedForm, type TypedForm } from "./typed-form.ts";
 
 /** A filter whose configuration we know how to check. */
@@ -90,8 +90,8 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
       typedConfig: parts?.typedConfig ?? packAny<DescMessage>(perRoute, config),
     };
   });
-  const copied = memoize((bytes: Uint8Array) =>
-    (requestFormatsOf?.(fromBinary(perRoute, bytes)) ?? []).flatMap(entriesInFormat),
+  const copiedMetadataOf = memoize((bytes: Uint8Array) =>
+    (requestFormatsOf?.(fromBinary(perRoute, bytes)) ?? []).flatMap(metadataReadByFormat),
   );
   return {
     checks: [],
@@ -100,13 +100,16 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
     prepare: prepared,
     ...(form && { form: typedForm(form) }),
     ...(setsMetadata && { setsMetadata: withDecodedConfig(perRoute, setsMetadata) }),
-    ...(requestFormatsOf && { metadataCopiedBy: ({ value }) => copied(value) }),
+    ...(requestFormatsOf && { metadataCopiedBy: ({ value }) => copiedMetadataOf(value) }),
     build: ({ config }) => {
       const parts = prepared(config.value);
       return {
         ...(parts.before && { before: parts.before }),
         ...(parts.beforeWaits && { beforeWaits: true }),
-        filters: [...withHelpers(name, parts), ...(config.consumes ? [removingHeaders([config.consumes])] : [])],
+        filters: [
+          ...buildWithHelperFilters(name, parts),
+          ...(config.consumes ? [buildRequestHeaderRemoval([config.consumes])] : []),
+        ],
         ...(parts.after && { after: parts.after }),
         ...(traits.limitsBody && { forUpgrades: [] }),
       };
@@ -135,14 +138,14 @@ export function envoyFilter<Desc extends DescMessage, Field extends keyof HTTPFi
   };
 }
 
-function withHelpers(name: string, prepared: PreparedFilter): readonly NamedFilter[] {
+function buildWithHelperFilters(name: string, prepared: PreparedFilter): readonly NamedFilter[] {
   const { identityHeaders, schemes, needsLength, leaders = [], followers = [] } = prepared;
-  const own = preservingQuery(name, prepared);
+  const mainFilters = wrapWithQueryScripts(name, prepared);
   return [
     ...(identityHeaders ? removeForgedHeaders(identityHeaders) : []),
     ...normalizeSchemes(schemes),
     ...leaders,
-    ...(needsLength ? skippingUnknownLength(own) : own),
+    ...(needsLength ? wrapToSkipUnknownLength(mainFilters) : mainFilters),
     ...followers,
   ];
 }
@@ -150,19 +153,19 @@ function withHelpers(name: string, prepared: PreparedFilter): readonly NamedFilt
 /** The replays of the scripts that support other filters. */
 export const helperReplays: FilterDefinition["replays"] = {
   auth_scheme: replayAuthScheme,
-  geoip: replayLookup,
-  limit_headers: passes,
-  limit_key: passes,
-  note_headers: passes,
-  restore_headers: passes,
-  query_credentials: passes,
+  geoip: replayGeoIpLookup,
+  limit_headers: replayNoEffect,
+  limit_key: replayNoEffect,
+  note_headers: replayNoEffect,
+  restore_headers: replayNoEffect,
+  query_credentials: replayNoEffect,
   query_mutation: replayQueryMutation,
-  token_cookies: passes,
-  unknown_length: passes,
+  token_cookies: replayNoEffect,
+  unknown_length: replayNoEffect,
 };
 
 /** A reason to keep a filter off the default allow-list. */
-export const unfinished = "is work in progress in Envoy";
+export const workInProgressReason = "is work in progress in Envoy";
 
 /** The type names of the libraries that a compressor or decompressor may use. */
 export const compressionLibraries = (direction: "compressor" | "decompressor"): readonly string[] =>
@@ -174,12 +177,16 @@ export const compressionLibraries = (direction: "compressor" | "decompressor"): 
 // a `Content-Length` of zero before the compressor, and remove that afterwards.
 
 /** Zero, spelled so that it differs from a backend's `Content-Length: 0`. The Lua script has the same constant. */
-const fakeLength = "000";
+const fakeContentLength = "000";
 
 /** Wraps a compressor so that it skips responses of unknown length. Responses pass these filters from last to first. */
-function skippingUnknownLength(compressor: readonly NamedFilter[]): readonly NamedFilter[] {
-  const claim = writeHeader("content-length", fakeLength, Action.ADD_IF_ABSENT);
-  return [buildScript("unknown_length", source), ...compressor, mutatingResponse(claim)];
+function wrapToSkipUnknownLength(compressor: readonly NamedFilter[]): readonly NamedFilter[] {
+  const addFakeLength = writeHeader("content-length", fakeContentLength, Action.ADD_IF_ABSENT);
+  return [
+    buildScript("unknown_length", unknownLengthScript),
+    ...compressor,
+    buildResponseHeaderMutation(addFakeLength),
+  ];
 }
 
-const source = luaFiles("kit/unknown-length.lua");
+const unknownLengthScript = luaFiles("kit/unknown-length.lua");

@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import fc from "fast-check";
 import { fuzzSettings } from "../../../../test/support/fuzz.ts";
 import { matchesRegex } from "../../core/replay/index.ts";
-import { anyMethodBut, dotSegmentPath } from "./exceptions.ts";
+import { dotSegmentPathPattern, otherMethodsPattern } from "./exceptions.ts";
 
 const decoded = (path: string): string =>
   path.replaceAll(/%([0-9a-f]{2})/gi, (_, code: string) => String.fromCodePoint(Number.parseInt(code, 16)));
@@ -22,19 +22,20 @@ describe("the patterns of exceptions", () => {
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 7 }), (rest) => {
         const path = `/dav/${rest.join("")}`;
-        if (readingsOf(path).some((each) => !each.startsWith("/dav"))) assert.ok(matchesRegex(dotSegmentPath, path));
+        if (readingsOf(path).some((each) => !each.startsWith("/dav")))
+          assert.ok(matchesRegex(dotSegmentPathPattern, path));
       }),
       fuzzSettings(1_000),
     ));
 
   it("spare the names of files", () => {
     for (const name of ["Invoice%20%2312.pdf", "50%25.png", "a%252Fb", ".git/a..b", "a;b//c", "a?b=/../"])
-      assert.ok(!matchesRegex(dotSegmentPath, `/dav/${name}`), name);
+      assert.ok(!matchesRegex(dotSegmentPathPattern, `/dav/${name}`), name);
   });
 
   it("match all other methods", () => {
     const others = ["GE", "GETS", "P", "PURGE", "POST,PUT"];
-    const pattern = anyMethodBut(["GET", "POST", "PATCH"]);
+    const pattern = otherMethodsPattern(["GET", "POST", "PATCH"]);
     assert.deepEqual(
       ["", "get", "POST", "PATCH", ...others].filter((each) => matchesRegex(pattern, each)),
       others,

@@ -8,10 +8,10 @@ import { textFormat } from "./messages.ts";
  * cannot write.
  */
 export const storeFilterState = (key: string, text: string): NamedFilter =>
-  formatFilterState({ [key]: text.replaceAll("%", "%%") });
+  buildSetFilterState({ [key]: text.replaceAll("%", "%%") });
 
 /** Stores the results of Envoy's format strings with the request, by key. Each format can read the keys before it. */
-export function formatFilterState(
+export function buildSetFilterState(
   formats: Readonly<Record<string, string>>,
   { omitEmptyValues = false, clearRouteCache = false } = {},
 ): NamedFilter {

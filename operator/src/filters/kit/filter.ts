@@ -1,7 +1,10 @@
-// `FilterDefinition` is the interface of our HTTP filters. Each filter's folder exports one. Other code asks for a
-// filter's traits and never looks at its name: if a filter needs something new, `FilterDefinition` gets a member that
-// any filter may use. Traits are not stored in the IR, where each route would repeat them, and they could disagree with
-// the configuration.
+// `FilterDefinition` is the interface that each of our HTTP filters implements: it builds Envoy's filters, and
+// describes the filter by traits, such as whether it authenticates. A guard is a filter that authenticates or refuses
+// requests.
+//
+// Other code asks for a filter's traits and never looks at its name: if a filter needs something new,
+// `FilterDefinition` gets a member that any filter may use. Traits are not stored in the IR, where each route would
+// repeat them, and they could disagree with the configuration.
 import type { JsonObject } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
@@ -13,7 +16,10 @@ import type { FixedResponse } from "./direct-response.ts";
 import type { FilterTraits } from "./traits.ts";
 import type { AnyTypedForm, FormProblem, FormWarning, ValueReader } from "./typed-form.ts";
 
-/** A filter of Envoy with its name, as it goes into a route's list of filters or into a slot of the chain. */
+/**
+ * A filter of Envoy with its name, as it goes into a route's list of filters or into a slot: an entry of the listener's
+ * `http_filters` that each route fills.
+ */
 export type NamedFilter = Init<typeof TypedExtensionConfigSchema>;
 
 /** The Envoy filters that together do the work of one of ours. */
@@ -29,9 +35,9 @@ export type BuiltFilters = {
    */
   readonly beforeWaits?: true;
   readonly afterWaits?: true;
-  /** A filter that runs after all the others. It may pause a request if `asksForKeys` is true. */
+  /** A filter that runs after all the others. It may pause a request if `refetchesJwks` is true. */
   readonly last?: NamedFilter;
-  /** Runs instead of `filters` for an upgrade, such as a WebSocket. Needs the trait `readsBody` or `limitsBody`. */
+  /** Runs instead of `filters` for an upgrade, such as a WebSocket. Needs the trait `readsBody` or `bodyLimitEffect`. */
   readonly forUpgrades?: readonly NamedFilter[];
   /** Runs instead of `filters` on a rule without a backend, whose buffer is smaller. */
   readonly withoutBackend?: readonly NamedFilter[];
@@ -61,7 +67,7 @@ export type FilterSecret = { readonly name: string; readonly value: Sensitive };
  * A path that a filter handles itself. `field` is its field path in the HTTPFilter. `isVital` is set if the filter does
  * not work without it.
  */
-export type OwnPath = { readonly field: string; readonly path: string; readonly isVital?: true };
+export type FilterHandledPath = { readonly field: string; readonly path: string; readonly isVital?: true };
 
 /**
  * A server that a filter calls by URL instead of by a Service. `field` is the URL's field path in the HTTPFilter, and
@@ -74,7 +80,7 @@ export type ServerUrl = { readonly field: string; readonly url: string; readonly
  * Envoy of an earlier release, which lacks that listener, it leads to the cluster `provider`.
  */
 export type TokenCluster = {
-  /** The cluster's name, as `viaProviderCalls` returns it. */
+  /** The cluster's name, as `providerCallClusterName` returns it. */
   readonly name: string;
   readonly provider: string;
   readonly filters?: () => readonly NamedFilter[];
@@ -106,7 +112,7 @@ export type FinalScript = {
 export type Rate = { readonly perSecond: number; readonly burst: number; readonly keys: string };
 
 /** The lists of filters that the requests to one backend of a route pass, in order. */
-export type FilterPassage = {
+export type RouteFilterContext = {
   readonly host: VirtualHost;
   readonly route: Route;
   readonly lists: readonly (readonly RequestFilter[])[];
@@ -118,7 +124,7 @@ export type FilterPassage = {
  */
 export type FilterWarning = readonly [kind: string, message: string];
 
-export type OpaqueWarning = Required<Omit<FormWarning, "field">>;
+export type RawConfigWarning = Required<Omit<FormWarning, "field">>;
 
 /** The functions are methods, so that filters with different configurations fit into one list. */
 export type FilterDefinition<Config = unknown, Settings = unknown> = {
@@ -151,17 +157,23 @@ export type FilterDefinition<Config = unknown, Settings = unknown> = {
    * The script that runs last on a host that has the filter. `settings` come from `settingsIn`, which the filter must
    * have too.
    */
-  finalScriptOf?(host: VirtualHost, settings: Settings, others: OtherFilters): FinalScript | undefined;
-  /** Finds what is valid in the opaque form, but will not do what its author intends. No message may quote a value. */
-  opaqueWarningsOf?(config: Config): readonly OpaqueWarning[];
-  /** Says why the filter does not do its job for these requests, if it does not. */
-  remarkOn?(filter: RequestFilter<Config>, passage: FilterPassage, others: OtherFilters): FilterWarning | undefined;
+  finalScriptOf?(host: VirtualHost, settings: Settings, filterRegistry: FilterRegistry): FinalScript | undefined;
+  /**
+   * Finds what is valid in a raw `typedConfig`, but will not do what its author intends. No message may quote a value.
+   */
+  opaqueWarningsOf?(config: Config): readonly RawConfigWarning[];
+  /** Returns a warning that says why the filter does not do its job for these requests, if it does not. */
+  remarkOn?(
+    filter: RequestFilter<Config>,
+    routeContext: RouteFilterContext,
+    filterRegistry: FilterRegistry,
+  ): FilterWarning | undefined;
   /** Builds the filter that runs in the backend's cluster. Only a filter with the trait `runsInCluster` has this. */
   buildInCluster?(filter: RequestFilter<Config>): NamedFilter;
   /** The secrets that `build` and `buildInCluster` name. */
   secretsOf?(filter: RequestFilter<Config>): readonly FilterSecret[];
   /** The paths that the filter handles itself. Requests for them reach it even if its rule does not match them. */
-  pathsOf?(filter: RequestFilter<Config>): readonly OwnPath[];
+  pathsOf?(filter: RequestFilter<Config>): readonly FilterHandledPath[];
   /**
    * A server that the filter calls by URL. In `RequestFilter.servers`, it comes after the servers that the form refers
    * to.
@@ -185,7 +197,7 @@ export type FilterDefinition<Config = unknown, Settings = unknown> = {
    * them. Default: all that it writes.
    */
   identityHeadersOf?(config: Config): readonly string[];
-  /** The GeoIP databases that the filter looks up with `buildLookup`. The class must name them. */
+  /** The GeoIP databases that the filter looks up with `buildGeoIpLookup`. The class must name them. */
   databasesOf?(config: Config): readonly DatabaseKind[];
   /** The metadata keys in which the filter leaves claims, or looks for them. Default: `claimsKey`. */
   claimKeysOf?(config: Config): readonly string[];
@@ -214,10 +226,10 @@ export type FilterDefinition<Config = unknown, Settings = unknown> = {
 };
 
 /**
- * The functions of `lookup.ts` that a filter needs to ask about the other filters of its request. They are passed in,
+ * The functions of `geo-ip-lookup.ts` that a filter needs to ask about the other filters of its request. They are passed in,
  * because one filter may not import the others.
  */
-export type OtherFilters = {
+export type FilterRegistry = {
   readonly traitsOf: (filter: RequestFilter) => FilterTraits;
   readonly headersOf: (filter: RequestFilter) => HeaderUse | undefined;
   readonly shortNameOf: (name: string) => string;

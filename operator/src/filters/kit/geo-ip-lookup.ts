@@ -16,34 +16,35 @@ import {
 } from "../../core/lib/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
 import type { NamedFilter } from "./filter.ts";
-import { buildScript, contextOf, luaFiles } from "./script.ts";
-import { removingHeaders } from "./spellings.ts";
+import { buildScript, luaFiles, luaFilterContextOf } from "./script.ts";
+import { buildRequestHeaderRemoval } from "./spellings.ts";
 
 const source = luaFiles("kit/lookup.lua");
 
-export const databasesIn = (headers: GeoIpLookup["headers"]): readonly DatabaseKind[] =>
+export const geoIpDatabasesFor = (headers: GeoIpLookup["headers"]): readonly DatabaseKind[] =>
   databaseKinds.filter((kind) => headers[kind] !== undefined);
 
-export const removeResults = (headers: GeoIpLookup["headers"]): NamedFilter => removingHeaders(Object.values(headers));
+export const buildGeoIpHeaderRemoval = (headers: GeoIpLookup["headers"]): NamedFilter =>
+  buildRequestHeaderRemoval(Object.values(headers));
 
 /**
  * The filters that look up the client's address. They first remove the headers for the results, because Envoy leaves a
  * header alone if it finds nothing. The last filter may pause the request.
  */
-export const buildLookup = (lookup: GeoIpLookup): readonly NamedFilter[] => [
-  removeResults(lookup.headers),
+export const buildGeoIpLookup = (lookup: GeoIpLookup): readonly NamedFilter[] => [
+  buildGeoIpHeaderRemoval(lookup.headers),
   buildScript(lookupScript, source, lookup),
 ];
 
-const results: Readonly<Record<DatabaseKind, string>> = { country: "country", asn: "autonomous system" };
+const resultDescriptions: Readonly<Record<DatabaseKind, string>> = { country: "country", asn: "autonomous system" };
 
-export const replayLookup: FilterReplay = (config, request) => {
-  const { headers, isRequired } = contextOf(config);
+export const replayGeoIpLookup: FilterReplay = (config, request) => {
+  const { headers, isRequired } = luaFilterContextOf(config);
   const kinds = databaseKinds.filter((kind) => kind in fieldsOf(headers));
   const names = kinds.map((kind) => textOf(fieldsOf(headers)[kind]));
   for (const name of names) request.headers.set(name, [undefined]);
   return {
-    text: `looks up the ${kinds.map((kind) => results[kind]).join(" and ")} of ${request.client ?? "the client"} for ${names.join(" and ")}`,
+    text: `looks up the ${kinds.map((kind) => resultDescriptions[kind]).join(" and ")} of ${request.client ?? "the client"} for ${names.join(" and ")}`,
     ...(isRequired === true && {
       branches: [{ on: "filter", status: 500, text: "500, if the proxy has no database" }],
     }),

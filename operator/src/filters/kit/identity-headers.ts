@@ -3,14 +3,14 @@ import { framingHeaders } from "../../core/lib/index.ts";
 import type { NamedFilter } from "./filter.ts";
 import { removeHeader } from "./messages.ts";
 import type { IdentityHeaders } from "./prepared.ts";
-import { mutatingRequest, removeOtherSpellings, spellingsOf } from "./spellings.ts";
+import { buildRequestHeaderMutation, headerVariantsPattern, removeHeaderVariantsExcept } from "./spellings.ts";
 
 /** A name with one separator has three spellings. Removing each is cheaper than matching all headers to a pattern. */
-function removeByName(name: string, spared: readonly string[]) {
+function removeVariantsByName(name: string, keptNames: readonly string[]) {
   const words = name.toLowerCase().split(/[-_.]/);
   if (words.length !== 2) return undefined;
   const spellings = ["-", "_", "."].map((separator) => words.join(separator));
-  return spellings.filter((each) => !spared.some((other) => other.toLowerCase() === each)).map(removeHeader);
+  return spellings.filter((each) => !keptNames.some((other) => other.toLowerCase() === each)).map(removeHeader);
 }
 
 /**
@@ -18,9 +18,9 @@ function removeByName(name: string, spared: readonly string[]) {
  * keeps the exact header names that the guard reads, `Authorization`, `Host`, and the headers that frame the request.
  */
 export function removeForgedHeaders({ sets, reads }: IdentityHeaders): readonly NamedFilter[] {
-  const kept = new Set(["", "authorization", "host", ...framingHeaders].map(spellingsOf));
+  const kept = new Set(["", "authorization", "host", ...framingHeaders].map(headerVariantsPattern));
   const requestMutations = sets
-    .filter((name) => !kept.has(spellingsOf(name)))
-    .flatMap((name) => removeByName(name, reads) ?? removeOtherSpellings(name, reads));
-  return requestMutations.length === 0 ? [] : [mutatingRequest(requestMutations)];
+    .filter((name) => !kept.has(headerVariantsPattern(name)))
+    .flatMap((name) => removeVariantsByName(name, reads) ?? removeHeaderVariantsExcept(name, reads));
+  return requestMutations.length === 0 ? [] : [buildRequestHeaderMutation(requestMutations)];
 }

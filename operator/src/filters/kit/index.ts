@@ -31,12 +31,12 @@ export * from "./script.ts";
 export * from "./server-call.ts";
 export * from "./traits.ts";
 export {
-  fetchFieldOf,
-  keyTimesOf,
+  firstJwksFetchField,
+  jwksRefreshTimesOf,
+  jwtCacheSettings,
   placeholderProvider,
   providerProblem,
   type ProviderRef,
-  tokenCache,
   usesDiscovery,
 } from "./provider.ts";
 export * from "./path-patterns.ts";

@@ -7,7 +7,7 @@ import type { NamedFilter } from "./filter.ts";
 import { apiKeyClient, claimsKey } from "./prepared.ts";
 import { buildScript, luaFiles } from "./script.ts";
 import type { FilterTraits } from "./traits.ts";
-import { normalName } from "./spellings.ts";
+import { canonicalHeaderName } from "./spellings.ts";
 import type { RateLimit_Action } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 
 const source = luaFiles("kit/sha256.lua", "kit/limit-key.lua");
@@ -26,7 +26,7 @@ export function digestNameOf(keys: RateLimitKeys = {}): string {
   for (const header of headers.map((each) => each.toLowerCase()).toSorted()) name.append("header", header);
   for (const claim of claims.toSorted()) name.append("claim", claim);
   if (byClient === true) name.append("client", "");
-  if (isByNetwork(keys)) name.append("network", String(keys.ipv6PrefixLength));
+  if (countsByIpv6Prefix(keys)) name.append("network", String(keys.ipv6PrefixLength));
   return name.toString();
 }
 
@@ -34,7 +34,7 @@ export function digestNameOf(keys: RateLimitKeys = {}): string {
  * Whether a limit counts IPv6 clients by their network. Our script then finds the network, because Envoy's own mask
  * would merge all IPv4 addresses that a proxy writes as `::ffff:192.0.2.1` into one client.
  */
-export const isByNetwork = ({ ipv6PrefixLength = 128 }: Pick<RateLimitKeys, "ipv6PrefixLength">): boolean =>
+export const countsByIpv6Prefix = ({ ipv6PrefixLength = 128 }: Pick<RateLimitKeys, "ipv6PrefixLength">): boolean =>
   ipv6PrefixLength < 128;
 
 export const keysProblem = ({ clientAddress, ipv6PrefixLength }: RateLimitKeys = {}) =>
@@ -50,18 +50,18 @@ export function identityTraits(digestNames: readonly string[]): FilterTraits {
 }
 
 /** A part of the key by which a limit counts: the client's address, a request header, or a digest with this name. */
-export type KeyPart = "address" | "other" | { readonly header: string } | { readonly digest: string };
+export type RateLimitKeyPart = "address" | "other" | { readonly header: string } | { readonly digest: string };
 
 /** The traits that say whether a limit counts by the client's address alone, and by which headers. */
-export function keyTraits(parts: readonly KeyPart[]): FilterTraits {
-  const all = parts.flatMap((part): readonly Exclude<KeyPart, { digest: string }>[] =>
+export function rateLimitKeyTraits(parts: readonly RateLimitKeyPart[]): FilterTraits {
+  const all = parts.flatMap((part): readonly Exclude<RateLimitKeyPart, { digest: string }>[] =>
     typeof part === "object" && "digest" in part
       ? [...new URLSearchParams(part.digest)].map(([kind, header]) =>
           kind === "header" ? { header } : kind === "network" ? "address" : "other",
         )
       : [part],
   );
-  const comparedHeaders = all.flatMap((part) => (typeof part === "object" ? normalName(part.header) : []));
+  const comparedHeaders = all.flatMap((part) => (typeof part === "object" ? canonicalHeaderName(part.header) : []));
   return {
     ...(all.length > 0 && all.every((part) => part === "address") && { isByAddress: true }),
     ...(comparedHeaders.length > 0 && { comparedHeaders }),
@@ -69,7 +69,7 @@ export function keyTraits(parts: readonly KeyPart[]): FilterTraits {
 }
 
 /** The part of a key that one of Envoy's actions adds. A constant adds none. */
-export function keyPartOf({ actionSpecifier: action }: RateLimit_Action): KeyPart | [] {
+export function keyPartOf({ actionSpecifier: action }: RateLimit_Action): RateLimitKeyPart | [] {
   if (action.case === "genericKey") return [];
   if (action.case === "requestHeaders") return { header: action.value.headerName };
   const { key, path = [] } = (action.case === "metadata" && action.value.metadataKey) || {};
@@ -78,9 +78,9 @@ export function keyPartOf({ actionSpecifier: action }: RateLimit_Action): KeyPar
 }
 
 /** The script that computes the digest with this name. It runs before the limit. */
-export function buildDigest(digestName: string): NamedFilter {
+export function buildKeyDigestScript(digestName: string): NamedFilter {
   const parts = new URLSearchParams(digestName);
-  const inToken = (claim: string) =>
+  const metadataPathsOfClaim = (claim: string) =>
     claimPaths(claim).map((path) => ["envoy.filters.http.jwt_authn", claimsKey, ...path]);
   return buildScript("limit_key", source, {
     namespace: digestNamespace,
@@ -88,7 +88,7 @@ export function buildDigest(digestName: string): NamedFilter {
     headers: parts.getAll("header").map((name) => (name === "host" ? ":authority" : name)),
     ...(parts.has("network") && { network: Number(parts.get("network")) }),
     metadata: [
-      ...(parts.has("claim") ? ["iss", ...parts.getAll("claim")] : []).map(inToken),
+      ...(parts.has("claim") ? ["iss", ...parts.getAll("claim")] : []).map(metadataPathsOfClaim),
       ...(parts.has("client") ? [[[apiKeyClient.namespace, apiKeyClient.key]]] : []),
     ],
   });
@@ -98,14 +98,14 @@ export function buildDigest(digestName: string): NamedFilter {
  * The entries of a rate limit descriptor for these keys, with their actions as JSON. The digest's entry has a default
  * value, or Envoy would not count a request without a digest.
  */
-export function keyEntries(keys: RateLimitKeys = {}) {
+export function descriptorEntriesFor(keys: RateLimitKeys = {}) {
   const name = digestNameOf(keys);
   const metadataKey = { key: digestNamespace, path: [{ key: name }] };
   const metadata = { descriptorKey: "key", metadataKey, defaultValue: "none" };
   const addressEntry: DescriptorEntry = { key: "remote_address", action: { remoteAddress: {} } };
   const digestEntry: DescriptorEntry = { key: metadata.descriptorKey, action: { metadata } };
   return [
-    ...(keys.clientAddress === true && !isByNetwork(keys) ? [addressEntry] : []),
+    ...(keys.clientAddress === true && !countsByIpv6Prefix(keys) ? [addressEntry] : []),
     ...(name === "" ? [] : [digestEntry]),
   ];
 }

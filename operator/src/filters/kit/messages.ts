@@ -10,13 +10,14 @@ import type { Init } from "../../core/proto/index.ts";
 
 export type Mutation = Init<typeof MutationSchema>;
 
-export const byRegex = (regex: string) => ({ matchPattern: { case: "safeRegex", value: { regex } } }) as const;
+export const regexStringMatcher = (regex: string) =>
+  ({ matchPattern: { case: "safeRegex", value: { regex } } }) as const;
 
-export const headerByRegex = (name: string, regex: string) =>
-  ({ name, headerMatchSpecifier: { case: "stringMatch", value: byRegex(regex) } }) as const;
+export const regexHeaderMatcher = (name: string, regex: string) =>
+  ({ name, headerMatchSpecifier: { case: "stringMatch", value: regexStringMatcher(regex) } }) as const;
 
-export const matchingText = (how: "exact" | "prefix", value: string) =>
-  ({ case: "stringMatch", value: { matchPattern: { case: how, value } } }) as const;
+export const stringMatchSpecifier = (matchType: "exact" | "prefix", value: string) =>
+  ({ case: "stringMatch", value: { matchPattern: { case: matchType, value } } }) as const;
 
 export const inlineSource = (value: string) => ({ specifier: { case: "inlineString", value } }) as const;
 

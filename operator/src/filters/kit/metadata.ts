@@ -8,7 +8,7 @@ import { memoize } from "../../core/lib/index.ts";
 import type { MetadataEntry } from "./filter.ts";
 import { claimsNamespace } from "./prepared.ts";
 
-export const formatEntry = ({ namespace, key }: MetadataEntry): string =>
+export const describeMetadataEntry = ({ namespace, key }: MetadataEntry): string =>
   namespace === undefined ? `filter state ${key}` : `metadata ${namespace}:${key}`;
 
 /** The namespace in which Envoy leaves what an authorization server has returned. */
@@ -19,10 +19,12 @@ export const authorizationNamespace = "envoy.filters.http.ext_authz";
  * nothing; claims, which are handled separately; and those in Gatewright's namespaces, which the filter's own scripts
  * write.
  */
-export const entriesReadIn = (config: object): readonly MetadataEntry[] =>
-  entriesIn(config).filter(({ namespace = "" }) => namespace !== claimsNamespace && !/^gatewright\b/.test(namespace));
+export const metadataReadByConfig = (config: object): readonly MetadataEntry[] =>
+  findMetadataReads(config).filter(
+    ({ namespace = "" }) => namespace !== claimsNamespace && !/^gatewright\b/.test(namespace),
+  );
 
-function entriesIn(message: unknown): readonly MetadataEntry[] {
+function findMetadataReads(message: unknown): readonly MetadataEntry[] {
   if (typeof message !== "object" || message === null || message instanceof Uint8Array) return [];
   if (isMessage(message, FilterStateMatcherSchema)) return [{ key: message.key }];
   if (isMessage(message, MetadataMatcherSchema) || isMessage(message, MetadataKeySchema))
@@ -32,11 +34,11 @@ function entriesIn(message: unknown): readonly MetadataEntry[] {
         key: String(message.path[0]?.segment.value ?? ""),
       },
     ];
-  return Object.entries(message).flatMap(([field, value]) => (field === "shadowRules" ? [] : entriesIn(value)));
+  return Object.entries(message).flatMap(([field, value]) => (field === "shadowRules" ? [] : findMetadataReads(value)));
 }
 
 /** The entries that the commands of a format string read. */
-export const entriesInFormat = (format: string): readonly MetadataEntry[] =>
+export const metadataReadByFormat = (format: string): readonly MetadataEntry[] =>
   [...format.matchAll(/%(DYNAMIC_METADATA|FILTER_STATE)\(([^:)]*):?([^:)]*)/g)].map(
     ([, command, first = "", key = ""]) => (command === "FILTER_STATE" ? { key: first } : { namespace: first, key }),
   );
@@ -44,8 +46,11 @@ export const entriesInFormat = (format: string): readonly MetadataEntry[] =>
 type MetadataPair = { readonly metadataNamespace: string; readonly key: string };
 
 /** Whether one of the `pairs` of a filter such as `header_to_metadata` is this entry. The default namespace is the filter's name. */
-export const hasEntry = (filter: string, pairs: readonly (MetadataPair | undefined)[], entry: MetadataEntry): boolean =>
-  pairs.some((pair) => pair?.key === entry.key && (pair.metadataNamespace || filter) === entry.namespace);
+export const includesMetadataEntry = (
+  filter: string,
+  pairs: readonly (MetadataPair | undefined)[],
+  entry: MetadataEntry,
+): boolean => pairs.some((pair) => pair?.key === entry.key && (pair.metadataNamespace || filter) === entry.namespace);
 
 /** Makes a `setsMetadata` for encoded configurations. */
 export function withDecodedConfig<Desc extends DescMessage>(

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { literalPrefix, parseRegex } from "../../core/lib/index.ts";
-import { ignoringParameters, keptSlashesPattern } from "./path-parameters.ts";
+import { keptSlashesPattern, patternIgnoringParameters } from "./path-parameters.ts";
 
 const segments = ["a", "A", "b", "a.c", "a;b", "b;.c", "a;;", ";a"];
 const longer = (paths: readonly string[]) => paths.flatMap((path) => segments.map((segment) => `${path}/${segment}`));
@@ -20,7 +20,7 @@ const patterns =
 describe("a pattern that ignores path parameters", () => {
   for (const pattern of patterns)
     it(`matches what a servlet container reads as ${pattern}`, () => {
-      const [original, converted] = [compile(pattern), compile(ignoringParameters(pattern))];
+      const [original, converted] = [compile(pattern), compile(patternIgnoringParameters(pattern))];
       assert.ok(paths.map(asServlet).some(original));
       for (const path of paths) {
         const expected = original(asServlet(path));
@@ -52,7 +52,7 @@ describe("a path with kept slashes", () => {
     String.raw`/a\.*`,
   ])
     it(`neither hides from ${pattern} nor passes for it`, () => {
-      const [original, converted] = [compile(pattern), compile(ignoringParameters(pattern))];
+      const [original, converted] = [compile(pattern), compile(patternIgnoringParameters(pattern))];
       const disguises = compile(keptSlashesPattern(pattern) ?? "none");
       for (const path of kept)
         if (original(decoded(path))) assert.ok(converted(path), path);

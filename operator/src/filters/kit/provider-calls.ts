@@ -5,19 +5,19 @@ import type { KeySource, RequestFilter } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 
 /** The name of the internal listener, and of the cluster that leads to it. Both are in the bootstrap. */
-export const providerCalls = "gatewright-providers";
+export const providerCallsListenerName = "gatewright-providers";
 
 /**
  * The name of a cluster that reaches `cluster` through the internal listener. In an Envoy of an earlier release, it
  * leads there directly.
  */
-export const viaProviderCalls = (cluster: string): string => `${providerCalls}|${cluster}`;
+export const providerCallClusterName = (cluster: string): string => `${providerCallsListenerName}|${cluster}`;
 
 /** The remote JWKS for an unknown key. The internal listener caches it, so the filter need not for long. */
-export const newKeysOf = ({ id, fallback }: KeySource): Init<typeof RemoteJwksSchema> => ({
+export const buildOnDemandRemoteJwks = ({ id, fallback }: KeySource): Init<typeof RemoteJwksSchema> => ({
   httpUri: {
     uri: `http://operator/keys/${id}${fallback ? `?${formatFallback(fallback)}` : ""}`,
-    httpUpstreamType: { case: "cluster", value: providerCalls },
+    httpUpstreamType: { case: "cluster", value: providerCallsListenerName },
     // This leaves time for two calls of 4 s each: to the operator, and to the provider.
     timeout: durationFromMs(9_000),
   },
@@ -33,5 +33,5 @@ function formatFallback({ cluster, url }: NonNullable<KeySource["fallback"]>): s
  * Whether the filter pauses a request to fetch new keys if its token has an unknown key. A filter that runs before
  * extensions of phase AUTHZ does not, because no filter may wait there.
  */
-export const asksForKeys = ({ keySources, isEarly }: RequestFilter): boolean =>
+export const refetchesJwks = ({ keySources, isEarly }: RequestFilter): boolean =>
   keySources !== undefined && isEarly !== true;

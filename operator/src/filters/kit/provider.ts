@@ -3,9 +3,9 @@ import type { JWTProvider } from "@gatewright/crd-types/config/v1";
 import { type Provider, tenantPlaceholder } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
 
-const sourceFields = ["keysURL", "backendRef", "caFrom", "refreshInterval", "maxKeyAge"] as const;
+const jwksFetchFields = ["keysURL", "backendRef", "caFrom", "refreshInterval", "maxKeyAge"] as const;
 
-export type ProviderRef = Pick<JWTProvider, "issuer" | (typeof sourceFields)[number]> & {
+export type ProviderRef = Pick<JWTProvider, "issuer" | (typeof jwksFetchFields)[number]> & {
   readonly name?: string;
   /** The filter needs the endpoints of the discovery document, even if it has a `keysURL`. */
   readonly needsEndpoints?: boolean;
@@ -15,14 +15,14 @@ export type ProviderRef = Pick<JWTProvider, "issuer" | (typeof sourceFields)[num
   readonly among?: number;
 };
 
-/** The first of `sourceFields`, which say how to fetch keys, that the reference sets. */
-export const fetchFieldOf = (ref: ProviderRef): string | undefined =>
-  sourceFields.find((field) => ref[field] !== undefined);
+/** The first of `jwksFetchFields`, which say how to fetch keys, that the reference sets. */
+export const firstJwksFetchField = (ref: ProviderRef): string | undefined =>
+  jwksFetchFields.find((field) => ref[field] !== undefined);
 
 export const usesDiscovery = ({ keysURL, needsEndpoints = false }: ProviderRef): boolean =>
   keysURL === undefined || needsEndpoints;
 
-export const keyTimesOf = ({ refreshInterval = "5m", maxKeyAge = "24h" }: ProviderRef) => ({
+export const jwksRefreshTimesOf = ({ refreshInterval = "5m", maxKeyAge = "24h" }: ProviderRef) => ({
   refreshMs: parseDurationMs(refreshInterval) ?? 0,
   maxAgeMs: parseDurationMs(maxKeyAge) ?? 0,
 });
@@ -40,7 +40,7 @@ export function providerProblem(ref: ProviderRef): { readonly field: string; rea
     return { field: "keysURL", message: "must be an http or https URL without credentials" };
   if (backendRef !== undefined && caFrom !== undefined)
     return { field: "caFrom", message: "cannot be combined with backendRef; give the Service a BackendTLSPolicy" };
-  const { refreshMs, maxAgeMs } = keyTimesOf(ref);
+  const { refreshMs, maxAgeMs } = jwksRefreshTimesOf(ref);
   if (refreshMs < 1_000) return { field: "refreshInterval", message: "must be at least 1s" };
   if (maxAgeMs > refreshMs) return undefined;
   return ref.maxKeyAge === undefined
@@ -59,7 +59,7 @@ function isFetchable(text: string): boolean {
  * a few kilobytes for each token in it. A provider with remote keys must have none: its cache would outlast the removal
  * of a key.
  */
-export const tokenCache = { jwtCacheSize: 512 };
+export const jwtCacheSettings = { jwtCacheSize: 512 };
 
 /** A public key that verifies no token. Nobody has its private key: `x` is the SHA-256 of "nobody". */
 const unusableKey = {

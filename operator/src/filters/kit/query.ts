@@ -7,20 +7,20 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
 import { type FilterReplay, splitPair, splitPath, unknownValue } from "../../core/replay/index.ts";
-import { formatFilterState } from "./filter-state.ts";
+import { buildSetFilterState } from "./filter-state.ts";
 import type { NamedFilter } from "./filter.ts";
 import type { PreparedFilter } from "./prepared.ts";
-import { buildScript, contextOf, luaFiles } from "./script.ts";
+import { buildScript, luaFiles, luaFilterContextOf } from "./script.ts";
 
 /**
  * The filter, with scripts that make its changes to the query and leave all other parameters as the client sent them.
  */
-export const preservingQuery = (
+export const wrapWithQueryScripts = (
   name: string,
   { typedConfig, hiddenParameters = [], queryMutations = [] }: PreparedFilter,
 ): readonly NamedFilter[] => [
-  ...removingParameters({ name, typedConfig }, hiddenParameters),
-  ...mutatingQuery(queryMutations),
+  ...wrapParameterRemoval({ name, typedConfig }, hiddenParameters),
+  ...buildQueryMutation(queryMutations),
 ];
 
 const stateKey = (index: number): string => `gatewright.query.${index}`;
@@ -29,17 +29,17 @@ const stateKey = (index: number): string => `gatewright.query.${index}`;
  * Wraps a filter that removes these query parameters. Envoy's removal garbles the other parameters. So if the filter
  * has changed the path, a script restores the original path and removes just these parameters.
  */
-function removingParameters(filter: NamedFilter, names: readonly string[]): readonly NamedFilter[] {
+function wrapParameterRemoval(filter: NamedFilter, names: readonly string[]): readonly NamedFilter[] {
   if (names.length === 0) return [filter];
   const edits = [...new Set(names)].map((name) => ({ name, removes: true }));
   return [
-    formatFilterState({ "gatewright.query.path": "%REQ(:path)%" }),
+    buildSetFilterState({ "gatewright.query.path": "%REQ(:path)%" }),
     filter,
     buildScript("query_credentials", credentialsSource, { edits }),
   ];
 }
 
-const actions: Readonly<Record<number, JsonObject>> = {
+const scriptEditsByAction: Readonly<Record<number, JsonObject>> = {
   [Action.APPEND_IF_EXISTS_OR_ADD]: { addsIfPresent: true, addsIfAbsent: true },
   [Action.ADD_IF_ABSENT]: { addsIfAbsent: true },
   [Action.OVERWRITE_IF_EXISTS_OR_ADD]: { removes: true, addsIfPresent: true, addsIfAbsent: true },
@@ -50,16 +50,16 @@ const actions: Readonly<Record<number, JsonObject>> = {
  * The filters that apply changes to the query. The values are format strings, so Envoy first evaluates them into filter
  * state, where the script reads them.
  */
-function mutatingQuery(mutations: readonly KeyValueMutation[]): readonly NamedFilter[] {
+function buildQueryMutation(mutations: readonly KeyValueMutation[]): readonly NamedFilter[] {
   if (mutations.length === 0) return [];
   const values = mutations.flatMap(({ append }, index) =>
     append
-      ? formatFilterState({ [stateKey(index)]: textOf(append.record?.value?.kind.value) }, { omitEmptyValues: true })
+      ? buildSetFilterState({ [stateKey(index)]: textOf(append.record?.value?.kind.value) }, { omitEmptyValues: true })
       : [],
   );
   const edits = mutations.map(({ append, remove }, index) =>
     append
-      ? { name: append.record?.key ?? "", state: stateKey(index), ...actions[append.action] }
+      ? { name: append.record?.key ?? "", state: stateKey(index), ...scriptEditsByAction[append.action] }
       : { name: remove, removes: true },
   );
   return [...values, buildScript("query_mutation", mutationSource, { edits })];
@@ -71,12 +71,12 @@ const mutationSource = luaFiles("kit/query.lua", "kit/query-mutation.lua");
 export const replayQueryMutation: FilterReplay = (config, request, isSecret) => {
   const { path, query: sent } = splitPath(request.path);
   let pairs = sent.slice(1).split("&").filter(Boolean);
-  for (const edit of listOf(contextOf(config)["edits"])) {
+  for (const edit of listOf(luaFilterContextOf(config)["edits"])) {
     const { name, state, removes, addsIfPresent, addsIfAbsent } = fieldsOf(edit);
-    const others = pairs.filter((pair) => decode(splitPair(pair)[0]) !== name);
-    const adds = others.length < pairs.length ? addsIfPresent : addsIfAbsent;
+    const otherPairs = pairs.filter((pair) => decode(splitPair(pair)[0]) !== name);
+    const adds = otherPairs.length < pairs.length ? addsIfPresent : addsIfAbsent;
     const value = isSecret ? unknownValue : (request.filterState.get(textOf(state)) ?? "");
-    if (removes) pairs = others;
+    if (removes) pairs = otherPairs;
     if (adds) pairs.push(`${encode(textOf(name))}=${value === unknownValue ? value : encode(value)}`);
   }
   const query = pairs.length === 0 ? "" : `?${pairs.join("&")}`;

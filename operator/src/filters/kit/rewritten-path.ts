@@ -5,20 +5,20 @@ import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filte
 import { packAny } from "../../core/proto/index.ts";
 import type { NamedFilter } from "./filter.ts";
 import { writeHeader } from "./messages.ts";
-import { mutatingRequest } from "./spellings.ts";
+import { buildRequestHeaderMutation } from "./spellings.ts";
 
 /** The namespace of the metadata with the new path, and the start of the names of the filters that compute it. */
 export const rewriteNamespace = "gatewright.rewrite";
 
 export type Substitution = { readonly pattern: string; readonly substitution: string };
 
-const header = "x-gatewright-path";
+const tempPathHeader = "x-gatewright-path";
 
 /** The filters that store the result of each substitution under its key. Envoy stores no path of 8 KiB or more. */
-export function storingRewrites(byKey: readonly (readonly [string, Substitution])[]): readonly NamedFilter[] {
-  const copy = writeHeader(header, "%PATH(NQ:PATH)%", Action.OVERWRITE_IF_EXISTS_OR_ADD);
+export function buildRewrittenPathFilters(byKey: readonly (readonly [string, Substitution])[]): readonly NamedFilter[] {
+  const copy = writeHeader(tempPathHeader, "%PATH(NQ:PATH)%", Action.OVERWRITE_IF_EXISTS_OR_ADD);
   const requestRules = byKey.map(([key, { pattern, substitution }], index) => ({
-    header,
+    header: tempPathHeader,
     onHeaderPresent: {
       metadataNamespace: rewriteNamespace,
       key,
@@ -27,7 +27,7 @@ export function storingRewrites(byKey: readonly (readonly [string, Substitution]
     remove: index === byKey.length - 1,
   }));
   return [
-    mutatingRequest([copy], `${rewriteNamespace}.old`),
+    buildRequestHeaderMutation([copy], `${rewriteNamespace}.old`),
     { name: `${rewriteNamespace}.new`, typedConfig: packAny(ConfigSchema, { requestRules }) },
   ];
 }

@@ -35,10 +35,10 @@ export function luaFiles(...files: readonly string[]): () => string {
 }
 
 /** The values that `buildScript` gave a script. */
-export const contextOf = (config: Any): JsonObject => unpack(LuaSchema, config).filterContext ?? {};
+export const luaFilterContextOf = (config: Any): JsonObject => unpack(LuaSchema, config).filterContext ?? {};
 
 /** A script's configuration with the context that a route gives it. */
-export function withContextOf(script: Any, perRoute: Any): Any {
+export function withPerRouteLuaContext(script: Any, perRoute: Any): Any {
   const { filterContext = {} } = unpack(LuaPerRouteSchema, perRoute);
   return packAny(LuaSchema, { ...unpack(LuaSchema, script), filterContext });
 }

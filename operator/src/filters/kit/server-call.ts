@@ -29,7 +29,7 @@ const maxTimeoutMs = 3_600_000;
 export const timeoutProblems = (timeoutMs: number): readonly FormProblem[] =>
   timeoutMs > 0 && timeoutMs <= maxTimeoutMs ? [] : [{ field: "timeout", message: "must be from 1ms to 1h" }];
 
-export function callProblems(call: CallSpec, ownVariables: readonly string[]): readonly FormProblem[] {
+export function serverCallProblems(call: CallSpec, ownVariables: readonly string[]): readonly FormProblem[] {
   const { path, timeoutMs } = serverCallOf(call);
   const variables = [...requestVariables, ...ownVariables];
   // Variables from the request are allowed only in the query. Otherwise a client could steer the call to a public page
@@ -40,13 +40,13 @@ export function callProblems(call: CallSpec, ownVariables: readonly string[]): r
     ...inPath.map((variable) => ({ field: "path", message: `${variable} is only supported in the query` })),
     ...timeoutProblems(timeoutMs),
     ...(call.setHeaders ?? []).flatMap(({ name, value }, index) => [
-      ...nameProblems(name, `setHeaders[${index}].name`),
+      ...headerNameProblems(name, `setHeaders[${index}].name`),
       ...templateProblems(value, `setHeaders[${index}].value`, variables),
     ]),
   ];
 }
 
-export const nameProblems = (name: string, field: string): readonly FormProblem[] =>
+export const headerNameProblems = (name: string, field: string): readonly FormProblem[] =>
   isFramingHeader(name.toLowerCase()) || /^(host$|expect$|x-envoy-)/i.test(name)
     ? [{ field, message: `the header ${name} cannot be set` }]
     : [];

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import { removeOtherSpellings } from "./spellings.ts";
+import { removeHeaderVariantsExcept } from "./spellings.ts";
 
-describe("removeOtherSpellings()", () => {
+describe("removeHeaderVariantsExcept()", () => {
   const separators = ["-", "_", "."];
   const all = separators.flatMap((first) => separators.map((second) => `x${first}my${second}user`));
 
   for (const spared of [[], ["X-My-User"], ["x_my.user", "x_my-user", "x-other"], all])
     it(`leaves exactly [${spared.join(", ")}]`, () => {
-      const patterns = removeOtherSpellings("x-my-user", spared).map(
+      const patterns = removeHeaderVariantsExcept("x-my-user", spared).map(
         ({ action }) => action.value.keyMatcher.matchPattern,
       );
       const isRemoved = (name: string) =>

@@ -39,7 +39,7 @@ export type FilterTraits = {
   readonly needs?: readonly OrderNeed[];
   /** The filter tells clients apart by address or country alone, so it can run before authentication. */
   readonly isByAddress?: true;
-  /** The request headers by whose values a guard decides or counts, each as `normalName` spells it. */
+  /** The request headers by whose values a guard decides or counts, each as `canonicalHeaderName` spells it. */
   readonly comparedHeaders?: readonly string[];
   /** The filter writes the metadata that its configuration names. */
   readonly writesMetadata?: true;
@@ -101,16 +101,18 @@ export const restrictsAccess = ({ isGuard, limitsBody }: FilterTraits): boolean 
   isGuard === true && limitsBody !== true;
 
 /** Whether the filter decides who gets through, and not only how often. */
-export const choosesClients = (traits: FilterTraits): boolean => restrictsAccess(traits) && traits.limit === undefined;
+export const decidesWhoMayPass = (traits: FilterTraits): boolean =>
+  restrictsAccess(traits) && traits.limit === undefined;
 
-export const needs = (traits: FilterTraits, need: OrderNeed): boolean => traits.needs?.includes(need) === true;
+export const hasOrderNeed = (traits: FilterTraits, need: OrderNeed): boolean => traits.needs?.includes(need) === true;
 
 /** Whether backends trust the headers that the filter sets. Other filters may not change these headers. */
-export const vouchesForHeaders = ({ authenticates, provides }: FilterTraits): boolean =>
+export const setsTrustedHeaders = ({ authenticates, provides }: FilterTraits): boolean =>
   (authenticates ?? provides) !== undefined;
 
 /** Whether the filter lets a request pass, or refuses it, by the claims of its token. */
-export const decidesByClaims = (traits: FilterTraits): boolean => traits.limit === undefined && needs(traits, "claims");
+export const decidesByClaims = (traits: FilterTraits): boolean =>
+  traits.limit === undefined && hasOrderNeed(traits, "claims");
 
 /** Whether the filter is a limit with a counter for each authenticated client. */
 export const countsByIdentity = (traits: FilterTraits): boolean =>
@@ -124,5 +126,5 @@ export const isRateLimit = (traits: FilterTraits): boolean =>
  * Whether the filter selects the route again based on what it has learned about a request. It cannot be attached to a
  * single backend: the request could go to another one, without passing that backend's filters.
  */
-export const needsOwnRoute = ({ reselectsRoute, changesMessages }: FilterTraits): boolean =>
+export const reroutesByRequestData = ({ reselectsRoute, changesMessages }: FilterTraits): boolean =>
   reselectsRoute === true && changesMessages !== true;

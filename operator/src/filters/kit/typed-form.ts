@@ -80,9 +80,10 @@ const pathStep = /^(?:\.?([A-Za-z@_]+)|\[(\d+|"(?:[^"\\]|\\.)*")\])/;
 
 /**
  * Maps a path in Envoy's configuration to the field that the user wrote. With the field `headerToMetadata` and the
- * places `{ "requestRules[]": "rules[]" }`, `typedConfig.requestRules[1].header` becomes `headerToMetadata.rules[1]`.
+ * `fieldMap` `{ "requestRules[]": "rules[]" }`, `typedConfig.requestRules[1].header` becomes
+ * `headerToMetadata.rules[1]`.
  */
-function authorsPath(
+function toUserFieldPath(
   path: string,
   field: string,
   fieldMap: Readonly<Record<string, string>> = {},
@@ -90,29 +91,29 @@ function authorsPath(
 ): string {
   const indices: string[] = [];
   let pattern = "";
-  let found = field;
+  let userPath = field;
   let rest = path.replace(/^typedConfig\.?/, "");
   for (let match = pathStep.exec(rest); match !== null; match = pathStep.exec(rest)) {
     const [text, name, index] = match;
-    if (index !== undefined) indices.push(index.startsWith('"') ? indexOf(index, names) : index);
+    if (index !== undefined) indices.push(index.startsWith('"') ? listIndexOfMapKey(index, names) : index);
     pattern += name === undefined ? "[]" : `${pattern === "" ? "" : "."}${name}`;
     const userField = fieldMap[pattern];
     if (userField !== undefined) {
       let next = 0;
-      found = `${field}.${userField.replaceAll("[]", () => `[${indices[next++] ?? ""}]`)}`;
+      userPath = `${field}.${userField.replaceAll("[]", () => `[${indices[next++] ?? ""}]`)}`;
     }
     rest = rest.slice(text.length);
   }
-  return found;
+  return userPath;
 }
 
-function indexOf(key: string, names: readonly string[] = []): string {
+function listIndexOfMapKey(key: string, names: readonly string[] = []): string {
   const name: unknown = JSON.parse(key);
   return String(names.findIndex((one) => one === name));
 }
 
 /** A typed form together with the values that one HTTPFilter sets in it. */
-export type StatedForm = {
+export type BoundTypedForm = {
   /** The field of the spec. */
   readonly field: string;
   /** The filter that it configures. */
@@ -129,7 +130,7 @@ export type StatedForm = {
 /** A `TypedForm` of any field. */
 export type AnyTypedForm = {
   readonly field: string;
-  readonly read: (filter: string, spec: HTTPFilterSpec) => StatedForm | undefined;
+  readonly read: (filter: string, spec: HTTPFilterSpec) => BoundTypedForm | undefined;
 };
 
 export const typedForm = <Field extends keyof HTTPFilterSpec, Config>({
@@ -154,6 +155,6 @@ export const typedForm = <Field extends keyof HTTPFilterSpec, Config>({
           servers: servers?.(spec) ?? [],
           consumes: consumes?.(spec),
           specOf: (values) => ({ filter, typedConfig: config(spec, values) }),
-          authorsPath: (path) => authorsPath(path, field, fieldMap, names?.(spec)),
+          authorsPath: (path) => toUserFieldPath(path, field, fieldMap, names?.(spec)),
         },
 });

@@ -7,32 +7,32 @@ import { protoRegistry, typeNameOf } from "../../core/proto/index.ts";
 
 type StructFields = { readonly [key: string]: unknown };
 
-const wrappers: readonly unknown[] = ["udpa.type.v1", "xds.type.v3"].map(
+const typedStructUrls: readonly unknown[] = ["udpa.type.v1", "xds.type.v3"].map(
   (api) => `type.googleapis.com/${api}.TypedStruct`,
 );
 
 export const isTypedStruct = (json: unknown): json is StructFields =>
-  isFields(json) && wrappers.includes(json["@type"]);
+  isFields(json) && typedStructUrls.includes(json["@type"]);
 
 /** The key under which a TypedStruct names its type. */
 export const typeKeyOf = (struct: StructFields): string =>
   "typeUrl" in struct && !("type_url" in struct) ? "typeUrl" : "type_url";
 
 /** The message in a TypedStruct, with its `@type`. Any other value stays as it is. */
-export function unwrapped<T>(json: T): T | StructFields {
+export function unwrapTypedStruct<T>(json: T): T | StructFields {
   if (!isTypedStruct(json)) return json;
   const { value } = json;
   return { ...(isFields(value) && value), "@type": json[typeKeyOf(json)] };
 }
 
 /** Whether these steps through a configuration lead to a field of bytes. The field itself need not be set. */
-export function leadsToBytes(config: unknown, steps: readonly (string | number)[]): boolean {
+export function isBytesFieldPath(config: unknown, steps: readonly (string | number)[]): boolean {
   let desc: DescMessage | undefined;
-  let [here, isBytes, isEntry] = [config, false, false];
+  let [current, isBytes, isEntry] = [config, false, false];
   for (const step of steps) {
-    const type = isFields(here) ? unwrapped(here)["@type"] : undefined;
+    const type = isFields(current) ? unwrapTypedStruct(current)["@type"] : undefined;
     if (typeof type === "string") desc = protoRegistry().getMessage(typeNameOf(type));
-    if (isEntry || isTypedStruct(here)) isEntry = false;
+    if (isEntry || isTypedStruct(current)) isEntry = false;
     else {
       const field = desc?.fields.find(({ name, jsonName }) => name === step || jsonName === step);
       if (field === undefined) return false;
@@ -41,7 +41,7 @@ export function leadsToBytes(config: unknown, steps: readonly (string | number)[
       // The next step is then an index or a key.
       isEntry = field.fieldKind === "list" || field.fieldKind === "map";
     }
-    here = typeof here === "object" && here !== null ? Reflect.get(here, step) : undefined;
+    current = typeof current === "object" && current !== null ? Reflect.get(current, step) : undefined;
   }
   return isBytes;
 }

@@ -2,8 +2,8 @@
 // own. These are its fixed token buckets: docs/adr/0019-limits-stand-in-the-route-table.md
 import { durationMs } from "@bufbuild/protobuf/wkt";
 import type { LocalRateLimit } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
-import type { LimitCounting } from "./counting.ts";
-import { endless } from "./form.ts";
+import type { LocalLimitParameters } from "./counting.ts";
+import { unlimitedTokenBucket } from "./form.ts";
 
 export const backstopBuckets = {
   /**
@@ -23,12 +23,13 @@ export const backstopBuckets = {
 };
 
 /** The seconds in which a limit's own bucket fills. */
-export const fillTimeOf = ({ burst, perSecond }: LimitCounting): number => Number((burst / perSecond).toPrecision(12));
+export const fillTimeOf = ({ burst, perSecond }: LocalLimitParameters): number =>
+  Number((burst / perSecond).toPrecision(12));
 
 /** The fill times of the buckets in which a backstop counts a limit: its own, or else the two next to it. */
-export function fillTimesNear(counting: LimitCounting): readonly number[] {
-  const [{ fillTimes }, own] = [backstopBuckets, fillTimeOf(counting)];
-  const near = [fillTimes.findLast((time) => time <= own), fillTimes.find((time) => time >= own)];
+export function nearestBackstopFillTimes(limitParameters: LocalLimitParameters): readonly number[] {
+  const [{ fillTimes }, limitFillTime] = [backstopBuckets, fillTimeOf(limitParameters)];
+  const near = [fillTimes.findLast((time) => time <= limitFillTime), fillTimes.find((time) => time >= limitFillTime)];
   return [...new Set(near)].filter((time) => time !== undefined);
 }
 
@@ -36,23 +37,31 @@ export function fillTimesNear(counting: LimitCounting): readonly number[] {
 const maxRoundedBurst = 100_000;
 
 /** What a backstop cannot reproduce of a limit, as a clause. Undefined if it can take the limit's place. */
-export function differenceFromBackstop(counting: LimitCounting | undefined): string | undefined {
-  if (counting === undefined || hasExtras(counting.config)) return "it is not a plain localRateLimit";
+export function backstopMismatchReason(limitParameters: LocalLimitParameters | undefined): string | undefined {
+  if (limitParameters === undefined || usesAdvancedFeatures(limitParameters.config))
+    return "it is not a plain localRateLimit";
   const { fillTimes, capacity } = backstopBuckets;
-  if (!fillTimes.includes(fillTimeOf(counting)))
+  if (!fillTimes.includes(fillTimeOf(limitParameters)))
     return "its fill time, burst ÷ requests × per, is not a common one such as 1s, 1m or 1h";
-  return counting.burst > maxRoundedBurst && capacity % counting.burst !== 0
+  return limitParameters.burst > maxRoundedBurst && capacity % limitParameters.burst !== 0
     ? `its burst is over ${maxRoundedBurst} and does not divide ${capacity}`
     : undefined;
 }
 
-/** Whether an opaque limit reports its tokens in headers, or counts in more than the bucket of `LimitCounting`. */
-function hasExtras({ enableXRatelimitHeaders, rateLimits, descriptors, tokenBucket }: LocalRateLimit): boolean {
+/**
+ * Whether an opaque limit reports its tokens in headers, or counts in more than the bucket of `LocalLimitParameters`.
+ */
+function usesAdvancedFeatures({
+  enableXRatelimitHeaders,
+  rateLimits,
+  descriptors,
+  tokenBucket,
+}: LocalRateLimit): boolean {
   const isEndless =
     tokenBucket?.fillInterval !== undefined &&
     durationMs(tokenBucket.fillInterval) <= 1000 &&
-    tokenBucket.maxTokens === endless.maxTokens &&
-    tokenBucket.tokensPerFill === endless.tokensPerFill;
+    tokenBucket.maxTokens === unlimitedTokenBucket.maxTokens &&
+    tokenBucket.tokensPerFill === unlimitedTokenBucket.tokensPerFill;
   return (
     Boolean(enableXRatelimitHeaders) ||
     rateLimits.some(({ xRatelimitOption, limit }) => Boolean(xRatelimitOption) || limit !== undefined) ||

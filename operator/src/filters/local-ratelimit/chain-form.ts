@@ -9,9 +9,9 @@ import type { RequestFilter } from "../../core/ir/index.ts";
 import { memoize } from "../../core/lib/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { backstopBuckets } from "./backstop-buckets.ts";
-import { digestOf, type LimitCounting } from "./counting.ts";
-import { anyClient, endless } from "./form.ts";
-import { countingIn } from "./index.ts";
+import { digestNameReadBy, type LocalLimitParameters } from "./counting.ts";
+import { nonExemptClientValue, unlimitedTokenBucket } from "./form.ts";
+import { localLimitParametersOf } from "./index.ts";
 
 type LimitDescriptors = Pick<Init<typeof LocalRateLimitSchema>, "rateLimits" | "descriptors">;
 
@@ -23,22 +23,23 @@ const prefixLengths = { least: 32, most: 80 };
  * mapped to IPv6 or behind NAT64. So their two networks have no limit, and each address in them has its own. Matching
  * address ranges would be simpler, but Envoy warns that its API for them is work in progress.
  */
-function byNetwork({
+function descriptorsByIpv6Prefix({
   rateLimits: [only, ...more],
   descriptors: [descriptor],
 }: LocalRateLimit): LimitDescriptors | undefined {
-  const [last, others] = [only?.actions.at(-1)?.actionSpecifier, only?.actions.slice(0, -1) ?? []];
-  const bits = Number(/^network=(\d+)$/.exec((last && digestOf(last)) ?? "")?.[1]);
-  const onlyExempt = others.every(
-    ({ actionSpecifier: each }) => each.case === "remoteAddressMatch" && each.value.descriptorValue === anyClient,
+  const [last, earlierActions] = [only?.actions.at(-1)?.actionSpecifier, only?.actions.slice(0, -1) ?? []];
+  const bits = Number(/^network=(\d+)$/.exec((last && digestNameReadBy(last)) ?? "")?.[1]);
+  const onlyExempt = earlierActions.every(
+    ({ actionSpecifier: each }) =>
+      each.case === "remoteAddressMatch" && each.value.descriptorValue === nonExemptClientValue,
   );
   const { tokenBucket, entries = [] } = descriptor ?? {};
   if (!(bits >= prefixLengths.least && bits <= prefixLengths.most && onlyExempt && tokenBucket) || more.length > 0)
     return undefined;
   const value = { v4PrefixMaskLen: 32, v6PrefixMaskLen: bits };
-  const actions = [...others, { actionSpecifier: { case: "maskedRemoteAddress", value } } as const];
+  const actions = [...earlierActions, { actionSpecifier: { case: "maskedRemoteAddress", value } } as const];
   const networkEntries = (network = "") => [
-    ...entries.slice(0, -1).map(({ key }) => ({ key, value: anyClient })),
+    ...entries.slice(0, -1).map(({ key }) => ({ key, value: nonExemptClientValue })),
     { key: "masked_remote_address", value: network },
   ];
   return {
@@ -46,25 +47,37 @@ function byNetwork({
     descriptors: [
       { entries: networkEntries(), tokenBucket },
       ...[`::/${bits}`, `64:ff9b::/${bits}`].flatMap((network) => [
-        { entries: networkEntries(network), tokenBucket: { ...endless, fillInterval: { seconds: 1n } } },
+        { entries: networkEntries(network), tokenBucket: { ...unlimitedTokenBucket, fillInterval: { seconds: 1n } } },
         { entries: [...networkEntries(network), { key: "remote_address" }], tokenBucket },
       ]),
     ],
   };
 }
 
-const formsOf = memoize(({ config, mode, keys }: LimitCounting): readonly Any[] => {
-  const needsScript = config.rateLimits.some(({ actions }) => actions.some((each) => digestOf(each.actionSpecifier)));
-  const ownKeys = needsScript ? byNetwork(config) : {};
-  if (ownKeys === undefined || mode !== "enforce" || config.enableXRatelimitHeaders) return [];
+const listenerConfigsOf = memoize(({ config, mode, keys }: LocalLimitParameters): readonly Any[] => {
+  const needsScript = config.rateLimits.some(({ actions }) =>
+    actions.some((each) => digestNameReadBy(each.actionSpecifier)),
+  );
+  const descriptorOverrides = needsScript ? descriptorsByIpv6Prefix(config) : {};
+  if (descriptorOverrides === undefined || mode !== "enforce" || config.enableXRatelimitHeaders) return [];
   const { $typeName: _, ...fields } = config;
-  // No backstop (a second counter that survives route edits) remembers the clients for it.
+  // A limit in the listener has no backstop (a second counter that survives route edits), so it must track at least as
+  // many clients as the backstop would.
   const maxDynamicDescriptors = Math.max(config.maxDynamicDescriptors ?? 0, backstopBuckets.perPool);
-  return [packAny(LocalRateLimitSchema, { ...fields, ...ownKeys, ...(keys !== "none" && { maxDynamicDescriptors }) })];
+  return [
+    packAny(LocalRateLimitSchema, {
+      ...fields,
+      ...descriptorOverrides,
+      ...(keys !== "none" && { maxDynamicDescriptors }),
+    }),
+  ];
 });
 
-/** Undefined unless the filter is an enforced limit that counts all requests together, or by their client's address. */
-export function inChainForm(filter: RequestFilter): Any | undefined {
-  const counting = countingIn(filter);
-  return counting && formsOf(counting)[0];
+/**
+ * Returns the limit's config for the listener's filter chain. Undefined unless the filter is an enforced limit that
+ * counts all requests together, or by their client's address.
+ */
+export function listenerLevelLimitConfig(filter: RequestFilter): Any | undefined {
+  const limitParameters = localLimitParametersOf(filter);
+  return limitParameters && listenerConfigsOf(limitParameters)[0];
 }

@@ -5,7 +5,7 @@ import {
   LocalRateLimitSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import { RateLimitSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { checkEach, descriptorChecks, type MessageCheck, ofRoutePatch, type ReportField } from "../kit/index.ts";
+import { checkEach, descriptorChecks, type MessageCheck, type ReportField, routePatchHint } from "../kit/index.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/local_rate_limit_filter */
 export const rateLimitChecks: readonly MessageCheck[] = [
@@ -19,16 +19,16 @@ export const rateLimitChecks: readonly MessageCheck[] = [
   ...descriptorChecks,
 ];
 
-const always = "{defaultValue: {numerator: 100}}";
+const hundredPercentExample = "{defaultValue: {numerator: 100}}";
 
 function checkRateLimit(config: LocalRateLimit, report: ReportField): void {
   const { tokenBucket, filterEnabled, descriptors, rateLimits } = config;
-  if (tokenBucket === undefined) report(["token_bucket"], `is missing${ofRoutePatch}`, "MissingField");
+  if (tokenBucket === undefined) report(["token_bucket"], `is missing${routePatchHint}`, "MissingField");
   else checkInterval(tokenBucket, ["token_bucket"], report);
   if (filterEnabled === undefined)
     report(
       ["filter_enabled"],
-      `is missing: no request would be counted; set it and filterEnforced to ${always}`,
+      `is missing: no request would be counted; set it and filterEnforced to ${hundredPercentExample}`,
       "MissingField",
     );
   const seen = new Set<string>();
@@ -40,7 +40,7 @@ function checkRateLimit(config: LocalRateLimit, report: ReportField): void {
     seen.add(entries);
   }
   if (descriptors.length > 0 && rateLimits.length === 0)
-    report(["descriptors"], `needs rateLimits, which define how requests are counted${ofRoutePatch}`, "MissingField");
+    report(["descriptors"], `needs rateLimits, which define how requests are counted${routePatchHint}`, "MissingField");
   if (config.localClusterRateLimit !== undefined)
     report(
       ["local_cluster_rate_limit"],

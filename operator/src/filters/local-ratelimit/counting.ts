@@ -9,9 +9,9 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import type { CidrRange } from "@gatewright/crd-types/proto/xds/core/v3/cidr_pb";
 import { digestNamespace, type NamedFilter } from "../kit/index.ts";
-import { anyClient, clientAddress, maxClients, statPrefix } from "./form.ts";
+import { clientAddressFormat, maxTrackedClients, nonExemptClientValue, statPrefix } from "./form.ts";
 
-export type LimitCounting = {
+export type LocalLimitParameters = {
   readonly config: LocalRateLimit;
   readonly mode: "enforce" | "audit";
   readonly burst: number;
@@ -29,17 +29,17 @@ export type LimitCounting = {
 };
 
 /** Defined for each `localRateLimit`, and for raw Envoy configs that a `localRateLimit` could express. */
-export function countingOf({ typedConfig }: NamedFilter): LimitCounting | undefined {
+export function parseLocalLimit({ typedConfig }: NamedFilter): LocalLimitParameters | undefined {
   const bytes = typedConfig?.value;
   if (bytes === undefined) return undefined;
-  if (!countings.has(bytes)) countings.set(bytes, readCounting(typedConfig));
-  return countings.get(bytes);
+  if (!parametersCache.has(bytes)) parametersCache.set(bytes, readLimitParameters(typedConfig));
+  return parametersCache.get(bytes);
 }
 
 /** All uses of a limit share its bytes, and each host asks several times. */
-const countings = new WeakMap<Uint8Array, LimitCounting | undefined>();
+const parametersCache = new WeakMap<Uint8Array, LocalLimitParameters | undefined>();
 
-function readCounting(typedConfig: NamedFilter["typedConfig"]): LimitCounting | undefined {
+function readLimitParameters(typedConfig: NamedFilter["typedConfig"]): LocalLimitParameters | undefined {
   const config = anyUnpack(create(AnySchema, typedConfig), LocalRateLimitSchema);
   const mode = config && modeOf(config);
   if (config === undefined || mode === undefined || config.localRateLimitPerDownstreamConnection) return undefined;
@@ -54,18 +54,19 @@ function readCounting(typedConfig: NamedFilter["typedConfig"]): LimitCounting | 
     keys: keys.some(({ isChosen }) => isChosen) ? "chosen" : keys.length > 0 ? "given" : "none",
     format: keys.map(({ format }) => format).join(" "),
     exempt: keys.flatMap(({ exempt = [] }) => exempt),
-    hasUsualTable: keys.length > 0 && config.statPrefix === statPrefix && config.maxDynamicDescriptors === maxClients,
+    hasUsualTable:
+      keys.length > 0 && config.statPrefix === statPrefix && config.maxDynamicDescriptors === maxTrackedClients,
   };
 }
 
-function modeOf(config: LocalRateLimit): LimitCounting["mode"] | undefined {
-  if (!isAlways(config.filterEnabled)) return undefined;
-  if (isAlways(config.filterEnforced)) return "enforce";
+function modeOf(config: LocalRateLimit): LocalLimitParameters["mode"] | undefined {
+  if (!isHundredPercent(config.filterEnabled)) return undefined;
+  if (isHundredPercent(config.filterEnforced)) return "enforce";
   const onlyCounts = !config.filterEnforced?.defaultValue?.numerator && !config.requestHeadersToAddWhenNotEnforced[0];
   return onlyCounts && config.statPrefix === statPrefix ? "audit" : undefined;
 }
 
-const isAlways = (share: RuntimeFractionalPercent | undefined): boolean =>
+const isHundredPercent = (share: RuntimeFractionalPercent | undefined): boolean =>
   share?.defaultValue !== undefined && share.defaultValue.numerator >= 100 ** (share.defaultValue.denominator + 1);
 
 type LimitKey = { name: string; format: string; isChosen?: boolean; exempt?: readonly CidrRange[] };
@@ -74,31 +75,32 @@ type LimitKey = { name: string; format: string; isChosen?: boolean; exempt?: rea
  * The keys by which a limit counts. Undefined unless every combination of their values gets the same kind of bucket.
  */
 function limitKeysOf({
-  descriptors: [descriptor, ...more],
+  descriptors: [descriptor, ...otherDescriptors],
   rateLimits,
 }: LocalRateLimit): readonly LimitKey[] | undefined {
   if (descriptor === undefined) return [];
-  if (more.length > 0 || descriptor.shadowMode || rateLimits.length > 1 || rateLimits[0]?.hitsAddend) return undefined;
+  if (otherDescriptors.length > 0 || descriptor.shadowMode || rateLimits.length > 1 || rateLimits[0]?.hitsAddend)
+    return undefined;
   const keys = rateLimits.flatMap(({ actions }) => actions.map(limitKeyOf));
   const isMatch = descriptor.entries.every(({ key, value }, index) => key === keys[index]?.name && value === "");
   return isMatch && keys.length === descriptor.entries.length ? keys.flatMap((key) => key ?? []) : undefined;
 }
 
 function limitKeyOf({ actionSpecifier: action }: RateLimit_Action): LimitKey | undefined {
-  if (action.case === "remoteAddress") return { name: "remote_address", format: clientAddress };
+  if (action.case === "remoteAddress") return { name: "remote_address", format: clientAddressFormat };
   if (action.case === "remoteAddressMatch") {
     const { descriptorKey: name, descriptorValue: format, addressMatcher: matcher } = action.value;
-    const isKnown = format === clientAddress || format === anyClient;
+    const isKnown = format === clientAddressFormat || format === nonExemptClientValue;
     return isKnown && matcher?.invertMatch ? { name, format, exempt: matcher.ranges } : undefined;
   }
-  const digest = digestOf(action);
+  const digest = digestNameReadBy(action);
   if (action.case !== "metadata" || digest === undefined || /[():]/.test(digest)) return undefined;
   const format = `%DYNAMIC_METADATA(${digestNamespace}:${digest})%`;
   return { name: action.value.descriptorKey, format, isChosen: new URLSearchParams(digest).has("header") };
 }
 
 /** The name of the digest that the action reads. */
-export function digestOf(action: RateLimit_Action["actionSpecifier"]): string | undefined {
+export function digestNameReadBy(action: RateLimit_Action["actionSpecifier"]): string | undefined {
   const { key, path = [] } = (action.case === "metadata" && action.value.metadataKey) || {};
   return key === digestNamespace && path[0] ? String(path[0].segment.value) : undefined;
 }

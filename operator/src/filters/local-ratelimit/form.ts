@@ -3,10 +3,17 @@ import type { PerClientLimit } from "@gatewright/crd-types/config/v1";
 import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
 import { parseRanges, withMappedRanges } from "../../core/ir/index.ts";
 import { parseDurationMs } from "../../core/lib/index.ts";
-import { cidrOf, isByNetwork, ipv6Warnings, keyEntries, keysProblem, type TypedForm } from "../kit/index.ts";
+import {
+  cidrOf,
+  countsByIpv6Prefix,
+  descriptorEntriesFor,
+  ipv6Warnings,
+  keysProblem,
+  type TypedForm,
+} from "../kit/index.ts";
 
 export const statPrefix = "http_filter";
-export const clientAddress = "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%";
+export const clientAddressFormat = "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%";
 
 const allRequests = { defaultValue: { numerator: 100 } };
 const noRequests = { defaultValue: {} };
@@ -29,11 +36,11 @@ export const form: TypedForm<"localRateLimit"> = {
     // An invalid duration becomes 0, which validation rejects.
     const fillInterval = `${(parseDurationMs(per) ?? 0) / 1000}s`;
     const tokenBucket = { maxTokens: burst, tokensPerFill: requests, fillInterval };
-    const entries = perClient === undefined ? keyEntries(keys) : clientEntries(perClient);
+    const entries = perClient === undefined ? descriptorEntriesFor(keys) : clientEntries(perClient);
     return {
       "@type": "type.googleapis.com/envoy.extensions.filters.http.local_ratelimit.v3.LocalRateLimit",
       statPrefix,
-      ...(entries.length === 0 ? { tokenBucket } : bucketsOfClients(tokenBucket, entries)),
+      ...(entries.length === 0 ? { tokenBucket } : perClientBucketConfig(tokenBucket, entries)),
       ...(status !== undefined && { status: { code: status } }),
       filterEnabled: allRequests,
       filterEnforced: mode === "ENFORCE" ? allRequests : noRequests,
@@ -53,20 +60,20 @@ export const form: TypedForm<"localRateLimit"> = {
 };
 
 /** How many clients a limit keeps a bucket for. Beyond that, Envoy evicts the least recently seen. */
-export const maxClients = 10_000;
+export const maxTrackedClients = 10_000;
 
 /** A bucket that never runs out, for exempt clients. They match no descriptor, and so use the default bucket. */
-export const endless = { maxTokens: 4_294_967_295, tokensPerFill: 4_294_967_295, fillInterval: "1s" };
+export const unlimitedTokenBucket = { maxTokens: 4_294_967_295, tokensPerFill: 4_294_967_295, fillInterval: "1s" };
 
 type ClientEntry = { readonly key: string; readonly action: object };
 
 /** The constant value of a descriptor entry whose only job is to exclude the exempt clients. */
-export const anyClient = "any";
+export const nonExemptClientValue = "any";
 
 function clientEntries({ exempt = [], ...prefix }: PerClientLimit): readonly ClientEntry[] {
-  if (!isByNetwork(prefix)) return [addressEntry(exempt, clientAddress)];
-  const ofNetwork = keyEntries({ clientAddress: true, ...prefix });
-  return exempt.length === 0 ? ofNetwork : [addressEntry(exempt, anyClient), ...ofNetwork];
+  if (!countsByIpv6Prefix(prefix)) return [addressEntry(exempt, clientAddressFormat)];
+  const ofNetwork = descriptorEntriesFor({ clientAddress: true, ...prefix });
+  return exempt.length === 0 ? ofNetwork : [addressEntry(exempt, nonExemptClientValue), ...ofNetwork];
 }
 
 function addressEntry(exempt: readonly string[], descriptorValue: string): ClientEntry {
@@ -80,12 +87,12 @@ function addressEntry(exempt: readonly string[], descriptorValue: string): Clien
   return { key, action: ranges.length === 0 ? { remoteAddress: {} } : { remoteAddressMatch } };
 }
 
-function bucketsOfClients(tokenBucket: object, entries: readonly ClientEntry[]): object {
+function perClientBucketConfig(tokenBucket: object, entries: readonly ClientEntry[]): object {
   return {
-    tokenBucket: endless,
+    tokenBucket: unlimitedTokenBucket,
     alwaysConsumeDefaultTokenBucket: false,
     rateLimits: [{ actions: entries.map(({ action }) => action) }],
     descriptors: [{ entries: entries.map(({ key }) => ({ key })), tokenBucket }],
-    maxDynamicDescriptors: maxClients,
+    maxDynamicDescriptors: maxTrackedClients,
   };
 }

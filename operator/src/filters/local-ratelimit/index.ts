@@ -9,30 +9,32 @@ import {
   LocalRateLimitSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import type { ExtensionConfig, RequestFilter } from "../../core/ir/index.ts";
-import { mayRespond, unpack } from "../../core/replay/index.ts";
+import { possibleResponseEffect, unpack } from "../../core/replay/index.ts";
 import { memoize } from "../../core/lib/index.ts";
 import {
-  buildDigest,
+  buildKeyDigestScript,
   envoyFilter,
   type FilterTraits,
   identityTraits,
   isFilterOf,
   keyPartOf,
-  keyTraits,
   mergeLimitHeaders,
+  rateLimitKeyTraits,
 } from "../kit/index.ts";
 import { rateLimitChecks } from "./checks.ts";
-import { countingOf, digestOf, type LimitCounting } from "./counting.ts";
+import { digestNameReadBy, type LocalLimitParameters, parseLocalLimit } from "./counting.ts";
 import { form } from "./form.ts";
 
-export { backstopBuckets, differenceFromBackstop, fillTimeOf, fillTimesNear } from "./backstop-buckets.ts";
-export { countingOf, type LimitCounting } from "./counting.ts";
+export { backstopBuckets, backstopMismatchReason, fillTimeOf, nearestBackstopFillTimes } from "./backstop-buckets.ts";
+export { type LocalLimitParameters, parseLocalLimit } from "./counting.ts";
 
 const traits = { keepsPath: true, limit: "local", isGuard: true } as const;
 
 /** The names of the digests by which a limit counts. */
-const digestsOf = ({ rateLimits }: LocalRateLimit): readonly string[] =>
-  rateLimits.flatMap(({ actions }) => actions).flatMap(({ actionSpecifier }) => digestOf(actionSpecifier) ?? []);
+const digestNamesOf = ({ rateLimits }: LocalRateLimit): readonly string[] =>
+  rateLimits
+    .flatMap(({ actions }) => actions)
+    .flatMap(({ actionSpecifier }) => digestNameReadBy(actionSpecifier) ?? []);
 
 const traitsFor = memoize((typedConfig: ExtensionConfig): FilterTraits => {
   const config = anyUnpack(create(AnySchema, typedConfig), LocalRateLimitSchema);
@@ -41,14 +43,14 @@ const traitsFor = memoize((typedConfig: ExtensionConfig): FilterTraits => {
   return {
     ...traits,
     ...(config.requestHeadersToAddWhenNotEnforced.length === 0 && { keepsHeaders: true }),
-    ...identityTraits(digestsOf(config)),
-    ...keyTraits(parts),
+    ...identityTraits(digestNamesOf(config)),
+    ...rateLimitKeyTraits(parts),
   };
 });
 
-const helpersOf = (config: LocalRateLimit) => [
+const buildHelperFilters = (config: LocalRateLimit) => [
   ...(config.enableXRatelimitHeaders === XRateLimitHeadersRFCVersion.OFF ? [] : [mergeLimitHeaders()]),
-  ...digestsOf(config).map(buildDigest),
+  ...digestNamesOf(config).map(buildKeyDigestScript),
 ];
 
 export const localRatelimit = envoyFilter({
@@ -60,40 +62,43 @@ export const localRatelimit = envoyFilter({
   traits,
   traitsFor,
   rateOf: (typedConfig) => {
-    const counting = countingOf({ name: "", typedConfig });
-    if (counting?.mode !== "enforce" || counting.exempt.length > 0) return undefined;
-    return { perSecond: counting.perSecond, burst: counting.burst, keys: counting.format };
+    const limitParameters = parseLocalLimit({ name: "", typedConfig });
+    if (limitParameters?.mode !== "enforce" || limitParameters.exempt.length > 0) return undefined;
+    return { perSecond: limitParameters.perSecond, burst: limitParameters.burst, keys: limitParameters.format };
   },
   perRoute: LocalRateLimitSchema,
-  prepare: (config) => (helpersOf(config).length > 0 ? { before: helpersOf(config) } : {}),
+  prepare: (config) => (buildHelperFilters(config).length > 0 ? { before: buildHelperFilters(config) } : {}),
   checks: rateLimitChecks,
   form,
-  replay: (config) => mayRespond(unpack(LocalRateLimitSchema, config).status?.code ?? 429, "the limit is reached"),
+  replay: (config) =>
+    possibleResponseEffect(unpack(LocalRateLimitSchema, config).status?.code ?? 429, "the limit is reached"),
 });
 
 /** How the filter counts, if it is a local limit that has a backstop. */
-export const countingIn = (filter: RequestFilter): LimitCounting | undefined =>
-  isFilterOf(localRatelimit, filter) ? countingOf({ name: "", typedConfig: filter.config }) : undefined;
+export const localLimitParametersOf = (filter: RequestFilter): LocalLimitParameters | undefined =>
+  isFilterOf(localRatelimit, filter) ? parseLocalLimit({ name: "", typedConfig: filter.config }) : undefined;
 
 /**
  * How many clients the filter remembers, if it is a local limit. Envoy has a table for each descriptor in which an
  * entry has no value. `rawClients` are those among them whose key is a part of the request, of any length.
  */
-export const clientsIn = (filter: RequestFilter): { readonly clients: number; readonly rawClients: number } =>
-  isFilterOf(localRatelimit, filter) ? clientsOf(filter.config) : { clients: 0, rawClients: 0 };
+export const trackedClientCountsOf = (
+  filter: RequestFilter,
+): { readonly clients: number; readonly rawClients: number } =>
+  isFilterOf(localRatelimit, filter) ? countTrackedClients(filter.config) : { clients: 0, rawClients: 0 };
 
-const clientsOf = memoize((typedConfig: ExtensionConfig) => {
+const countTrackedClients = memoize((typedConfig: ExtensionConfig) => {
   const config = anyUnpack(create(AnySchema, typedConfig), LocalRateLimitSchema);
   // 20 is Envoy's default.
   const { descriptors = [], rateLimits = [], maxDynamicDescriptors = 20 } = config ?? {};
-  const rawKeys = new Set(rateLimits.flatMap(({ actions }) => actions).flatMap(rawKeyOf));
+  const rawKeys = new Set(rateLimits.flatMap(({ actions }) => actions).flatMap(unboundedDescriptorKeyOf));
   const tables = descriptors.map(({ entries }) => entries.filter(({ value }) => value === "")).filter(([key]) => key);
   const raw = tables.filter((entries) => entries.some(({ key }) => rawKeys.has(key)));
   return { clients: tables.length * maxDynamicDescriptors, rawClients: raw.length * maxDynamicDescriptors };
 });
 
 /** The key of the action's entry, if a client can make its value as long as a request's headers. */
-function rawKeyOf({ actionSpecifier: action }: RateLimit_Action): string | [] {
+function unboundedDescriptorKeyOf({ actionSpecifier: action }: RateLimit_Action): string | [] {
   if (action.case === "requestHeaders" || action.case === "queryParameters") return action.value.descriptorKey;
   if (action.case === "extension") return action.value.name;
   if (action.value === undefined || !("descriptorValue" in action.value)) return [];
@@ -113,5 +118,5 @@ export function isRefilledByEdits(filter: RequestFilter): boolean {
   if (!isFilterOf(localRatelimit, filter)) return false;
   const config = anyUnpack(create(AnySchema, filter.config), LocalRateLimitSchema);
   // An edit does not refill a limit per connection: its bucket lasts as long as the connection.
-  return config?.localRateLimitPerDownstreamConnection === false && !countingIn(filter);
+  return config?.localRateLimitPerDownstreamConnection === false && !localLimitParametersOf(filter);
 }

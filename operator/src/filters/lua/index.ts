@@ -4,14 +4,19 @@
 // Lua limit neither size nor depth.
 import type { LuaScript } from "@gatewright/crd-types/config/v1";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
-import { configSizeProblem, configText, type OwnLimits, scriptNameOf } from "../../core/ir/index.ts";
+import {
+  canonicalConfigJson,
+  configSizeProblem,
+  type ScriptLimitOverrides,
+  scriptNameOf,
+} from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { bufferSizeProblem, bytesOfSize, type FilterDefinition, fixedHeadersOf, typedForm } from "../kit/index.ts";
-import { type ClassLimits, limitsOfNamespace, scriptLimitsIn } from "./limits.ts";
-import { sandboxed } from "./sandbox.ts";
-import { fixedHeaderWarnings, parseScript, scriptWarnings } from "./script.ts";
+import { bufferSizeProblem, bytesOfSize, type FilterDefinition, protectedHeadersOf, typedForm } from "../kit/index.ts";
+import { type ClassScriptLimits, limitsOfNamespace, scriptLimitsIn } from "./limits.ts";
+import { buildSandboxedLuaConfig } from "./sandbox.ts";
+import { parseScript, protectedHeaderWarnings, scriptWarnings } from "./script.ts";
 
-export type LimitedScript = LuaScript & OwnLimits;
+export type LimitedScript = LuaScript & ScriptLimitOverrides;
 
 const field = "inlineCode";
 
@@ -28,7 +33,7 @@ const traits = {
 /**
  * Runs a user's Lua script, under the same restrictions as an external processor.
  */
-export const lua: FilterDefinition<LimitedScript, ClassLimits | undefined> = {
+export const lua: FilterDefinition<LimitedScript, ClassScriptLimits | undefined> = {
   name: "lua",
   refusals: /^lua_response$/,
   traits,
@@ -49,7 +54,7 @@ export const lua: FilterDefinition<LimitedScript, ClassLimits | undefined> = {
       const script = parseScript(spec.inlineCode);
       const use = { clusters: serverNamesOf(spec), isGuard: true, refs: "spec.lua.backendRefs" };
       if (script.kind === "invalid") return [];
-      const headerWarnings = fixedHeaderWarnings(script.nodes, fixedHeadersOf({}, spec.allowPathChange));
+      const headerWarnings = protectedHeaderWarnings(script.nodes, protectedHeadersOf({}, spec.allowPathChange));
       return [
         ...scriptWarnings(script.nodes, use).map((message) => ({ field, message })),
         ...headerWarnings.map((message) => ({ field, message, rule: "fixed-header" as const })),
@@ -69,13 +74,13 @@ export const lua: FilterDefinition<LimitedScript, ClassLimits | undefined> = {
   build: (filter) => {
     const { config, origin, servers = [] } = filter;
     const names = serverNamesOf(config);
-    const script = sandboxed(config.inlineCode, {
+    const script = buildSandboxedLuaConfig(config.inlineCode, {
       name: origin ? scriptNameOf(origin) : "",
       clusters: Object.fromEntries(servers.map(({ cluster }, index) => [names[index] ?? "", cluster])),
       closesAt: "error",
       own: config,
-      parameters: config.filterContext && configText(config.filterContext),
-      fixedHeaders: fixedHeadersOf(filter, config.allowPathChange),
+      parameters: config.filterContext && canonicalConfigJson(config.filterContext),
+      fixedHeaders: protectedHeadersOf(filter, config.allowPathChange),
     });
     const typedConfig = packAny(LuaSchema, { ...script, clearRouteCache: false });
     return { filters: [{ name: "envoy.filters.http.lua", typedConfig }] };

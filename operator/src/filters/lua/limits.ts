@@ -1,12 +1,14 @@
 // Reads the instruction and memory limits for users' Lua scripts from the MeshConfig of a GatewayClass.
 import { hash } from "node:crypto";
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
-import { defaultScriptLimits, type OwnLimits, type ScriptLimits } from "../../core/ir/index.ts";
+import { defaultScriptLimits, type ScriptLimitOverrides, type ScriptLimits } from "../../core/ir/index.ts";
 import { bytesOfSize, type FilterClassSettings } from "../kit/index.ts";
 
-export type ClassLimits = ScriptLimits & { readonly exemptNamespaces?: readonly string[] };
+export type ClassScriptLimits = ScriptLimits & { readonly exemptNamespaces?: readonly string[] };
 
-export function scriptLimitsIn({ trafficExtensions }: MeshConfigSpec): FilterClassSettings<ClassLimits | undefined> {
+export function scriptLimitsIn({
+  trafficExtensions,
+}: MeshConfigSpec): FilterClassSettings<ClassScriptLimits | undefined> {
   const configured = trafficExtensions?.luaLimits;
   if (configured === undefined) return { settings: undefined, problems: [] };
   const { instructions = defaultScriptLimits.instructions, memory = defaultScriptLimits.memoryBytes } = configured;
@@ -21,7 +23,7 @@ export function scriptLimitsIn({ trafficExtensions }: MeshConfigSpec): FilterCla
   };
 }
 
-export function limitsOfNamespace(classLimits: ClassLimits | undefined, namespace: string): OwnLimits {
+export function limitsOfNamespace(classLimits: ClassScriptLimits | undefined, namespace: string): ScriptLimitOverrides {
   if (classLimits === undefined) return {};
   const { exemptNamespaces = [], ...limits } = classLimits;
   return exemptNamespaces.includes("*") || exemptNamespaces.includes(namespace) ? { isExempt: true } : { limits };

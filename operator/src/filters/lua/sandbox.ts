@@ -4,24 +4,24 @@ import {
   defaultScriptLimits,
   luaModules,
   luaOsFunctions,
-  type OwnLimits,
   plainLuaGlobals,
   reservedStatePrefixes,
-  type ScriptClosure,
+  type ScriptFailClosedMode,
+  type ScriptLimitOverrides,
   type ScriptLimits,
 } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
-import { type FixedHeaders, luaFiles } from "../kit/index.ts";
+import { luaFiles, type ProtectedHeaders } from "../kit/index.ts";
 import { scriptVersionOf } from "./limits.ts";
 
-const each = (names: readonly string[]): string => `("${names.join(" ")}"):gmatch("%S+")`;
+const luaIteratorOver = (names: readonly string[]): string => `("${names.join(" ")}"):gmatch("%S+")`;
 
 /** Lua that gives a script globals of its own, which lead to no file, process or native code. */
-const globals = `
+const restrictedGlobalsLua = `
 local env, modules = {os = {}}, {}
-for key in ${each(plainLuaGlobals)} do env[key] = _G[key] end
-for key in ${each(luaOsFunctions)} do env.os[key] = os[key] end
-for key in ${each(luaModules.filter((name) => name !== "json"))} do modules[key] = env[key] or require(key) end
+for key in ${luaIteratorOver(plainLuaGlobals)} do env[key] = _G[key] end
+for key in ${luaIteratorOver(luaOsFunctions)} do env.os[key] = os[key] end
+for key in ${luaIteratorOver(luaModules.filter((name) => name !== "json"))} do modules[key] = env[key] or require(key) end
 env._G = env
 function env.getmetatable(value)
   if type(value) == "table" then return getmetatable(value) end
@@ -44,7 +44,7 @@ local forgetNumbers
  *
  * An error at load time always starts with the script's name, by which we find the object that Envoy has NACKed.
  */
-const sandbox = `
+const sandboxLua = `
 local function calling(method)
   return method and function(handle, server, ...)
     if not clusters[server] then error("cluster " .. tostring(server) .. " is not in backendRefs", 2) end
@@ -104,7 +104,7 @@ local function loadScript()
 end
 `;
 
-const plainHooks = "envoy_on_request, envoy_on_response = loadScript()";
+const failOpenHooksLua = "envoy_on_request, envoy_on_response = loadScript()";
 
 /**
  * Lua that makes a script fail closed: at a limit, and if `closesAtError`, at any error. Envoy itself lets a request
@@ -113,7 +113,7 @@ const plainHooks = "envoy_on_request, envoy_on_response = loadScript()";
  * `envoy_on_request` remains in effect in a worker where the script fails to load; Envoy notices such a failure only in
  * its main thread.
  */
-const failClosedHooks = `
+const failClosedHooksLua = `
 local own, running = setmetatable({}, {__mode = "k"}), coroutine.running
 for _, key in ipairs({"create", "wrap"}) do
   local start = coroutine[key]
@@ -158,7 +158,7 @@ end or nil
  * Lua that keeps a script from moving the request to another route, and from changing what guards have seen. It tells a
  * request's headers from a response's by the presence of `:method`.
  */
-const keepingRoute = `
+const routeProtectionLua = `
 local function checkHeader(headers, key)
   if is_fixed(key, fixed, prefixes) and headers:get(":method") then error("header " .. key .. " cannot be changed", 3) end
 end
@@ -170,15 +170,15 @@ end
 `;
 
 const [jsonLibrary, jsonNumbers] = [luaFiles("lua/json.lua"), luaFiles("lua/json-numbers.lua")];
-const isFixed = luaFiles("kit/is-fixed.lua");
-const limiting = luaFiles("lua/limits.lua", "lua/patterns.lua");
+const isProtectedHeaderLua = luaFiles("kit/is-fixed.lua");
+const limitEnforcementLua = luaFiles("lua/limits.lua", "lua/patterns.lua");
 
-const limitedTo = (limits: ScriptLimits, source: string) => `
+const buildLimitsLua = (limits: ScriptLimits, source: string) => `
 local maxInstructions, maxBytes = ${limits.instructions}, ${limits.memoryBytes}
 local version = ${scriptVersionOf(source, limits)}
-${limiting()}`;
+${limitEnforcementLua()}`;
 
-const unlimited = `
+const noLimitsLua = `
 local function limited(body, handle) body(handle) end
 local function meter() end`;
 
@@ -187,7 +187,7 @@ local function meter() end`;
  * limits. It also preserves long numbers. Neither can be done in the library's file: the bootstrap includes that file,
  * and changing it would replace every Envoy.
  */
-const json = () => `do
+const buildJsonLibraryLua = () => `do
 local concat, gsub, match = table.concat, string.gsub, string.match
 ${`${jsonLibrary().replace(/end\n$/, "")}${jsonNumbers()}end\n`
   .replaceAll(/(\w+):(find|gsub|match)\(/g, "$2($1, ")
@@ -200,10 +200,10 @@ type SandboxOptions = {
   /** The clusters that the script may call, by the name that it uses for each. */
   readonly clusters: Readonly<Record<string, string>>;
   /** Undefined if the request continues whenever the script fails. */
-  readonly closesAt: ScriptClosure | undefined;
+  readonly closesAt: ScriptFailClosedMode | undefined;
   /** The headers that the script cannot change. Set if the request must keep its route. */
-  readonly fixedHeaders?: FixedHeaders;
-  readonly own: OwnLimits;
+  readonly fixedHeaders?: ProtectedHeaders;
+  readonly own: ScriptLimitOverrides;
   /**
    * What the script gets from `handle:filterContext()`, as JSON. It is not part of the text, so a change keeps the
    * globals.
@@ -211,31 +211,31 @@ type SandboxOptions = {
   readonly parameters?: string | undefined;
 };
 
-export function sandboxed(source: string, options: SandboxOptions) {
-  const { name, clusters, closesAt, fixedHeaders: fixed, own, parameters } = options;
+export function buildSandboxedLuaConfig(source: string, options: SandboxOptions) {
+  const { name, clusters, closesAt, fixedHeaders: protectedHeaders, own: limitOverrides, parameters } = options;
   const script = [
-    `local name = ${quote(name)}`,
-    `local clusters = ${tableOf(Object.entries(clusters))}`,
-    `local source = ${quote(source)}`,
-    globals,
+    `local name = ${toLuaString(name)}`,
+    `local clusters = ${toLuaTable(Object.entries(clusters))}`,
+    `local source = ${toLuaString(source)}`,
+    restrictedGlobalsLua,
     // These two capture the functions of `string` before the limits replace them.
-    ...(source.includes("json") ? [json()] : []),
-    ...(fixed ? [isFixed()] : []),
-    own.isExempt ? unlimited : limitedTo(own.limits ?? defaultScriptLimits, source),
-    sandbox,
-    ...(fixed
+    ...(source.includes("json") ? [buildJsonLibraryLua()] : []),
+    ...(protectedHeaders ? [isProtectedHeaderLua()] : []),
+    limitOverrides.isExempt ? noLimitsLua : buildLimitsLua(limitOverrides.limits ?? defaultScriptLimits, source),
+    sandboxLua,
+    ...(protectedHeaders
       ? [
-          `local fixed = ${tableOf(fixed.names.map((header) => [header, ""]))}`,
-          `local prefixes = {${fixed.prefixes.map(quote).join(", ")}}`,
-          keepingRoute,
+          `local fixed = ${toLuaTable(protectedHeaders.names.map((header) => [header, ""]))}`,
+          `local prefixes = {${protectedHeaders.prefixes.map(toLuaString).join(", ")}}`,
+          routeProtectionLua,
         ]
       : []),
     ...(closesAt
       ? [
           `local streams, closesAtError = ${/bodyChunks|trailers/.test(source)}, ${closesAt === "error"}`,
-          failClosedHooks,
+          failClosedHooksLua,
         ]
-      : [plainHooks]),
+      : [failOpenHooksLua]),
   ].join("\n");
   return {
     defaultSourceCode: { specifier: { case: "inlineString", value: script } },
@@ -246,11 +246,11 @@ export function sandboxed(source: string, options: SandboxOptions) {
   } satisfies Init<typeof LuaSchema>;
 }
 
-const tableOf = (entries: readonly (readonly [string, string])[]): string =>
-  `{${entries.map(([key, value]) => `[${quote(key)}] = ${quote(value)}`).join(", ")}}`;
+const toLuaTable = (entries: readonly (readonly [string, string])[]): string =>
+  `{${entries.map(([key, value]) => `[${toLuaString(key)}] = ${toLuaString(value)}`).join(", ")}}`;
 
 /** Quotes a text as a Lua string that spans as many lines as the text. */
-const quote = (text: string): string =>
+const toLuaString = (text: string): string =>
   `"${text
     .replaceAll(/["\\\n]/g, "\\$&")
     .replaceAll("\r", "\\r")

@@ -2,7 +2,7 @@
 import luaparse, { type Chunk, type Expression, type Node } from "luaparse";
 import { luaGlobals, luaModules, luaOsFunctions, reservedStatePrefixes } from "../../core/ir/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
-import { type FixedHeaders, normalName } from "../kit/index.ts";
+import { canonicalHeaderName, type ProtectedHeaders } from "../kit/index.ts";
 
 export type ParsedScript =
   { readonly kind: "parsed"; readonly nodes: readonly Node[] } | { readonly kind: "invalid"; readonly message: string };
@@ -26,7 +26,7 @@ function parse(source: string): ParsedScript {
       locations: true,
       onCreateNode: (node) => nodes.push(node),
     });
-    const message = loadFailure(chunk, nodes);
+    const message = findLoadFailure(chunk, nodes);
     return message === undefined ? { kind: "parsed", nodes } : { kind: "invalid", message };
   } catch (error) {
     const position =
@@ -39,75 +39,80 @@ function parse(source: string): ParsedScript {
  * The first use of something that the sandbox lacks, if it certainly runs while the script loads. That is so for a
  * simple statement at the top level, before any statement that might end the script.
  */
-function loadFailure({ body }: Chunk, nodes: readonly Node[]): string | undefined {
-  const targets = nodes.flatMap(targetsOf);
+function findLoadFailure({ body }: Chunk, nodes: readonly Node[]): string | undefined {
+  const targets = nodes.flatMap(assignmentTargetsOf);
   const mayRedefine =
-    nodes.some((node) => /^(?:_G|load|loadstring)$/.test(globalOf(node) ?? "")) ||
-    targets.some((target) => /^(?:os|require)$/.test(globalOf("base" in target ? target.base : target) ?? ""));
+    nodes.some((node) => /^(?:_G|load|loadstring)$/.test(globalNameOf(node) ?? "")) ||
+    targets.some((target) => /^(?:os|require)$/.test(globalNameOf("base" in target ? target.base : target) ?? ""));
   if (mayRedefine) return undefined;
-  const defined = definedBy(targets);
+  const defined = definedGlobalNames(targets);
   const end = body.findIndex(({ type }) => !/^(?:(?:Local|Assignment|Call)Statement|FunctionDeclaration)$/.test(type));
   for (const statement of end === -1 ? body : body.slice(0, end))
-    for (const node of evaluatedIn(statement)) {
-      const lack = missingFeatureOf(node, defined);
-      if (lack !== undefined) return `line ${node.loc?.start.line}: ${lack}, so Envoy cannot load the script`;
+    for (const node of alwaysEvaluatedNodes(statement)) {
+      const missingFeature = missingFeatureOf(node, defined);
+      if (missingFeature !== undefined)
+        return `line ${node.loc?.start.line}: ${missingFeature}, so Envoy cannot load the script`;
     }
   return undefined;
 }
 
 /** The calls and lookups that a statement or an expression makes unconditionally. */
-function evaluatedIn(node: Node): readonly Node[] {
-  if ("init" in node) return node.init.flatMap(evaluatedIn);
-  if (node.type === "CallStatement") return evaluatedIn(node.expression);
-  if (node.type === "LogicalExpression") return evaluatedIn(node.left);
-  if (node.type === "BinaryExpression") return [node.left, node.right].flatMap(evaluatedIn);
-  if (node.type === "TableConstructorExpression") return node.fields.flatMap(({ value }) => evaluatedIn(value));
+function alwaysEvaluatedNodes(node: Node): readonly Node[] {
+  if ("init" in node) return node.init.flatMap(alwaysEvaluatedNodes);
+  if (node.type === "CallStatement") return alwaysEvaluatedNodes(node.expression);
+  if (node.type === "LogicalExpression") return alwaysEvaluatedNodes(node.left);
+  if (node.type === "BinaryExpression") return [node.left, node.right].flatMap(alwaysEvaluatedNodes);
+  if (node.type === "TableConstructorExpression")
+    return node.fields.flatMap(({ value }) => alwaysEvaluatedNodes(value));
   if (!("base" in node)) return [];
-  return [...[node.base, ...(node.type === "CallExpression" ? node.arguments : [])].flatMap(evaluatedIn), node];
+  return [
+    ...[node.base, ...(node.type === "CallExpression" ? node.arguments : [])].flatMap(alwaysEvaluatedNodes),
+    node,
+  ];
 }
 
 /** Says what a call or a lookup needs that the sandbox lacks. */
 function missingFeatureOf(node: Node, defined: ReadonlySet<string>): string | undefined {
   if (!("base" in node)) return undefined;
   const { base } = node;
-  const name = globalOf(base);
+  const name = globalNameOf(base);
   if (name !== undefined && !defined.has(name)) return `${name} is not available to extensions`;
   if (
     base.type === "MemberExpression" &&
-    globalOf(base.base) === "os" &&
+    globalNameOf(base.base) === "os" &&
     !luaOsFunctions.includes(base.identifier.name)
   )
     return `os.${base.identifier.name} is not available to extensions`;
-  const module = name === "require" ? literalOf(firstArgumentOf(node)) : undefined;
+  const module = name === "require" ? stringLiteralOf(firstArgumentOf(node)) : undefined;
   return module === undefined || luaModules.includes(module)
     ? undefined
     : `module ${module} is not available to extensions`;
 }
 
-const definedBy = (targets: readonly Node[]): ReadonlySet<string> =>
-  new Set([...luaGlobals, ...targets.flatMap((target) => globalOf(target) ?? [])]);
+const definedGlobalNames = (targets: readonly Node[]): ReadonlySet<string> =>
+  new Set([...luaGlobals, ...targets.flatMap((target) => globalNameOf(target) ?? [])]);
 
 /** How a script is used. `refs` is the name of the field that lists its `clusters`. */
 type ScriptUse = { readonly clusters: readonly string[]; readonly refs: string; readonly isGuard: boolean };
 
 /** What will fail or have no effect when the script runs, as far as its text shows. */
 export function scriptWarnings(nodes: readonly Node[], { clusters, refs, isGuard }: ScriptUse): readonly string[] {
-  const targets = nodes.flatMap(targetsOf);
-  const defined = definedBy(targets);
-  const textOf = createTextReader(nodes, targets);
+  const targets = nodes.flatMap(assignmentTargetsOf);
+  const defined = definedGlobalNames(targets);
+  const constantStringOf = createConstantResolver(nodes, targets);
   const effect = isGuard ? "a request that reaches this line gets 500" : "the script stops at this line";
 
   function failureOf(node: Node): string | undefined {
-    const name = "base" in node ? globalOf(node.base) : undefined;
+    const name = "base" in node ? globalNameOf(node.base) : undefined;
     if (name !== undefined && !defined.has(name)) return `${name} is not available to extensions`;
     if (node.type === "MemberExpression" && name === "os" && !luaOsFunctions.includes(node.identifier.name))
       return `os.${node.identifier.name} is not available to extensions`;
-    const first = textOf(firstArgumentOf(node));
+    const first = constantStringOf(firstArgumentOf(node));
     if (first === undefined) return undefined;
     if (name === "require" && !luaModules.includes(first)) return `module ${first} is not available to extensions`;
-    if (methodOf(node) === "httpCall" && !clusters.includes(first))
+    if (calledMethodName(node) === "httpCall" && !clusters.includes(first))
       return `cluster ${first} is not in ${refs}${clusters.length === 0 ? "" : `, which gives ${clusters.join(", ")}`}`;
-    const isState = methodOf(node) === "set" && methodOf(receiverOf(node)) === "filterState";
+    const isState = calledMethodName(node) === "set" && calledMethodName(receiverOf(node)) === "filterState";
     return isState && reservedStatePrefixes.some((prefix) => first.startsWith(prefix))
       ? `filter state ${first} is reserved`
       : undefined;
@@ -116,7 +121,7 @@ export function scriptWarnings(nodes: readonly Node[], { clusters, refs, isGuard
   function warningOf(node: Node): string | undefined {
     const failure = failureOf(node);
     if (failure !== undefined) return `${failure}, so ${effect}`;
-    const method = methodOf(node);
+    const method = calledMethodName(node);
     return isGuard && (method === "bodyChunks" || method === "trailers")
       ? `${method}() lets the request continue to the backend; call body() to refuse it by its content`
       : undefined;
@@ -132,42 +137,45 @@ export function scriptWarnings(nodes: readonly Node[], { clusters, refs, isGuard
 }
 
 /** The changes of fixed request headers that a script's text shows. */
-export function fixedHeaderWarnings(nodes: readonly Node[], { names, prefixes }: FixedHeaders): readonly string[] {
-  const textOf = createTextReader(nodes, nodes.flatMap(targetsOf));
+export function protectedHeaderWarnings(
+  nodes: readonly Node[],
+  { names, prefixes }: ProtectedHeaders,
+): readonly string[] {
+  const constantStringOf = createConstantResolver(nodes, nodes.flatMap(assignmentTargetsOf));
   // The parser completes a function's name first, then its body, and then the function.
   const handler = nodes.findLast(
     (node) =>
-      node.type === "FunctionDeclaration" && node.identifier && globalOf(node.identifier) === "envoy_on_request",
+      node.type === "FunctionDeclaration" && node.identifier && globalNameOf(node.identifier) === "envoy_on_request",
   );
-  const [name] = handler ? targetsOf(handler) : [];
+  const [name] = handler ? assignmentTargetsOf(handler) : [];
   const inHandler = new Set(handler && name ? nodes.slice(nodes.indexOf(name), nodes.indexOf(handler)) : []);
   return nodes.flatMap((node) => {
-    if (!/^(?:add|remove|replace)$/.test(methodOf(node) ?? "")) return [];
-    const header = normalName(textOf(firstArgumentOf(node)) ?? "");
+    if (!/^(?:add|remove|replace)$/.test(calledMethodName(node) ?? "")) return [];
+    const header = canonicalHeaderName(constantStringOf(firstArgumentOf(node)) ?? "");
     const isFixed = names.includes(header) || prefixes.some((prefix) => header.startsWith(prefix));
     if (!isFixed || !(inHandler.has(node) || /^:(?!status)/.test(header))) return [];
-    return `line ${node.loc?.start.line}: a script cannot change ${header}, so a request that reaches this line gets 500${alternatives.get(header) ?? ""}`;
+    return `line ${node.loc?.start.line}: a script cannot change ${header}, so a request that reaches this line gets 500${remediesByHeader.get(header) ?? ""}`;
   });
 }
 
-const rewriteHost = "; use the hostname of a URLRewrite filter";
-const alternatives = new Map(
-  Object.entries({ ":path": "; set allowPathChange", ":authority": rewriteHost, host: rewriteHost }),
+const hostRewriteRemedy = "; use the hostname of a URLRewrite filter";
+const remediesByHeader = new Map(
+  Object.entries({ ":path": "; set allowPathChange", ":authority": hostRewriteRemedy, host: hostRewriteRemedy }),
 );
 
 /** Whether a script seems to refuse some clients. */
-export const refusesClients = (nodes: readonly Node[]): boolean =>
-  nodes.some((node) => methodOf(node) === "respond") &&
+export const seemsToDenyClients = (nodes: readonly Node[]): boolean =>
+  nodes.some((node) => calledMethodName(node) === "respond") &&
   nodes.some((node) => "raw" in node && /^["']?40[13]["']?$/.test(node.raw));
 
 /** What a statement assigns to. */
-function targetsOf(node: Node): readonly Node[] {
+function assignmentTargetsOf(node: Node): readonly Node[] {
   if (node.type === "AssignmentStatement" || node.type === "LocalStatement") return node.variables;
   return node.type === "FunctionDeclaration" ? [...(node.identifier ? [node.identifier] : []), ...node.parameters] : [];
 }
 
 /** The name of a global variable, also in the form `_G.name`. */
-function globalOf(node: Node): string | undefined {
+function globalNameOf(node: Node): string | undefined {
   if (node.type === "Identifier") return "isLocal" in node && node.isLocal === false ? node.name : undefined;
   const isField = node.type === "MemberExpression" && node.base.type === "Identifier" && node.base.name === "_G";
   return isField ? node.identifier.name : undefined;
@@ -183,21 +191,21 @@ const calledMember = (node: Node | undefined) =>
     ? node.base
     : undefined;
 
-const methodOf = (node: Node | undefined): string | undefined => calledMember(node)?.identifier.name;
+const calledMethodName = (node: Node | undefined): string | undefined => calledMember(node)?.identifier.name;
 const receiverOf = (node: Node): Node | undefined => calledMember(node)?.base;
 
-const literalOf = (node: Node | undefined) =>
+const stringLiteralOf = (node: Node | undefined) =>
   node?.type === "StringLiteral" ? /^["']([^\\]*)["']$/.exec(node.raw)?.[1] : undefined;
 
 /** Returns a reader of the text of a literal without escapes, or of a variable that only ever holds one. */
-function createTextReader(nodes: readonly Node[], targets: readonly Node[]) {
+function createConstantResolver(nodes: readonly Node[], targets: readonly Node[]) {
   const byName = Map.groupBy(targets, (target) => (target.type === "Identifier" ? target.name : ""));
   const values = new Map<Node | undefined, Node | undefined>(
     nodes.flatMap((node) => ("init" in node ? node.variables.map((each, at) => [each, node.init[at]] as const) : [])),
   );
   return (node: Node | undefined): string | undefined => {
-    if (node?.type !== "Identifier") return literalOf(node);
-    const own = byName.get(node.name);
-    return own?.length === 1 ? literalOf(values.get(own[0])) : undefined;
+    if (node?.type !== "Identifier") return stringLiteralOf(node);
+    const assignments = byName.get(node.name);
+    return assignments?.length === 1 ? stringLiteralOf(values.get(assignments[0])) : undefined;
   };
 }

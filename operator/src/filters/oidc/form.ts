@@ -4,9 +4,9 @@ import { type Provider, tenantPlaceholder } from "../../core/ir/index.ts";
 import { Sensitive } from "../../core/lib/index.ts";
 import {
   type FormProblem,
-  nameProblems,
+  headerNameProblems,
+  headerVariantsPattern,
   providerProblem,
-  spellingsOf,
   typedForm,
   type ValueReader,
 } from "../kit/index.ts";
@@ -51,19 +51,21 @@ const providerOf = (oidc: OIDC) => ({
 
 const endpointFields = ["authorizationEndpoint", "tokenEndpoint", "endSessionEndpoint"] as const;
 
-function isEndpoint(text: string): boolean {
+function isValidEndpointUrl(text: string): boolean {
   const url = URL.parse(text);
   return url !== null && url.username === "" && url.password === "" && !text.includes("#");
 }
 
-const reservedHeaders = new Set([idTokenHeader, "authorization", "cookie"].map(spellingsOf));
+const reservedHeaders = new Set([idTokenHeader, "authorization", "cookie"].map(headerVariantsPattern));
 
-const covers = ({ type, value }: PublicPath, path: string): boolean =>
+const publicPathCovers = ({ type, value }: PublicPath, path: string): boolean =>
   type === "Exact" ? path === value : `${path}/`.startsWith(value.replace(/\/?$/, "/"));
 
 /** Whether a public path covers the default callback or logout path of an HTTPFilter, whatever its name. */
-const mayBeDefault = (path: PublicPath): boolean =>
-  ["callback", "logout"].some((last) => covers(path, `/oauth2/${path.value.split("/")[2] || "name"}/${last}`));
+const mayCoverDefaultOidcPaths = (path: PublicPath): boolean =>
+  ["callback", "logout"].some((last) =>
+    publicPathCovers(path, `/oauth2/${path.value.split("/")[2] || "name"}/${last}`),
+  );
 
 const problemsOf = (oidc: OIDC): readonly FormProblem[] => [
   ...[providerProblem(providerOf(oidc)) ?? []].flat(),
@@ -72,24 +74,26 @@ const problemsOf = (oidc: OIDC): readonly FormProblem[] => [
     ? []
     : [{ field: "clientID", message: "is required unless clientIDFrom is set" }]),
   ...endpointFields
-    .filter((field) => oidc[field] !== undefined && !isEndpoint(oidc[field]))
+    .filter((field) => oidc[field] !== undefined && !isValidEndpointUrl(oidc[field]))
     .map((field) => ({ field, message: "must be an http or https URL without credentials or fragment" })),
   ...(oidc.callbackPath !== undefined && oidc.callbackPath === oidc.logoutPath
     ? [{ field: "logoutPath", message: "must differ from callbackPath" }]
     : []),
   ...(oidc.publicPaths ?? []).flatMap((each, index) => {
     const field = `publicPaths[${index}].value`;
-    const own = [oidc.callbackPath, oidc.logoutPath];
-    const isOwn = own.some((path) => (path === undefined ? mayBeDefault(each) : covers(each, path)));
-    return isOwn
+    const oidcPaths = [oidc.callbackPath, oidc.logoutPath];
+    const coversOidcPath = oidcPaths.some((path) =>
+      path === undefined ? mayCoverDefaultOidcPaths(each) : publicPathCovers(each, path),
+    );
+    return coversOidcPath
       ? [{ field, message: "must not cover the callback path or the logout path, which the oidc filter must handle" }]
       : [];
   }),
   ...(oidc.claimsToHeaders ?? []).flatMap(({ header }, index) => {
     const field = `claimsToHeaders[${index}].header`;
-    return reservedHeaders.has(spellingsOf(header))
+    return reservedHeaders.has(headerVariantsPattern(header))
       ? [{ field, message: `the oidc filter itself uses the header ${header}` }]
-      : nameProblems(header, field);
+      : headerNameProblems(header, field);
   }),
 ];
 

@@ -23,43 +23,43 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/oauth2/v3/oauth_pb";
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { adsConfigSource, packAny } from "../../core/proto/index.ts";
-import { passes } from "../../core/replay/index.ts";
+import { replayNoEffect } from "../../core/replay/index.ts";
 import {
   buildScript,
-  byRegex,
   type FilterDefinition,
   firstServerOf,
   luaFiles,
   type NamedFilter,
   normalizeSchemes,
+  providerCallClusterName,
+  regexStringMatcher,
   removeForgedHeaders,
-  viaProviderCalls,
 } from "../kit/index.ts";
 import { form, idTokenHeader, type OidcLogin } from "./form.ts";
 import { replayLogin } from "./replay.ts";
 import { restoreCookies } from "./request.ts";
 import { formEncoded, oidcCookiePrefix, oidcFilterKey, oidcPathsOf, oidcSecretsOf } from "./session.ts";
-import { buildVerifier } from "./verifier.ts";
+import { buildOidcTokenVerifier } from "./verifier.ts";
 
 /** A format string for the scheme and host that the client has used. Only trusted proxies can set these headers. */
-const clientsOrigin = "%REQ(x-forwarded-proto)%://%REQ(x-forwarded-host?:authority)%";
+const requestOriginFormat = "%REQ(x-forwarded-proto)%://%REQ(x-forwarded-host?:authority)%";
 
-const exactly = (value: string) => ({ matchPattern: { case: "exact", value } }) as const;
-const pathMatcher = (path: string) => ({ rule: { case: "path", value: exactly(path) } }) as const;
+const exactMatcher = (value: string) => ({ matchPattern: { case: "exact", value } }) as const;
+const pathMatcher = (path: string) => ({ rule: { case: "path", value: exactMatcher(path) } }) as const;
 
 /**
  * Matches requests that are not a browser's navigation, and so get no redirect to the login. Scripts, images and API
  * clients cannot follow it, and each attempt would leave cookies behind. A POST would come back as a GET.
  */
-const noNavigation = [
+const nonNavigationMatchers = [
   {
     name: ":method",
-    headerMatchSpecifier: { case: "stringMatch", value: byRegex("GET|HEAD") },
+    headerMatchSpecifier: { case: "stringMatch", value: regexStringMatcher("GET|HEAD") },
     invertMatch: true,
   } as const,
   {
     name: "sec-fetch-mode",
-    headerMatchSpecifier: { case: "stringMatch", value: exactly("navigate") },
+    headerMatchSpecifier: { case: "stringMatch", value: exactMatcher("navigate") },
     invertMatch: true,
   } as const,
   {
@@ -71,7 +71,7 @@ const noNavigation = [
 ];
 
 /** Matches the requests of API clients. They need no session, and the verifier checks their token. */
-const hasBearerToken = {
+const bearerTokenMatcher = {
   name: "authorization",
   headerMatchSpecifier: {
     case: "stringMatch",
@@ -79,7 +79,7 @@ const hasBearerToken = {
   },
 } as const;
 
-const lax = { sameSite: CookieConfig_SameSite.LAX };
+const sameSiteLax = { sameSite: CookieConfig_SameSite.LAX };
 
 /**
  * The token endpoint, as `oauth2` calls it. An added query parameter carries settings to the internal listener, which
@@ -92,7 +92,7 @@ function tokenEndpointOf(filter: RequestFilter<OidcLogin>) {
   const settings = [oidcFilterKey(filter), cluster, ...(filter.config.triesBasicAuth ? ["basic"] : [])];
   return {
     uri: `${url}${url.includes("?") ? "&" : "?"}gatewright=${settings.map(formEncoded).join(",")}`,
-    httpUpstreamType: { case: "cluster", value: viaProviderCalls(cluster) },
+    httpUpstreamType: { case: "cluster", value: providerCallClusterName(cluster) },
     timeout: durationFromMs(10_000),
   } as const;
 }
@@ -104,7 +104,7 @@ function authTypeOf({ clientSecret, usesBasicAuth }: OidcLogin): OAuth2Config_Au
 }
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/oauth2_filter */
-function buildLogin(filter: RequestFilter<OidcLogin>): NamedFilter {
+function buildOAuth2Filter(filter: RequestFilter<OidcLogin>): NamedFilter {
   const { config } = filter;
   const [callback, logout] = oidcPathsOf(filter);
   const { client, sessions } = oidcSecretsOf(filter);
@@ -115,14 +115,14 @@ function buildLogin(filter: RequestFilter<OidcLogin>): NamedFilter {
       tokenEndpoint: tokenEndpointOf(filter),
       ...(config.endSessionEndpoint !== undefined && {
         endSessionEndpoint: config.endSessionEndpoint,
-        postLogoutRedirectUri: { config: { case: "uri", value: `${clientsOrigin}/` } },
+        postLogoutRedirectUri: { config: { case: "uri", value: `${requestOriginFormat}/` } },
       }),
-      redirectUri: clientsOrigin + callback.path,
-      originalRequestUri: clientsOrigin,
+      redirectUri: requestOriginFormat + callback.path,
+      originalRequestUri: requestOriginFormat,
       redirectPathMatcher: pathMatcher(callback.path),
       signoutPath: pathMatcher(logout.path),
-      denyRedirectMatcher: noNavigation,
-      passThroughMatcher: config.bearerAudiences ? [hasBearerToken] : [],
+      denyRedirectMatcher: nonNavigationMatchers,
+      passThroughMatcher: config.bearerAudiences ? [bearerTokenMatcher] : [],
       authScopes: config.scopes.map(formEncoded),
       authType: authTypeOf(config),
       useRefreshToken: config.usesRefreshToken,
@@ -148,13 +148,13 @@ function buildLogin(filter: RequestFilter<OidcLogin>): NamedFilter {
         },
       },
       cookieConfigs: {
-        bearerTokenCookieConfig: lax,
-        idTokenCookieConfig: lax,
-        refreshTokenCookieConfig: lax,
-        oauthHmacCookieConfig: lax,
-        oauthExpiresCookieConfig: lax,
-        oauthNonceCookieConfig: lax,
-        codeVerifierCookieConfig: lax,
+        bearerTokenCookieConfig: sameSiteLax,
+        idTokenCookieConfig: sameSiteLax,
+        refreshTokenCookieConfig: sameSiteLax,
+        oauthHmacCookieConfig: sameSiteLax,
+        oauthExpiresCookieConfig: sameSiteLax,
+        oauthNonceCookieConfig: sameSiteLax,
+        codeVerifierCookieConfig: sameSiteLax,
       },
       // The number of cookies for a token is limited, because the headers of a request must fit into 60 KiB.
       tokenCookieChunking: { maxChunks: config.forwardsAccessToken ? 8 : 12 },
@@ -191,7 +191,7 @@ const claimHeadersOf = ({ claimsToHeaders }: OidcLogin) => claimsToHeaders.map((
 
 const identityHeadersOf = (login: OidcLogin): readonly string[] => [idTokenHeader, ...claimHeadersOf(login)];
 
-function removingClaimHeaders(login: OidcLogin) {
+function forgedClaimHeaderRemoval(login: OidcLogin) {
   const before = removeForgedHeaders({ sets: claimHeadersOf(login), reads: [] });
   return before.length > 0 && { before };
 }
@@ -202,17 +202,17 @@ export const oidc: FilterDefinition<OidcLogin> = {
   traits: { keepsPath: true, isGuard: true, authenticates: true, provides: "claims" },
   form,
   build: (filter) => ({
-    ...removingClaimHeaders(filter.config),
-    filters: [buildLoginScript(filter), buildLogin(filter)],
+    ...forgedClaimHeaderRemoval(filter.config),
+    filters: [buildLoginScript(filter), buildOAuth2Filter(filter)],
     after: [
       restoreCookies(),
       ...normalizeSchemes(filter.config.bearerAudiences && [{ header: "authorization", scheme: "Bearer" }]),
     ],
-    last: buildVerifier(filter),
+    last: buildOidcTokenVerifier(filter),
   }),
   secretsOf: (filter) => Object.values(oidcSecretsOf(filter)).flatMap((secret) => secret ?? []),
   tokenClusterOf: (filter) => ({
-    name: viaProviderCalls(firstServerOf(filter).cluster),
+    name: providerCallClusterName(firstServerOf(filter).cluster),
     provider: firstServerOf(filter).cluster,
   }),
   cookiePrefixOf: oidcCookiePrefix,
@@ -224,5 +224,5 @@ export const oidc: FilterDefinition<OidcLogin> = {
     writes: [...identityHeadersOf(login), ...(login.forwardsAccessToken ? ["authorization"] : [])],
     reads: (header) => header === "cookie",
   }),
-  replays: { oauth2: replayLogin, login_answers: passes, login_cookies: passes },
+  replays: { oauth2: replayLogin, login_answers: replayNoEffect, login_cookies: replayNoEffect },
 };

@@ -1,7 +1,14 @@
 // Simulates the OIDC login for the `explain` command. It never verifies a session.
 import { OAuth2Schema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/oauth2/v3/oauth_pb";
-import { type FilterReplay, headerOf, matchesAll, matchesString, splitPath, unpack } from "../../core/replay/index.ts";
-import { navigatesBy } from "../kit/index.ts";
+import {
+  type FilterReplay,
+  headerOf,
+  matchesAllHeaders,
+  matchesString,
+  splitPath,
+  unpack,
+} from "../../core/replay/index.ts";
+import { isBrowserNavigation } from "../kit/index.ts";
 import { idTokenHeader } from "./form.ts";
 
 /** The real cookies' names contain a hash, so users of `explain` send this cookie to simulate a session. */
@@ -10,7 +17,7 @@ const fakeCookie = "oidc-session=";
 export const replayLogin: FilterReplay = (packed, request) => {
   const { config } = unpack(OAuth2Schema, packed);
   const { path } = splitPath(request.path);
-  if (config?.passThroughMatcher.some((matcher) => matchesAll([matcher], request)))
+  if (config?.passThroughMatcher.some((matcher) => matchesAllHeaders([matcher], request)))
     return { text: "accepts the bearer token instead of a session" };
   if (matchesString(config?.signoutPath?.rule.value, path))
     return { text: "ends the session", response: { status: 302, details: "oauth.sign_out" } };
@@ -22,7 +29,7 @@ export const replayLogin: FilterReplay = (packed, request) => {
       ],
       response: { status: 302, details: "oauth.logged_in" },
     };
-  const [status, details, answer] = navigatesBy(request, "GET", "HEAD")
+  const [status, details, answer] = isBrowserNavigation(request, "GET", "HEAD")
     ? ([302, "oauth.missing_credentials", "302 to the provider's login"] as const)
     : ([401, "oauth.unauthorized", "401 (a browser that opens a page is sent to the login)"] as const);
   const prefix = `${config?.credentials?.cookieNames?.oauthHmac.replace(/hmac$/, "")}`;

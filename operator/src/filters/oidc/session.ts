@@ -12,11 +12,11 @@ export const oidcFilterKey = ({ origin }: LoginFilter): string => `${origin?.nam
  * The values to which an OIDC filter's sessions are bound. If the provider, client or cookie domain changes, earlier
  * sessions become invalid.
  */
-const identityOf = (filter: LoginFilter): string =>
+const sessionBindingOf = (filter: LoginFilter): string =>
   JSON.stringify([oidcFilterKey(filter), filter.config.issuer, filter.config.clientId, filter.config.cookieDomain]);
 
 export const oidcCookiePrefix = (filter: LoginFilter): string =>
-  `oidc-${hash("sha256", identityOf(filter)).slice(0, 10)}-`;
+  `oidc-${hash("sha256", sessionBindingOf(filter)).slice(0, 10)}-`;
 
 /**
  * Encodes a client's ID or secret for Envoy. Envoy itself encodes only some characters of a URL or form, and none for
@@ -31,7 +31,7 @@ export const formEncoded = (text: string): string => encodeURIComponent(text.toW
 export function oidcSecretsOf(filter: LoginFilter) {
   const { clientSecret, rootKey } = filter.config;
   const prefix = `${oidcFilterKey(filter)}/${oidcCookiePrefix(filter)}`;
-  const key = createHmac("sha256", rootKey.reveal()).update(identityOf(filter)).digest("base64");
+  const key = createHmac("sha256", rootKey.reveal()).update(sessionBindingOf(filter)).digest("base64");
   return {
     sessions: { name: `${prefix}sessions`, value: new Sensitive(key) },
     client: clientSecret && { name: `${prefix}client`, value: new Sensitive(formEncoded(clientSecret.reveal())) },

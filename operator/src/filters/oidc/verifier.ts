@@ -9,7 +9,13 @@ import {
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { claimPaths } from "../../core/lib/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
-import { claimsKey, type MatchInit, type NamedFilter, newKeysOf, tokenCache } from "../kit/index.ts";
+import {
+  buildOnDemandRemoteJwks,
+  claimsKey,
+  jwtCacheSettings,
+  type NamedFilter,
+  type RouteMatchInit,
+} from "../kit/index.ts";
 import { idTokenHeader, type OidcLogin } from "./form.ts";
 import { oidcCookiePrefix } from "./session.ts";
 
@@ -17,27 +23,29 @@ type JwtProviderInit = Init<typeof JwtProviderSchema>;
 type NamedJwtProviders = readonly (readonly [name: string, provider: JwtProviderInit])[];
 
 /** Verifies the ID token of a session, or the token of an API client. */
-export function buildVerifier(filter: RequestFilter<OidcLogin>): NamedFilter {
+export function buildOidcTokenVerifier(filter: RequestFilter<OidcLogin>): NamedFilter {
   const { clientId, forwardsIdToken, forwardsAccessToken, bearerAudiences } = filter.config;
-  const forSessions = providersOf("login", filter, {
+  const sessionProviders = providersOf("login", filter, {
     audiences: [clientId],
     fromHeaders: [{ name: idTokenHeader }],
     forward: forwardsIdToken,
   });
-  const forClients =
+  const bearerProviders =
     bearerAudiences &&
     providersOf("bearer", filter, {
       audiences: [...bearerAudiences],
       fromHeaders: [{ name: "authorization", valuePrefix: "Bearer " }],
       forward: forwardsAccessToken,
     });
-  const providers = Object.fromEntries([...forSessions, ...(forClients ?? [])]);
+  const providers = Object.fromEntries([...sessionProviders, ...(bearerProviders ?? [])]);
   // Only the last provider records its failure in metadata, which ends the session. Envoy tries that provider only
   // after all others have failed.
-  for (const [name, last] of forSessions.slice(-1))
+  for (const [name, last] of sessionProviders.slice(-1))
     providers[name] = { ...last, failedStatusInMetadata: oidcCookiePrefix(filter) };
   const hasSession = { name: idTokenHeader, headerMatchSpecifier: { case: "presentMatch", value: true } } as const;
-  const rules = forClients ? [requiring(forSessions, [hasSession]), requiring(forClients)] : [requiring(forSessions)];
+  const rules = bearerProviders
+    ? [buildRuleRequiringAny(sessionProviders, [hasSession]), buildRuleRequiringAny(bearerProviders)]
+    : [buildRuleRequiringAny(sessionProviders)];
   return { name: "envoy.filters.http.jwt_authn", typedConfig: packAny(JwtAuthenticationSchema, { providers, rules }) };
 }
 
@@ -48,10 +56,10 @@ export function buildVerifier(filter: RequestFilter<OidcLogin>): NamedFilter {
 function providersOf(
   name: string,
   { config: { tokenIssuers, keys, claimsToHeaders }, keySources = [] }: RequestFilter<OidcLogin>,
-  own: Pick<JwtProviderInit, "audiences" | "fromHeaders" | "forward">,
+  tokenSettings: Pick<JwtProviderInit, "audiences" | "fromHeaders" | "forward">,
 ): NamedJwtProviders {
   const common = {
-    ...own,
+    ...tokenSettings,
     requireExpiration: true,
     payloadInMetadata: claimsKey,
     claimToHeaders: claimsToHeaders.flatMap(({ claim, header }) =>
@@ -60,7 +68,7 @@ function providersOf(
   };
   const sources: readonly NonNullable<JwtProviderInit["jwksSourceSpecifier"]>[] = [
     { case: "localJwks", value: { specifier: { case: "inlineString", value: keys } } },
-    ...keySources.map((source) => ({ case: "remoteJwks", value: newKeysOf(source) }) as const),
+    ...keySources.map((source) => ({ case: "remoteJwks", value: buildOnDemandRemoteJwks(source) }) as const),
   ];
   return sources
     .flatMap((jwksSourceSpecifier) =>
@@ -68,15 +76,15 @@ function providersOf(
         ...common,
         issuer,
         jwksSourceSpecifier,
-        ...(jwksSourceSpecifier.case === "localJwks" && { jwtCacheConfig: tokenCache }),
+        ...(jwksSourceSpecifier.case === "localJwks" && { jwtCacheConfig: jwtCacheSettings }),
       })),
     )
     .map((provider, index) => [index === 0 ? name : `${name}-${index}`, provider]);
 }
 
-function requiring(
+function buildRuleRequiringAny(
   providers: NamedJwtProviders,
-  headers: MatchInit["headers"] = [],
+  headers: RouteMatchInit["headers"] = [],
 ): Init<typeof RequirementRuleSchema> {
   const requirements = providers.map(([value]) => ({ requiresType: { case: "providerName", value } }) as const);
   const [only] = requirements;

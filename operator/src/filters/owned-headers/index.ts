@@ -5,38 +5,41 @@ import type { Header, HeaderChange, RequestFilter } from "../../core/ir/index.ts
 import { fieldsOf, textOf } from "../../core/lib/index.ts";
 import type { FilterReplay, HeaderLines, ReplayRequest } from "../../core/replay/index.ts";
 import {
+  buildRequestHeaderMutation,
   buildScript,
-  contextOf,
+  canonicalHeaderName,
   type FilterDefinition,
   luaFiles,
-  mutatingRequest,
-  normalName,
+  luaFilterContextOf,
   removeHeader,
-  removeSpellings,
+  removeHeaderVariants,
   writeHeader,
 } from "../kit/index.ts";
 
 /** The prefix of the keys, in filter state or metadata, under which saved headers are kept. */
-export const notesKey = "gatewright.route.fixed";
+export const savedHeadersKeyPrefix = "gatewright.route.fixed";
 
 export type KeptHeadersConfig = {
   /** Names this pair of saving and restoring filters, so that nested pairs keep separate copies. */
   readonly place: "listener" | "early" | "extensions" | "service" | "route" | "authorization" | `server${number}`;
-  /** The names of the headers, each as `normalName` spells it. */
+  /** The names of the headers, each as `canonicalHeaderName` spells it. */
   readonly names: readonly string[];
   /** The headers among `names` that the filters in between do not get. */
   readonly hidden?: readonly string[];
-  /** The headers among `names` that are not restored if the request has all the marks that are listed for them. */
+  /**
+   * The headers among `names` that are not restored if the request has all the skip flags in filter state that are
+   * listed for them.
+   */
   readonly yields?: Readonly<Record<string, readonly string[]>>;
   readonly restores?: true;
 };
 
 const source = luaFiles("kit/is-fixed.lua", "owned-headers/keep.lua");
 
-const setOf = (names: readonly string[]) => Object.fromEntries(names.map((name) => [name, true]));
+const toLuaSet = (names: readonly string[]) => Object.fromEntries(names.map((name) => [name, true]));
 
 const matchingNames = (headers: Iterable<string>, names: unknown): readonly string[] =>
-  [...headers].filter((name) => Object.hasOwn(fieldsOf(names), normalName(name)));
+  [...headers].filter((name) => Object.hasOwn(fieldsOf(names), canonicalHeaderName(name)));
 
 type SavedHeaders = { readonly headers: [string, (string | null)[]][]; readonly unsettled: readonly string[] };
 
@@ -51,28 +54,30 @@ function restore({ headers, unsettled }: ReplayRequest, names: unknown, saved: S
     );
 }
 
-const linesAt = (headers: HeaderLines, names: unknown) =>
+const headerEntriesNamed = (headers: HeaderLines, names: unknown) =>
   matchingNames(headers.keys(), names).map((name) => [name, headers.get(name)]);
 
 const replay: FilterReplay = (config, request) => {
-  const { key, names: all, yields, hidden, restores } = contextOf(config);
+  const { key, names: all, yields, hidden, restores } = luaFilterContextOf(config);
   const { headers, unsettled, filterState } = request;
-  const isYielded = (marks: unknown) =>
-    Array.isArray(marks) && marks.every((mark) => filterState.get(textOf(mark)) === "true");
-  const names = setOf(Object.keys(fieldsOf(all)).filter((name) => !isYielded(fieldsOf(yields)[name])));
+  const hasAllSkipFlags = (skipFlags: unknown) =>
+    Array.isArray(skipFlags) && skipFlags.every((mark) => filterState.get(textOf(mark)) === "true");
+  const names = toLuaSet(Object.keys(fieldsOf(all)).filter((name) => !hasAllSkipFlags(fieldsOf(yields)[name])));
   if (Object.keys(names).length === 0) return {};
-  const list = (set: unknown) => Object.keys(fieldsOf(set)).join(", ");
+  const joinNames = (set: unknown) => Object.keys(fieldsOf(set)).join(", ");
   if (restores) {
     restore(request, names, JSON.parse(filterState.get(textOf(key)) ?? '{"headers":[],"unsettled":[]}'));
-    return { text: `restores ${list(names)}` };
+    return { text: `restores ${joinNames(names)}` };
   }
   filterState.set(
     textOf(key),
-    JSON.stringify({ headers: linesAt(headers, names), unsettled: matchingNames(unsettled, names) }),
+    JSON.stringify({ headers: headerEntriesNamed(headers, names), unsettled: matchingNames(unsettled, names) }),
   );
   for (const name of matchingNames(headers.keys(), hidden)) headers.delete(name);
   for (const name of matchingNames(unsettled, hidden)) unsettled.delete(name);
-  return { text: `notes ${list(names)}${list(hidden) && `; the route's filters do not get ${list(hidden)}`}` };
+  return {
+    text: `notes ${joinNames(names)}${joinNames(hidden) && `; the route's filters do not get ${joinNames(hidden)}`}`,
+  };
 };
 
 /**
@@ -83,15 +88,17 @@ export const keptHeaders: FilterDefinition<KeptHeadersConfig> = {
   traits: { isInstant: true },
   build: ({ config: { place, names, hidden = [], yields, restores } }) => {
     const context = {
-      key: `${notesKey}.${place}`,
-      names: setOf(names),
-      ...(yields && { yields: Object.fromEntries(Object.entries(yields).map(([name, marks]) => [name, [...marks]])) }),
+      key: `${savedHeadersKeyPrefix}.${place}`,
+      names: toLuaSet(names),
+      ...(yields && {
+        yields: Object.fromEntries(Object.entries(yields).map(([name, skipFlags]) => [name, [...skipFlags]])),
+      }),
     };
     return {
       filters: [
         restores
           ? buildScript("put_back_headers", source, { ...context, restores })
-          : buildScript("keep_headers", source, { ...context, hidden: setOf(hidden) }),
+          : buildScript("keep_headers", source, { ...context, hidden: toLuaSet(hidden) }),
       ],
     };
   },
@@ -99,7 +106,7 @@ export const keptHeaders: FilterDefinition<KeptHeadersConfig> = {
 };
 
 /** The pair of filters that goes before and after those that must not change the headers. */
-export const saveAndRestore = (
+export const saveAndRestoreHeaderFilters = (
   kept: Omit<KeptHeadersConfig, "restores">,
 ): readonly [RequestFilter<KeptHeadersConfig>, RequestFilter<KeptHeadersConfig>] => [
   { filter: keptHeaders.name, config: kept },
@@ -109,7 +116,8 @@ export const saveAndRestore = (
   },
 ];
 
-const append = ({ name, value }: Header, how: Action) => writeHeader(name, value.replaceAll("%", "%%"), how);
+const append = ({ name, value }: Header, appendAction: Action) =>
+  writeHeader(name, value.replaceAll("%", "%%"), appendAction);
 
 /** A RequestHeaderModifier that must run before other filters. Envoy's router would apply it after all of them. */
 export const headerModifier: FilterDefinition<HeaderChange> = {
@@ -118,11 +126,11 @@ export const headerModifier: FilterDefinition<HeaderChange> = {
   build: ({ config: { set, add, remove } }) => {
     const requestMutations = [
       ...remove.map(removeHeader),
-      ...set.map(({ name }) => removeSpellings(name)),
+      ...set.map(({ name }) => removeHeaderVariants(name)),
       ...set.map((header) => append(header, Action.OVERWRITE_IF_EXISTS_OR_ADD)),
       ...add.map((header) => append(header, Action.APPEND_IF_EXISTS_OR_ADD)),
     ];
-    return { filters: [mutatingRequest(requestMutations)] };
+    return { filters: [buildRequestHeaderMutation(requestMutations)] };
   },
   headersOf: ({ set, add, remove }) => ({
     writes: [...[...set, ...add].map(({ name }) => name), ...remove],

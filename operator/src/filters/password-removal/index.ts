@@ -8,8 +8,8 @@ import { memoize } from "../../core/lib/index.ts";
 import { type FilterReplay, headerOf } from "../../core/replay/index.ts";
 import { buildScript, type FilterDefinition, luaFiles } from "../kit/index.ts";
 
-const removeAny = luaFiles("password-removal/remove.lua");
-const removeKnown = luaFiles("kit/sha256.lua", "password-removal/remove-own.lua");
+const removeAnyPasswordScript = luaFiles("password-removal/remove.lua");
+const removeKnownUsersScript = luaFiles("kit/sha256.lua", "password-removal/remove-own.lua");
 
 /** The names of a `basicAuth`'s users come from a Secret, so the script gets only their digests. */
 export const digestsOfUsers = memoize(({ value }: ExtensionConfig): readonly string[] =>
@@ -21,14 +21,14 @@ export const digestsOfUsers = memoize(({ value }: ExtensionConfig): readonly str
 const hasPassword = (request: Parameters<FilterReplay>[1]) =>
   /(?:^|,)\s*basic\s/i.test(headerOf(request, "authorization"));
 
-const replayAny: FilterReplay = (_, request) => {
+const replayAnyPasswordRemoval: FilterReplay = (_, request) => {
   if (!hasPassword(request)) return {};
   request.headers.delete("authorization");
   return { text: "removes the password, which may belong to a skipped basicAuth with forwardPassword: false" };
 };
 
 // `explain` must not reveal who the users are.
-const replayKnown: FilterReplay = (_, request) => {
+const replayKnownUserRemoval: FilterReplay = (_, request) => {
   if (!hasPassword(request)) return {};
   request.unsettled.add("authorization");
   return { text: "removes the password if a skipped basicAuth with forwardPassword: false knows its user" };
@@ -41,9 +41,13 @@ export const passwordRemoval: FilterDefinition<{ readonly users?: readonly strin
   build: ({ config: { users } }) => ({
     filters: [
       users
-        ? buildScript("remove_own_password", removeKnown, Object.fromEntries(users.map((each) => [each, true])))
-        : buildScript("remove_password", removeAny),
+        ? buildScript(
+            "remove_own_password",
+            removeKnownUsersScript,
+            Object.fromEntries(users.map((each) => [each, true])),
+          )
+        : buildScript("remove_password", removeAnyPasswordScript),
     ],
   }),
-  replays: { remove_password: replayAny, remove_own_password: replayKnown },
+  replays: { remove_password: replayAnyPasswordRemoval, remove_own_password: replayKnownUserRemoval },
 };

@@ -10,11 +10,11 @@ import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/rbac/principals/mtls_authenticated/v3/mtls_authenticated_pb";
 import { SubjectAltNameMatcher_SanType } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import { packAny } from "../../core/proto/index.ts";
-import { byRegex, checkEach, type MessageCheck, type NamedFilter } from "../kit/index.ts";
+import { checkEach, type MessageCheck, type NamedFilter, regexStringMatcher } from "../kit/index.ts";
 
-export const verifiedPrincipal = ConfigSchema.typeName;
+export const mtlsPrincipalTypeName = ConfigSchema.typeName;
 
-function verified() {
+function verifiedCertPrincipal() {
   const typedConfig = packAny(ConfigSchema, { anyValidatedClientCertificate: true });
   const value = { name: "envoy.rbac.principals.mtls_authenticated", typedConfig };
   return { identifier: { case: "custom", value } } as const;
@@ -24,18 +24,21 @@ function verified() {
 export function requireVerification(principal: Principal): void {
   const { identifier } = principal;
   if (identifier.case !== "authenticated") return;
-  principal.identifier = { case: "andIds", value: create(Principal_SetSchema, { ids: [verified(), { identifier }] }) };
+  principal.identifier = {
+    case: "andIds",
+    value: create(Principal_SetSchema, { ids: [verifiedCertPrincipal(), { identifier }] }),
+  };
 }
 
 export const readsCertificates = (encoded: Uint8Array): boolean =>
   Buffer.from(encoded).includes("envoy.extensions.matching.common_inputs.ssl.");
 
 /** A `matcher` cannot require verification. If it reads certificates, a filter before it refuses unverified ones. */
-export function refusingUnverified(encoded: Uint8Array): readonly NamedFilter[] {
+export function buildUnverifiedCertDenial(encoded: Uint8Array): readonly NamedFilter[] {
   if (!readsCertificates(encoded)) return [];
   const ids = [
-    { identifier: { case: "authenticated", value: { principalName: byRegex("(?s).+") } } } as const,
-    { identifier: { case: "notId", value: verified() } } as const,
+    { identifier: { case: "authenticated", value: { principalName: regexStringMatcher("(?s).+") } } } as const,
+    { identifier: { case: "notId", value: verifiedCertPrincipal() } } as const,
   ];
   const unverified = {
     permissions: [{ rule: { case: "any", value: true } } as const],

@@ -41,14 +41,14 @@ const withoutCertificates = memoize((config: ExtensionConfig): ExtensionConfig =
 });
 
 /** A copy of the filter that admits nobody because of a certificate. Undefined if the filter never did. */
-export function distrustingCertificates(filter: RequestFilter<ExtensionConfig>): RequestFilter | undefined {
+export function withoutCertificateTrust(filter: RequestFilter<ExtensionConfig>): RequestFilter | undefined {
   const config = filter.config.typeUrl.endsWith(RBACPerRouteSchema.typeName)
     ? withoutCertificates(filter.config)
     : filter.config;
   return config === filter.config ? undefined : { ...filter, config };
 }
 
-export const warnOfDistrust = ({ distrusts }: RequestFilter): FilterWarning | undefined =>
+export const foreignCaWarning = ({ distrusts }: RequestFilter): FilterWarning | undefined =>
   distrusts === undefined
     ? undefined
     : [

@@ -2,7 +2,7 @@
 import type { ClaimMatch, RBACPermission, RBACPolicy, RBACPrincipal } from "@gatewright/crd-types/config/v1";
 import { claimPaths } from "../../core/lib/index.ts";
 import { claimsKey, type TypedForm } from "../kit/index.ts";
-import { countryProblem, locatedIn } from "./geo-ip.ts";
+import { countryProblem, geoIpPrincipal } from "./geo-ip.ts";
 import { wildcardWarnings } from "./warnings.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/rbac_filter */
@@ -10,9 +10,9 @@ export const form: TypedForm<"rbac"> = {
   field: "rbac",
   problem: countryProblem,
   warnings: ({ policies }) => wildcardWarnings(policies),
-  config: ({ action: stated = "ALLOW", mode = "ENFORCE", policies }) => {
-    const action = stated === "ACTION_UNSPECIFIED" ? "ALLOW" : stated.replace(/^ACTION_/, "");
-    const rules = { action, policies: Object.fromEntries(policies.map((one) => [one.name, policy(one, action)])) };
+  config: ({ action: configuredAction = "ALLOW", mode = "ENFORCE", policies }) => {
+    const action = configuredAction === "ACTION_UNSPECIFIED" ? "ALLOW" : configuredAction.replace(/^ACTION_/, "");
+    const rules = { action, policies: Object.fromEntries(policies.map((one) => [one.name, buildPolicy(one, action)])) };
     return {
       "@type": "type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBACPerRoute",
       rbac: mode === "AUDIT" || mode === "MODE_AUDIT" ? { shadowRules: rules } : { rules },
@@ -31,9 +31,9 @@ export const form: TypedForm<"rbac"> = {
   names: ({ policies }) => policies.map(({ name }) => name),
 };
 
-const policy = ({ principals = [], permissions = [] }: RBACPolicy, action: string) => ({
-  principals: principals.length === 0 ? [{ any: true }] : principals.map((one) => principal(one, action)),
-  permissions: permissions.length === 0 ? [{ any: true }] : permissions.map(permission),
+const buildPolicy = ({ principals = [], permissions = [] }: RBACPolicy, action: string) => ({
+  principals: principals.length === 0 ? [{ any: true }] : principals.map((one) => buildPrincipal(one, action)),
+  permissions: permissions.length === 0 ? [{ any: true }] : permissions.map(buildPermission),
 });
 
 /** The conjunction of the parts, in its shortest form. */
@@ -42,14 +42,14 @@ function allOf(parts: readonly object[], all: (parts: readonly object[]) => obje
   return others.length === 0 ? first : all(parts);
 }
 
-function principal({ spiffeId, namespace, cidr, countries, asns, claim }: RBACPrincipal, action: string): object {
+function buildPrincipal({ spiffeId, namespace, cidr, countries, asns, claim }: RBACPrincipal, action: string): object {
   const parts = [
     ...(spiffeId === undefined ? [] : [{ authenticated: { principalName: { exact: spiffeId } } }]),
-    ...(namespace === undefined ? [] : [inNamespace(namespace)]),
+    ...(namespace === undefined ? [] : [namespacePrincipal(namespace)]),
     ...(cidr === undefined ? [] : [{ remoteIp: rangeOf(cidr) }]),
-    ...(countries === undefined ? [] : [locatedIn("country", countries)]),
-    ...(asns === undefined ? [] : [locatedIn("asn", asns)]),
-    ...(claim === undefined ? [] : [claims(claim, action)]),
+    ...(countries === undefined ? [] : [geoIpPrincipal("country", countries)]),
+    ...(asns === undefined ? [] : [geoIpPrincipal("asn", asns)]),
+    ...(claim === undefined ? [] : [buildClaimPrincipal(claim, action)]),
   ];
   return allOf(parts, (ids) => ({ andIds: { ids } }));
 }
@@ -58,7 +58,7 @@ function principal({ spiffeId, namespace, cidr, countries, asns, claim }: RBACPr
  * A principal for all ServiceAccounts of a namespace, by their ID `spiffe://<trust domain>/ns/<namespace>/sa/<service
  * account>`: https://istio.io/latest/docs/concepts/security/#secure-naming
  */
-const inNamespace = (namespace: string) => ({
+const namespacePrincipal = (namespace: string) => ({
   authenticated: { principalName: { safeRegex: { regex: `spiffe://[^/]+/ns/${namespace}/sa/.+` } } },
 });
 
@@ -67,10 +67,10 @@ function rangeOf(cidr: string) {
   return { addressPrefix: cidr.slice(0, slash), prefixLen: Number(cidr.slice(slash + 1)) };
 }
 
-function claims({ name, value }: ClaimMatch, action: string): object {
+function buildClaimPrincipal({ name, value }: ClaimMatch, action: string): object {
   const valueMatchers = [
     ...valueMatchersOf(value, action).flatMap((oneOf) => [oneOf, { listMatch: { oneOf } }]),
-    ...(wordLists.has(name) && value !== "" ? asWord(value) : []),
+    ...(spaceSeparatedClaims.has(name) && value !== "" ? wordInListMatchers(value) : []),
   ];
   const ids = claimPaths(name).map((path) => ({
     sourcedMetadata: {
@@ -97,23 +97,23 @@ function valueMatchersOf(value: string, action: string): readonly object[] {
 }
 
 /** Claims that list words: `scope` (RFC 8693, section 4.2), and Microsoft's name for it. */
-const wordLists: ReadonlySet<string> = new Set(["scope", "scp"]);
+const spaceSeparatedClaims: ReadonlySet<string> = new Set(["scope", "scp"]);
 
-const asWord = (word: string): readonly object[] =>
+const wordInListMatchers = (word: string): readonly object[] =>
   [{ prefix: `${word} ` }, { contains: ` ${word} ` }, { suffix: ` ${word}` }].map((stringMatch) => ({ stringMatch }));
 
-function permission({ path, pathPrefix, method, header }: RBACPermission): object {
+function buildPermission({ path, pathPrefix, method, header }: RBACPermission): object {
   const parts = [
     ...(path === undefined ? [] : [urlPath({ exact: path })]),
     ...(pathPrefix === undefined ? [] : [segmentPrefix(pathPrefix)]),
-    ...(method === undefined ? [] : [hasHeader(":method", method)]),
-    ...(header === undefined ? [] : [hasHeader(header.name, header.value)]),
+    ...(method === undefined ? [] : [headerPermission(":method", method)]),
+    ...(header === undefined ? [] : [headerPermission(header.name, header.value)]),
   ];
   return allOf(parts, (rules) => ({ andRules: { rules } }));
 }
 
 const urlPath = (path: object) => ({ urlPath: { path } });
-const hasHeader = (name: string, exact: string) => ({ header: { name, stringMatch: { exact } } });
+const headerPermission = (name: string, exact: string) => ({ header: { name, stringMatch: { exact } } });
 
 /** Matches a prefix by whole segments, as routes do. */
 function segmentPrefix(prefix: string): object {

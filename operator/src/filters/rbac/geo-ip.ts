@@ -3,11 +3,13 @@ import type { RBAC } from "@gatewright/crd-types/config/v1";
 import { type DatabaseKind, databaseKinds, type GeoIpLookup, memoize } from "../../core/lib/index.ts";
 import type { FormProblem } from "../kit/index.ts";
 
-const headerOf = (kind: DatabaseKind): string => `x-gatewright-${kind}`;
+const geoIpHeaderName = (kind: DatabaseKind): string => `x-gatewright-${kind}`;
 
 /** A principal for the clients whose country or network is among these values. */
-export const locatedIn = (kind: DatabaseKind, values: readonly (string | number)[]): object => ({
-  orIds: { ids: values.map((value) => ({ header: { name: headerOf(kind), stringMatch: { exact: String(value) } } })) },
+export const geoIpPrincipal = (kind: DatabaseKind, values: readonly (string | number)[]): object => ({
+  orIds: {
+    ids: values.map((value) => ({ header: { name: geoIpHeaderName(kind), stringMatch: { exact: String(value) } } })),
+  },
 });
 
 /**
@@ -33,6 +35,6 @@ export const countryProblem = ({ policies }: RBAC): FormProblem | undefined =>
 
 /** The headers with GeoIP results that a configuration reads, by the kind of database. */
 export const geoIpHeadersReadBy = memoize((bytes: Uint8Array): GeoIpLookup["headers"] => {
-  const isRead = (kind: DatabaseKind) => Buffer.from(bytes).includes(headerOf(kind));
-  return Object.fromEntries(databaseKinds.filter(isRead).map((kind) => [kind, headerOf(kind)]));
+  const isRead = (kind: DatabaseKind) => Buffer.from(bytes).includes(geoIpHeaderName(kind));
+  return Object.fromEntries(databaseKinds.filter(isRead).map((kind) => [kind, geoIpHeaderName(kind)]));
 });

@@ -4,24 +4,24 @@ import {
   RBACSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { packAny } from "../../core/proto/index.ts";
-import { buildLookup, databasesIn, envoyFilter, removeResults } from "../kit/index.ts";
-import { certificateCheck, refusingUnverified, verifiedPrincipal } from "./certificates.ts";
+import { buildGeoIpHeaderRemoval, buildGeoIpLookup, envoyFilter, geoIpDatabasesFor } from "../kit/index.ts";
+import { buildUnverifiedCertDenial, certificateCheck, mtlsPrincipalTypeName } from "./certificates.ts";
 import { rbacChecks } from "./checks.ts";
 import { claimKeysIn, claimTraitsOf } from "./claims.ts";
-import { warnOfDistrust } from "./distrust.ts";
+import { foreignCaWarning } from "./distrust.ts";
 import { form } from "./form.ts";
-import { coverRbacPaths } from "./paths.ts";
+import { hardenRbacPaths } from "./paths.ts";
 import { geoIpHeadersReadBy } from "./geo-ip.ts";
 import { replayRbac } from "./replay.ts";
-import { subjectTraitsOf } from "./subjects.ts";
+import { rbacInputTraitsOf } from "./subjects.ts";
 import { rbacWarningsOf } from "./warnings.ts";
 
 const traits = { isInstant: true, isGuard: true } as const;
-const withoutLookup = { ...traits, keepsHeaders: true } as const;
+const traitsWithoutGeoIp = { ...traits, keepsHeaders: true } as const;
 /** The traits of `rbac` with a GeoIP lookup, which pauses the request and puts its results into headers. */
-const withLookup = { keepsPath: true, isGuard: true } as const;
+const traitsWithGeoIp = { keepsPath: true, isGuard: true } as const;
 
-const databasesOf = ({ value }: { readonly value: Uint8Array }) => databasesIn(geoIpHeadersReadBy(value));
+const databasesOf = ({ value }: { readonly value: Uint8Array }) => geoIpDatabasesFor(geoIpHeadersReadBy(value));
 
 export const rbac = envoyFilter({
   name: "envoy.filters.http.rbac",
@@ -31,22 +31,25 @@ export const rbac = envoyFilter({
   byDefault: true,
   traits,
   traitsFor: (config) => ({
-    ...(databasesOf(config).length > 0 ? withLookup : withoutLookup),
+    ...(databasesOf(config).length > 0 ? traitsWithGeoIp : traitsWithoutGeoIp),
     ...claimTraitsOf(config.value),
-    ...(config.typeUrl.endsWith(RBACPerRouteSchema.typeName) && subjectTraitsOf(config.value)),
+    ...(config.typeUrl.endsWith(RBACPerRouteSchema.typeName) && rbacInputTraitsOf(config.value)),
   }),
   databasesOf,
   claimKeysOf: ({ value }) => claimKeysIn(value),
   perRoute: RBACPerRouteSchema,
   prepare: ({ rbac: config }) => {
-    if (config !== undefined) coverRbacPaths(config);
+    if (config !== undefined) hardenRbacPaths(config);
     const typedConfig = packAny(RBACSchema, config ?? {});
     const headers = geoIpHeadersReadBy(typedConfig.value);
-    const own = { typedConfig, ...(config?.matcher && { leaders: refusingUnverified(typedConfig.value) }) };
-    if (databasesIn(headers).length === 0) return own;
+    const preparedRbac = {
+      typedConfig,
+      ...(config?.matcher && { leaders: buildUnverifiedCertDenial(typedConfig.value) }),
+    };
+    if (geoIpDatabasesFor(headers).length === 0) return preparedRbac;
     // Audited rules refuse nothing, even if the database is missing.
-    const before = buildLookup({ headers, isRequired: (config?.rules ?? config?.matcher) !== undefined });
-    return { ...own, before, beforeWaits: true, after: [removeResults(headers)] };
+    const before = buildGeoIpLookup({ headers, isRequired: (config?.rules ?? config?.matcher) !== undefined });
+    return { ...preparedRbac, before, beforeWaits: true, after: [buildGeoIpHeaderRemoval(headers)] };
   },
   checks: [...rbacChecks, certificateCheck],
   nested: [
@@ -59,10 +62,10 @@ export const rbac = envoyFilter({
     "envoy.extensions.matching.common_inputs.ssl.v3.DnsSanInput",
     "envoy.extensions.matching.common_inputs.ssl.v3.SubjectInput",
     "envoy.extensions.matching.common_inputs.ssl.v3.UriSanInput",
-    verifiedPrincipal,
+    mtlsPrincipalTypeName,
   ],
   form,
   opaqueWarningsOf: rbacWarningsOf,
-  remarkOn: warnOfDistrust,
+  remarkOn: foreignCaWarning,
   replay: replayRbac,
 });

@@ -11,53 +11,61 @@ import type { RBAC } from "@gatewright/crd-types/proto/envoy/extensions/filters/
 import type { PathMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/path_pb";
 import { mappedRange, unmappedRange } from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
-import { anyParameters, byRegex, ignoringParameters, inAnyCase, keptSlashesPattern } from "../kit/index.ts";
+import {
+  caseInsensitivePattern,
+  hasPathParametersPattern,
+  keptSlashesPattern,
+  patternIgnoringParameters,
+  regexStringMatcher,
+} from "../kit/index.ts";
 import { requireVerification } from "./certificates.ts";
 
 /**
  * Changes `config` to cover path variants. A deny rule then matches if the path matches with or without its parameters
  * (`;…`), case-insensitively. An allow rule matches only if the path matches both with and without them.
  */
-export function coverRbacPaths(config: RBAC): void {
+export function hardenRbacPaths(config: RBAC): void {
   for (const rules of [config.rules, config.shadowRules]) {
     if (rules === undefined || rules.action === RBAC_Action.LOG) continue;
     const denies = rules.action === RBAC_Action.DENY;
     for (const { permissions, principals } of Object.values(rules.policies)) {
-      for (const permission of permissions) coverPermission(permission, denies);
-      for (const principal of principals) coverPrincipal(principal, denies);
+      for (const permission of permissions) hardenPermission(permission, denies);
+      for (const principal of principals) hardenPrincipal(principal, denies);
     }
   }
 }
 
-function coverPermission(permission: Permission, denies: boolean): void {
+function hardenPermission(permission: Permission, denies: boolean): void {
   const { rule } = permission;
-  if (rule.case === "notRule") coverPermission(rule.value, !denies);
+  if (rule.case === "notRule") hardenPermission(rule.value, !denies);
   if (rule.case === "andRules" || rule.case === "orRules")
-    for (const each of rule.value.rules) coverPermission(each, denies);
-  const other = rule.case === "urlPath" && otherInterpretation(rule.value, denies);
-  if (!other) return;
-  const unless = other.unless && { rule: { case: "notRule", value: { rule: other.unless } } as const };
-  const value = create(Permission_SetSchema, { rules: [{ rule }, { rule: other.path }, unless ?? []].flat() });
+    for (const each of rule.value.rules) hardenPermission(each, denies);
+  const variant = rule.case === "urlPath" && pathVariantMatchers(rule.value, denies);
+  if (!variant) return;
+  const unless = variant.unless && { rule: { case: "notRule", value: { rule: variant.unless } } as const };
+  const value = create(Permission_SetSchema, { rules: [{ rule }, { rule: variant.path }, unless ?? []].flat() });
   permission.rule = { case: denies ? "orRules" : "andRules", value };
 }
 
-function coverPrincipal(principal: Principal, denies: boolean): void {
+function hardenPrincipal(principal: Principal, denies: boolean): void {
   const { identifier } = principal;
-  if (identifier.case === "notId") coverPrincipal(identifier.value, !denies);
+  if (identifier.case === "notId") hardenPrincipal(identifier.value, !denies);
   if (identifier.case === "andIds" || identifier.case === "orIds")
-    for (const each of identifier.value.ids) coverPrincipal(each, denies);
-  coverMappedAddresses(principal);
+    for (const each of identifier.value.ids) hardenPrincipal(each, denies);
+  addIpv4MappedRange(principal);
   if (!denies) requireVerification(principal);
-  const other = identifier.case === "urlPath" && otherInterpretation(identifier.value, denies);
-  if (!other) return;
-  const unless = other.unless && { identifier: { case: "notId", value: { identifier: other.unless } } as const };
-  const value = create(Principal_SetSchema, { ids: [{ identifier }, { identifier: other.path }, unless ?? []].flat() });
+  const variant = identifier.case === "urlPath" && pathVariantMatchers(identifier.value, denies);
+  if (!variant) return;
+  const unless = variant.unless && { identifier: { case: "notId", value: { identifier: variant.unless } } as const };
+  const value = create(Principal_SetSchema, {
+    ids: [{ identifier }, { identifier: variant.path }, unless ?? []].flat(),
+  });
   principal.identifier = { case: denies ? "orIds" : "andIds", value };
 }
 
 const wildcards = { exact: ["", ""], prefix: ["", ".*"], suffix: [".*", ""], contains: [".*", ".*"] };
 
-function otherInterpretation({ rule }: PathMatcher, denies: boolean) {
+function pathVariantMatchers({ rule }: PathMatcher, denies: boolean) {
   const { matchPattern: match, ignoreCase } = rule.value ?? {};
   if (match?.case === undefined || match.case === "custom") return undefined;
   // Path parameters cannot make a path match an exact or prefix rule that allows, so it needs no change.
@@ -66,19 +74,21 @@ function otherInterpretation({ rule }: PathMatcher, denies: boolean) {
     match.case === "safeRegex"
       ? match.value.regex
       : (ignoreCase ? "(?i)" : "") + wildcards[match.case].join(escapeRegex(match.value));
-  const regex = ignoringParameters(denies ? inAnyCase(pattern) : pattern) ?? (denies ? anyParameters : "[^;]*");
+  const regex =
+    patternIgnoringParameters(denies ? caseInsensitivePattern(pattern) : pattern) ??
+    (denies ? hasPathParametersPattern : "[^;]*");
   const slashes = !denies && match.case === "safeRegex" ? keptSlashesPattern(pattern) : undefined;
   return { path: urlPath(regex), unless: slashes === undefined ? undefined : urlPath(slashes) };
 }
 
 const urlPath = (regex: string) =>
-  ({ case: "urlPath", value: { rule: { case: "path", value: byRegex(regex) } } }) as const;
+  ({ case: "urlPath", value: { rule: { case: "path", value: regexStringMatcher(regex) } } }) as const;
 
 /**
  * Changes a principal with an IPv4 range, in either notation, so that it matches both `192.0.2.1` and
  * `::ffff:192.0.2.1`, which a proxy may report for that address.
  */
-export function coverMappedAddresses(principal: Principal): void {
+export function addIpv4MappedRange(principal: Principal): void {
   const { identifier } = principal;
   if (identifier.case !== "remoteIp" && identifier.case !== "sourceIp" && identifier.case !== "directRemoteIp") return;
   const { value } = identifier;
@@ -88,9 +98,9 @@ export function coverMappedAddresses(principal: Principal): void {
   // The address of the connection itself never comes from a proxy, so it needs no mapped form.
   const mapped = identifier.case === "directRemoteIp" ? undefined : mappedRange(range);
   if (mapped === undefined) return;
-  const other = { case: identifier.case, value: { addressPrefix: mapped.address, prefixLen: mapped.prefixLength } };
+  const variant = { case: identifier.case, value: { addressPrefix: mapped.address, prefixLen: mapped.prefixLength } };
   principal.identifier = {
     case: "orIds",
-    value: create(Principal_SetSchema, { ids: [{ identifier }, { identifier: other }] }),
+    value: create(Principal_SetSchema, { ids: [{ identifier }, { identifier: variant }] }),
   };
 }

@@ -4,16 +4,16 @@ import {
   type FilterReplay,
   headerLinesOf,
   isInRanges,
-  isUnsettled,
+  localResponseEffect,
   matchesHeader,
   matchesString,
-  type Maybe,
+  type MaybeBoolean,
   maybeEvery,
   maybeNot,
   maybeSome,
-  mayRespond,
+  mayHeaderHaveChanged,
+  possibleResponseEffect,
   type ReplayRequest,
-  responds,
   splitPath,
   unpack,
 } from "../../core/replay/index.ts";
@@ -21,7 +21,7 @@ import {
 /** Simulates `rbac` for the `explain` command. Certificates, claims and expressions stay undecided. */
 export const replayRbac: FilterReplay = (config, request, isSecret) => {
   const { rules, matcher } = unpack(RBACSchema, config);
-  const undecided = mayRespond(
+  const undecided = possibleResponseEffect(
     403,
     `its policies deny the request${request.client === undefined ? " (see --from)" : ""}`,
   );
@@ -39,10 +39,12 @@ export const replayRbac: FilterReplay = (config, request, isSecret) => {
   if (matched === undefined && results.some(({ matches }) => matches === undefined)) return undecided;
   const isAllowList = rules.action === RBAC_Action.ALLOW;
   const text = `${matched ? `policy ${matched.name}` : "no policy"} ${isAllowList ? "allows" : "denies"} the request`;
-  return (matched !== undefined) === isAllowList ? { text } : responds(403, "rbac_access_denied_matched_policy", text);
+  return (matched !== undefined) === isAllowList
+    ? { text }
+    : localResponseEffect(403, "rbac_access_denied_matched_policy", text);
 };
 
-function evaluate(node: Permission["rule"] | Principal["identifier"], request: ReplayRequest): Maybe {
+function evaluate(node: Permission["rule"] | Principal["identifier"], request: ReplayRequest): MaybeBoolean {
   switch (node.case) {
     case "any":
       return true;
@@ -62,7 +64,7 @@ function evaluate(node: Permission["rule"] | Principal["identifier"], request: R
       return maybeNot(evaluate(node.value.identifier, request));
     case "header": {
       const name = node.value.name.toLowerCase();
-      return isUnsettled(request, name) ? undefined : matchesHeader(node.value, headerLinesOf(request, name));
+      return mayHeaderHaveChanged(request, name) ? undefined : matchesHeader(node.value, headerLinesOf(request, name));
     }
     case "urlPath":
       return matchesString(node.value.rule.value, splitPath(request.path).path);

@@ -6,28 +6,28 @@ import { HeaderMatcherSchema } from "@gatewright/crd-types/proto/envoy/config/ro
 import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { HttpRequestHeaderMatchInputSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/http_inputs_pb";
 import { memoize } from "../../core/lib/index.ts";
-import { type FilterTraits, normalName } from "../kit/index.ts";
+import { canonicalHeaderName, type FilterTraits } from "../kit/index.ts";
 import { geoIpHeadersReadBy } from "./geo-ip.ts";
 
 /** A part of a request that a policy looks at. `presence` and `value` are those of a header. */
 type PolicyInput =
   { readonly kind: "address" | "other" } | { readonly kind: "presence" | "value"; readonly header: string };
 
-const addresses = new Set(["remoteIp", "sourceIp", "directRemoteIp"]);
+const addressPrincipals = new Set(["remoteIp", "sourceIp", "directRemoteIp"]);
 
 /** The principals and permissions that say nothing of who the client is, or whose parts `inputsOf` inspects. */
-const neutral =
+const clientNeutralCases =
   /^(any|(and|or)(Ids|Rules)|not(Id|Rule)|header|urlPath|uriTemplate|destination\w+|requestedServerName)$/;
 
 function inputsOf(message: unknown): readonly PolicyInput[] {
   if (typeof message !== "object" || message === null) return [];
   if (isMessage(message, HeaderMatcherSchema)) {
     const asksForPresence = (message.headerMatchSpecifier.case ?? "presentMatch") === "presentMatch";
-    return [{ kind: asksForPresence ? "presence" : "value", header: normalName(message.name) }];
+    return [{ kind: asksForPresence ? "presence" : "value", header: canonicalHeaderName(message.name) }];
   }
   if (isMessage(message, AnySchema)) {
     const input = anyUnpack(message, HttpRequestHeaderMatchInputSchema);
-    if (input) return [{ kind: "value", header: normalName(input.headerName) }];
+    if (input) return [{ kind: "value", header: canonicalHeaderName(input.headerName) }];
     if (message.typeUrl.endsWith("SourceIPInput")) return [{ kind: "address" }];
     return message.typeUrl.includes(".ssl.") ? [{ kind: "other" }] : [];
   }
@@ -36,17 +36,17 @@ function inputsOf(message: unknown): readonly PolicyInput[] {
     : isMessage(message, PermissionSchema)
       ? message.rule
       : {};
-  if (!neutral.test(part)) return [{ kind: addresses.has(part) ? "address" : "other" }];
+  if (!clientNeutralCases.test(part)) return [{ kind: addressPrincipals.has(part) ? "address" : "other" }];
   return Object.values(message).flatMap(inputsOf);
 }
 
-export const subjectTraitsOf = memoize((bytes: Uint8Array): FilterTraits => {
+export const rbacInputTraitsOf = memoize((bytes: Uint8Array): FilterTraits => {
   const { rules, matcher, shadowRules, shadowMatcher } = fromBinary(RBACPerRouteSchema, bytes).rbac ?? {};
-  const databases = Object.values(geoIpHeadersReadBy(bytes));
+  const geoIpHeaders = Object.values(geoIpHeadersReadBy(bytes));
   const clientInputs = (parts: unknown) =>
     inputsOf(parts).flatMap((each): PolicyInput | [] => {
       if (!("header" in each)) return each;
-      return databases.includes(each.header) ? { kind: "address" } : each.header.startsWith(":") ? [] : each;
+      return geoIpHeaders.includes(each.header) ? { kind: "address" } : each.header.startsWith(":") ? [] : each;
     });
   const all = clientInputs([rules, matcher, shadowRules, shadowMatcher]);
   const hasCondition = Object.values(rules?.policies ?? {}).some((each) => each.condition ?? each.checkedCondition);

@@ -6,7 +6,7 @@ import type { HeaderMatcher } from "@gatewright/crd-types/proto/envoy/config/rou
 import { RBACPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import type { ExtensionConfig } from "../../core/ir/index.ts";
-import type { FormWarning, OpaqueWarning } from "../kit/index.ts";
+import type { FormWarning, RawConfigWarning } from "../kit/index.ts";
 
 const starWarning = "* is not a wildcard here, so the policy matches only values with a literal *";
 
@@ -37,34 +37,37 @@ export const wildcardWarnings = (policies: readonly RBACPolicy[]): readonly Form
     ];
   });
 
-const partOf = (node: Permission | Principal) => ("rule" in node ? node.rule : node.identifier);
+const conditionOf = (node: Permission | Principal) => ("rule" in node ? node.rule : node.identifier);
 
 /** A test of a policy. `denies` says whether matching the test counts towards refusing a request. */
-type Leaf = { readonly part: ReturnType<typeof partOf>; readonly denies: boolean };
+type LeafCondition = { readonly part: ReturnType<typeof conditionOf>; readonly denies: boolean };
 
-function leavesOf(node: Permission | Principal, denies: boolean): readonly Leaf[] {
-  const part = partOf(node);
-  if (part.case === "notRule" || part.case === "notId") return leavesOf(part.value, !denies);
+function leafConditionsOf(node: Permission | Principal, denies: boolean): readonly LeafCondition[] {
+  const part = conditionOf(node);
+  if (part.case === "notRule" || part.case === "notId") return leafConditionsOf(part.value, !denies);
   if (part.case === "andRules" || part.case === "orRules")
-    return part.value.rules.flatMap((each) => leavesOf(each, denies));
-  if (part.case === "andIds" || part.case === "orIds") return part.value.ids.flatMap((each) => leavesOf(each, denies));
+    return part.value.rules.flatMap((each) => leafConditionsOf(each, denies));
+  if (part.case === "andIds" || part.case === "orIds")
+    return part.value.ids.flatMap((each) => leafConditionsOf(each, denies));
   return [{ part, denies }];
 }
 
-export function rbacWarningsOf({ value }: ExtensionConfig): readonly OpaqueWarning[] {
+export function rbacWarningsOf({ value }: ExtensionConfig): readonly RawConfigWarning[] {
   const { rules } = fromBinary(RBACPerRouteSchema, value).rbac ?? {};
   if (rules === undefined || rules.action === RBAC_Action.LOG) return [];
   return Object.entries(rules.policies).flatMap(([name, { permissions, principals }]) => {
-    const leaves = [...permissions, ...principals].flatMap((each) => leavesOf(each, rules.action === RBAC_Action.DENY));
-    const warnings: OpaqueWarning[] = [];
-    if (leaves.some(hasStar))
+    const leaves = [...permissions, ...principals].flatMap((each) =>
+      leafConditionsOf(each, rules.action === RBAC_Action.DENY),
+    );
+    const warnings: RawConfigWarning[] = [];
+    if (leaves.some(hasLiteralStar))
       warnings.push({
         rule: "literal-star",
         message: `policy ${name}: ${starWarning}; use prefix, suffix or safeRegex`,
       });
     if (
       leaves.some(
-        ({ part, denies }) => part.case === "header" && denies !== part.value.invertMatch && namesPath(part.value),
+        ({ part, denies }) => part.case === "header" && denies !== part.value.invertMatch && matchesRawPath(part.value),
       )
     )
       warnings.push({
@@ -75,32 +78,32 @@ export function rbacWarningsOf({ value }: ExtensionConfig): readonly OpaqueWarni
   });
 }
 
-function hasStar({ part }: Leaf): boolean {
-  if (part.case === "urlPath") return isStarred(part.value.rule.value);
+function hasLiteralStar({ part }: LeafCondition): boolean {
+  if (part.case === "urlPath") return matchesLiteralStar(part.value.rule.value);
   if (part.case === "header") {
-    const { name, headerMatchSpecifier: wanted } = part.value;
-    return wanted.case === "stringMatch" && !mayHaveStar.test(name) && isStarred(wanted.value);
+    const { name, headerMatchSpecifier: expected } = part.value;
+    return expected.case === "stringMatch" && !mayHaveStar.test(name) && matchesLiteralStar(expected.value);
   }
   const claim =
     part.case === "sourcedMetadata" ? part.value.metadataMatcher : part.case === "metadata" ? part.value : undefined;
-  const wanted = claim?.value?.matchPattern;
+  const expected = claim?.value?.matchPattern;
   return (
-    wanted?.case === "stringMatch" &&
+    expected?.case === "stringMatch" &&
     !mayHaveStar.test(claim?.path.at(-1)?.segment.value ?? "") &&
-    isStarred(wanted.value)
+    matchesLiteralStar(expected.value)
   );
 }
 
 /** A `contains` match for `*` may be meant literally. */
-function isStarred(matcher: StringMatcher | undefined): boolean {
+function matchesLiteralStar(matcher: StringMatcher | undefined): boolean {
   const { case: by, value } = matcher?.matchPattern ?? {};
   return by !== "contains" && typeof value === "string" && value.includes("*");
 }
 
 /** Whether a test of `:path` is about the path. Only this header has the query, so a test of the query has no better form. */
-function namesPath({ name, headerMatchSpecifier: wanted }: HeaderMatcher): boolean {
-  if (name !== ":path" || wanted.case !== "stringMatch") return false;
-  const { matchPattern: pattern } = wanted.value;
+function matchesRawPath({ name, headerMatchSpecifier: expected }: HeaderMatcher): boolean {
+  if (name !== ":path" || expected.case !== "stringMatch") return false;
+  const { matchPattern: pattern } = expected.value;
   const text = pattern.case === "safeRegex" ? pattern.value.regex : pattern.value;
   // A path parameter cannot break up a match that lies within a single segment.
   if (pattern.case === "contains" && /^\/?[^/]*$/.test(pattern.value)) return false;

@@ -4,7 +4,7 @@ import { CookieBasedSessionStateSchema } from "@gatewright/crd-types/proto/envoy
 import { HeaderBasedSessionStateSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/stateful_session/header/v3/header_pb";
 import type { SessionPersistence } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { passes } from "../../core/replay/index.ts";
+import { replayNoEffect } from "../../core/replay/index.ts";
 import { buildScript, type FilterDefinition, luaFiles, type NamedFilter } from "../kit/index.ts";
 
 /**
@@ -14,11 +14,14 @@ import { buildScript, type FilterDefinition, luaFiles, type NamedFilter } from "
 const buildSession = (session: SessionPersistence): NamedFilter => ({
   name: "envoy.filters.http.stateful_session",
   typedConfig: packAny(StatefulSessionSchema, {
-    sessionState: { name: `envoy.http.stateful_session.${session.carrier}`, typedConfig: stateOf(session) },
+    sessionState: {
+      name: `envoy.http.stateful_session.${session.carrier}`,
+      typedConfig: sessionStateConfigOf(session),
+    },
   }),
 });
 
-function stateOf(session: SessionPersistence) {
+function sessionStateConfigOf(session: SessionPersistence) {
   const { name } = session;
   if (session.carrier === "header") return packAny(HeaderBasedSessionStateSchema, { name });
   const { path, lifetimeSeconds, isSecure, sameSite } = session;
@@ -34,7 +37,7 @@ function stateOf(session: SessionPersistence) {
 }
 
 /** The metadata from which the clusters for upgrades take the endpoint of a session. HTTPFilters cannot write to its namespace. */
-export const sessionEndpoint = { namespace: "gatewright.route.session", key: "endpoints" } as const;
+export const sessionEndpointMetadata = { namespace: "gatewright.route.session", key: "endpoints" } as const;
 
 const endpointSource = luaFiles("session/endpoint.lua");
 
@@ -42,12 +45,12 @@ const endpointSource = luaFiles("session/endpoint.lua");
  * A script that records a session's endpoint in metadata. Envoy's own filter for sessions works neither in a composite
  * cluster nor for a second attempt.
  */
-export const noteSessionEndpoint = ({ carrier, name }: SessionPersistence): NamedFilter =>
-  buildScript("session_endpoint", endpointSource, { carrier, name, ...sessionEndpoint });
+export const buildSessionEndpointLua = ({ carrier, name }: SessionPersistence): NamedFilter =>
+  buildScript("session_endpoint", endpointSource, { carrier, name, ...sessionEndpointMetadata });
 
 export const sessionPersistence: FilterDefinition<SessionPersistence> = {
   name: "sessionPersistence",
   traits: { isInstant: true },
   build: ({ config }) => ({ filters: [buildSession(config)] }),
-  replays: { stateful_session: () => ({ text: "keeps a session on its endpoint" }), session_endpoint: passes },
+  replays: { stateful_session: () => ({ text: "keeps a session on its endpoint" }), session_endpoint: replayNoEffect },
 };

@@ -5,7 +5,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/common/set_filter_state/v3/value_pb";
 import { ConfigSchema as SetFilterStateSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_filter_state/v3/set_filter_state_pb";
 import { type FilterReplay, formatterOf, unknownValue, unpack } from "../../core/replay/index.ts";
-import { checkEach, envoyFilter, otherRoute } from "../kit/index.ts";
+import { checkEach, envoyFilter, reroutingUnsupportedMessage } from "../kit/index.ts";
 
 const stringFactory = "envoy.string";
 
@@ -35,7 +35,7 @@ export const setFilterState = envoyFilter({
   requestFormatsOf: ({ onRequestHeaders }) => onRequestHeaders.flatMap((each) => formatOf(each) ?? []),
   checks: [
     checkEach(SetFilterStateSchema, ({ clearRouteCache, onRequestHeaders }, report) => {
-      if (clearRouteCache) report(["clear_route_cache"], otherRoute, "NotSupported");
+      if (clearRouteCache) report(["clear_route_cache"], reroutingUnsupportedMessage, "NotSupported");
       if (onRequestHeaders.length === 0) report(["on_request_headers"], "is missing", "MissingField");
     }),
     // Users must not write Envoy's own keys, which select hosts, server names, and the backend certificates that Envoy

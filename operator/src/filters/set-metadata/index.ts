@@ -1,5 +1,5 @@
 import { ConfigSchema as SetMetadataSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_metadata/v3/set_metadata_pb";
-import { passes } from "../../core/replay/index.ts";
+import { replayNoEffect } from "../../core/replay/index.ts";
 import { checkEach, envoyFilter } from "../kit/index.ts";
 
 export const setMetadata = envoyFilter({
@@ -22,5 +22,5 @@ export const setMetadata = envoyFilter({
           report(["metadata", index, "value"], "is missing", "MissingField");
     }),
   ],
-  replay: passes,
+  replay: replayNoEffect,
 });

@@ -9,7 +9,7 @@ import {
   TransformationSchema,
   TransformConfigSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/transform/v3/transform_pb";
-import { type FilterReplay, passes, unpack } from "../../core/replay/index.ts";
+import { type FilterReplay, replayNoEffect, unpack } from "../../core/replay/index.ts";
 import {
   buildScript,
   checkEach,
@@ -17,7 +17,7 @@ import {
   envoyFilter,
   headersChangedBy,
   luaFiles,
-  otherRoute,
+  reroutingUnsupportedMessage,
   routeBufferBytes,
 } from "../kit/index.ts";
 
@@ -25,32 +25,32 @@ import {
  * The headers that these mutations overwrite. Envoy transforms only requests with a JSON body, so the client's values
  * are removed first. Otherwise they would reach the backend in a request without JSON.
  */
-const overwrittenIn = (mutations: readonly HeaderMutation[]): readonly string[] =>
+const overwrittenHeadersOf = (mutations: readonly HeaderMutation[]): readonly string[] =>
   headersChangedBy(
     mutations.filter(
       ({ action }) => action.case === "append" && action.value.appendAction === Action.OVERWRITE_IF_EXISTS_OR_ADD,
     ),
   );
 
-const formatsIn = (encoded: Uint8Array): string => Buffer.from(encoded).toString("latin1").replaceAll("%%", "");
+const formatStringsIn = (encoded: Uint8Array): string => Buffer.from(encoded).toString("latin1").replaceAll("%%", "");
 
 const readsResponse = (transformation: Transformation): boolean =>
-  formatsIn(toBinary(TransformationSchema, transformation)).includes("%RESPONSE_BODY(");
+  formatStringsIn(toBinary(TransformationSchema, transformation)).includes("%RESPONSE_BODY(");
 
 /**
  * The field of a transformation that re-serializes a body's numbers. A header that copies just one member does not
  * count, because `clean-headers.lua` corrects it.
  */
-function numbersWrittenBy({ bodyTransformation: body, headersMutations }: Transformation): string | undefined {
+function numberRewritingField({ bodyTransformation: body, headersMutations }: Transformation): string | undefined {
   if (body?.action === BodyAction.MERGE) return "bodyTransformation.action: MERGE writes each number of the body";
-  if (body && formatsIn(toBinary(BodyTransformationSchema, body)).includes("_BODY("))
+  if (body && formatStringsIn(toBinary(BodyTransformationSchema, body)).includes("_BODY("))
     return "bodyTransformation writes each number that it copies";
   const values = headersMutations.map(({ action }) => (action.case === "append" && action.value.header?.value) || "");
   const index = values.findIndex((value) => value.includes("_BODY(") && !/^%[^%]*%$/.test(value));
   return index === -1 ? undefined : `headersMutations[${index}] writes each number that it copies`;
 }
 
-const asFloat =
+const floatWarning =
   "as a float: 100000 becomes 1e+05, which strict parsers refuse as an integer, and integers beyond 2^53 lose digits";
 
 const cleanSource = luaFiles("transform/clean-headers.lua");
@@ -61,7 +61,7 @@ type Transformations = Readonly<Record<"request" | "response", Transformation | 
  * The script on one side of the filter. Responses pass filters in reverse order, so each script prepares the message
  * that has not reached the filter yet, and cleans the one that has.
  */
-function cleaning(side: "before" | "after", transformations: Transformations) {
+function buildCleanupScript(side: "before" | "after", transformations: Transformations) {
   const [ahead, behind] = side === "before" ? (["request", "response"] as const) : (["response", "request"] as const);
   const mutations = transformations[behind]?.headersMutations ?? [];
   const names = headersChangedBy(mutations.filter(({ action }) => action.case === "append"));
@@ -101,9 +101,9 @@ export const transform = envoyFilter({
     const mutations = request?.headersMutations ?? [];
     return {
       changedHeaders: headersChangedBy(mutations),
-      identityHeaders: { sets: overwrittenIn(mutations), reads: [] },
-      ...cleaning("before", { request, response }),
-      ...cleaning("after", { request, response }),
+      identityHeaders: { sets: overwrittenHeadersOf(mutations), reads: [] },
+      ...buildCleanupScript("before", { request, response }),
+      ...buildCleanupScript("after", { request, response }),
     };
   },
   checks: [
@@ -112,8 +112,8 @@ export const transform = envoyFilter({
         report([], "needs requestTransformation or responseTransformation", "MissingField");
       if (config.requestTransformation && readsResponse(config.requestTransformation))
         report(["request_transformation"], "may not have %RESPONSE_BODY%, which is always empty there", "NotSupported");
-      if (config.clearRouteCache) report(["clear_route_cache"], otherRoute, "NotSupported");
-      if (config.clearClusterCache) report(["clear_cluster_cache"], otherRoute, "NotSupported");
+      if (config.clearRouteCache) report(["clear_route_cache"], reroutingUnsupportedMessage, "NotSupported");
+      if (config.clearClusterCache) report(["clear_cluster_cache"], reroutingUnsupportedMessage, "NotSupported");
     }),
     checkEach(TransformationSchema, ({ headersMutations, bodyTransformation }, report) => {
       if (headersMutations.length === 0 && bodyTransformation === undefined)
@@ -135,11 +135,11 @@ export const transform = envoyFilter({
   remarkOn: ({ config }) => {
     const decoded = fromBinary(TransformConfigSchema, config.value);
     const [cause] = (["requestTransformation", "responseTransformation"] as const).flatMap((field) => {
-      const writer = decoded[field] && numbersWrittenBy(decoded[field]);
+      const writer = decoded[field] && numberRewritingField(decoded[field]);
       return writer === undefined ? [] : `${field}.${writer}`;
     });
-    return cause === undefined ? undefined : ["numbers", `${cause} ${asFloat}`];
+    return cause === undefined ? undefined : ["numbers", `${cause} ${floatWarning}`];
   },
   replay,
-  replays: { clean_request: passes, clean_response: passes },
+  replays: { clean_request: replayNoEffect, clean_response: replayNoEffect },
 });

@@ -47,14 +47,14 @@ export const createAttachPoints = (
         gateway,
         proxy,
         namespace,
-        listeners: listeners.map((listener) => pointOf(listener, gateway, served)),
+        listeners: listeners.map((listener) => listenerAttachPointOf(listener, gateway, served)),
         ...(closed !== undefined && { closed }),
         ...(shares?.hasOwners(gateway) && { hasOwners: true }),
       };
     },
   });
 
-function pointOf(listener: ListenerView, gateway: string, served: ServedHosts): ListenerAttachPoint {
+function listenerAttachPointOf(listener: ListenerView, gateway: string, served: ServedHosts): ListenerAttachPoint {
   const { name, port, hostname, programmable, supportedKinds, allowedNamespaces, routeTable } = listener;
   return {
     name,

@@ -10,7 +10,7 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import type { ConfigurationKey } from "../../core/ir/index.ts";
 import { objectKey } from "../../core/store/index.ts";
-import { namespaceOf, trimmed } from "../../core/lib/index.ts";
+import { namespaceOf, withoutSpareCapacity } from "../../core/lib/index.ts";
 import { falseCondition, trueCondition } from "../conditions.ts";
 import { parentKey } from "../listener-parents.ts";
 import { formatList } from "../messages.ts";
@@ -21,7 +21,7 @@ import type { HostShares } from "./share-tables.ts";
 import { anyHost, compareSpecificity, intersectHostnames, normalizeHostname, widerHostnames } from "./hostnames.ts";
 import type { RouteKind } from "./kinds.ts";
 import { allowsNamespace, type Labels } from "./namespaces.ts";
-import { type MatchedPath, type RouteHosts, routeHostsAt } from "./route-hosts.ts";
+import { type MatchedPath, type RouteHostAccess, routeHostAccessAt } from "./route-hosts.ts";
 import { isServiceParent, type ServiceParents } from "./service-parents.ts";
 
 export type AttachableRoute = {
@@ -62,12 +62,12 @@ export function attachRoute(route: AttachableRoute, context: AttachContext): rea
     const points = context.parent(key);
     if (points === undefined) continue;
     // The API server fills in group and kind; a folder of manifests may leave them out.
-    parents.push(attachTo(key, points, { ...ref, group, kind }, route, context));
+    parents.push(attachToParent(key, points, { ...ref, group, kind }, route, context));
   }
-  return trimmed(parents);
+  return withoutSpareCapacity(parents);
 }
 
-function attachTo(
+function attachToParent(
   parent: string,
   points: ParentAttachPoints,
   parentRef: ParentReference,
@@ -78,71 +78,78 @@ function attachTo(
     parentRef,
     gateway: points.gateway,
     parent,
-    listeners: trimmed(attached),
+    listeners: withoutSpareCapacity(attached),
     accepted,
   });
   const refuse = (reason: string, message: string) =>
     result(falseCondition(RouteConditionAccepted, { reason, message }));
 
   if (points.closed !== undefined) return refuse(RouteReasonNoMatchingParent, points.closed);
-  const chosen = points.listeners.filter((listener) => isChosen(listener, parentRef));
-  if (chosen.length === 0) return refuse(RouteReasonNoMatchingParent, noMatch(points, parentRef));
+  const selectedListeners = points.listeners.filter((listener) => isSelectedByRef(listener, parentRef));
+  if (selectedListeners.length === 0) return refuse(RouteReasonNoMatchingParent, noListenerMessage(points, parentRef));
 
-  const admitting = chosen.filter(
+  const allowingListeners = selectedListeners.filter(
     ({ supportedKinds, allowedNamespaces, routeTable }) =>
       routeTable !== undefined &&
       supportedKinds.some((supported) => supported.group === kind.group && supported.kind === kind.kind) &&
       allowsNamespace(allowedNamespaces, points.namespace, route.namespace, labels),
   );
-  if (admitting.length === 0)
+  if (allowingListeners.length === 0)
     return refuse(
       RouteReasonNotAllowedByListeners,
-      `allowedRoutes of ${describeListeners(chosen)} accept no ${kind.kind} from namespace ${route.namespace}`,
+      `allowedRoutes of ${describeListeners(selectedListeners)} accept no ${kind.kind} from namespace ${route.namespace}`,
     );
 
   const hostnames = route.hostnames.length === 0 ? [anyHost] : route.hostnames.map(normalizeHostname);
   const isExempt =
     kind.kind === "TCPRoute" || kind.kind === "UDPRoute" || route.namespace === namespaceOf(points.gateway);
-  const allowed =
+  const allowedHosts =
     shares && points.hasOwners && !isExempt
-      ? routeHostsAt(shares, points.gateway, route.namespace, () => route.paths?.())
+      ? routeHostAccessAt(shares, points.gateway, route.namespace, () => route.paths?.())
       : undefined;
-  const attached = admitting.flatMap((listener) => attachListener(listener, points.proxy, hostnames, allowed));
-  const refusals = allowed ? refusedHosts(admitting, hostnames, allowed) : [];
+  const attached = allowingListeners.flatMap((listener) =>
+    attachListener(listener, points.proxy, hostnames, allowedHosts),
+  );
+  const refusals = allowedHosts ? refusedHostWarnings(allowingListeners, hostnames, allowedHosts) : [];
   if (attached.length === 0)
     return refusals.length > 0
       ? refuse(RouteReasonNotAllowedByListeners, formatList([...new Set(refusals.map(({ message }) => message))], "; "))
       : refuse(
           RouteReasonNoMatchingListenerHostname,
-          `no hostname of the route (${formatList(hostnames)}) matches ${describeListeners(admitting, ({ hostname }) => hostname ?? anyHost)}`,
+          `no hostname of the route (${formatList(hostnames)}) matches ${describeListeners(allowingListeners, ({ hostname }) => hostname ?? anyHost)}`,
         );
   // A route without hostnames asks for no particular host.
   const warnings = route.hostnames.length === 0 ? [] : refusals;
   const view = result(trueCondition(RouteConditionAccepted, RouteReasonAccepted, warnings), attached);
-  return allowed && attached.some(({ hosts }) => hosts.some(allowed.isBounded)) ? { ...view, isBounded: true } : view;
+  return allowedHosts && attached.some(({ hosts }) => hosts.some(allowedHosts.isBounded))
+    ? { ...view, isBounded: true }
+    : view;
 }
 
 /** A warning for each hostname of a route that a listener matches, but that `hostOwners` refuses. */
-const refusedHosts = (
+const refusedHostWarnings = (
   points: readonly ListenerAttachPoint[],
   hostnames: readonly string[],
-  allowed: RouteHosts,
+  allowedHosts: RouteHostAccess,
 ): readonly Problem[] =>
   hostnames.flatMap((candidate, index) => {
     const hosts = points.flatMap(({ hostname = anyHost, isCopy }) =>
       isCopy ? [] : (intersectHostnames(candidate, hostname) ?? []),
     );
-    const message = hosts.map(allowed.refusal).find((each) => each !== undefined);
+    const message = hosts.map(allowedHosts.refusal).find((each) => each !== undefined);
     return message === undefined ? [] : warningOf("foreign-host", message, `spec.hostnames[${index}]`);
   });
 
-const isChosen = ({ name, port }: ListenerAttachPoint, ref: ParentReference): boolean =>
+const isSelectedByRef = ({ name, port }: ListenerAttachPoint, ref: ParentReference): boolean =>
   (ref.sectionName === undefined || ref.sectionName === "" || ref.sectionName === name) &&
   (ref.port === undefined || ref.port === port);
 
-function noMatch({ title, listeners: all }: ParentAttachPoints, { sectionName, port }: ParentReference): string {
-  const wanted = [sectionName && `named ${sectionName}`, port && `on port ${port}`].filter(Boolean).join(" ");
-  return `${title} has no listener ${wanted}; it has ${describeListeners(all, (listener) => String(listener.port))}`;
+function noListenerMessage(
+  { title, listeners: all }: ParentAttachPoints,
+  { sectionName, port }: ParentReference,
+): string {
+  const criteria = [sectionName && `named ${sectionName}`, port && `on port ${port}`].filter(Boolean).join(" ");
+  return `${title} has no listener ${criteria}; it has ${describeListeners(all, (listener) => String(listener.port))}`;
 }
 
 function describeListeners(
@@ -158,21 +165,21 @@ function attachListener(
   { name, port, hostname = anyHost, programmable, routeTable = "", rivals }: ListenerAttachPoint,
   proxy: ConfigurationKey,
   hostnames: readonly string[],
-  allowed: RouteHosts | undefined,
+  allowedHosts: RouteHostAccess | undefined,
 ): readonly AttachedListener[] {
-  const statedByHost = new Map<string, string>();
+  const routeHostnameByHost = new Map<string, string>();
   for (const candidate of hostnames) {
     const matched = intersectHostnames(candidate, hostname);
     if (matched === undefined) continue;
-    for (const host of allowed?.hostsFor(matched) ?? [matched]) {
-      const known = statedByHost.get(host);
-      if (known === undefined || compareSpecificity(candidate, known) < 0) statedByHost.set(host, candidate);
+    for (const host of allowedHosts?.hostsFor(matched) ?? [matched]) {
+      const known = routeHostnameByHost.get(host);
+      if (known === undefined || compareSpecificity(candidate, known) < 0) routeHostnameByHost.set(host, candidate);
     }
   }
-  if (statedByHost.size === 0) return [];
+  if (routeHostnameByHost.size === 0) return [];
   // A host belongs to the most specific listener of the port, even if that listener has no route for it.
   const isTaken = (host: string) => [host, ...widerHostnames(host)].some((wider) => rivals.has(wider));
-  const served = programmable ? [...statedByHost].filter(([host]) => !isTaken(host)) : [];
+  const served = programmable ? [...routeHostnameByHost].filter(([host]) => !isTaken(host)) : [];
   return [
     {
       proxy,

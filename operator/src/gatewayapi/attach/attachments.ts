@@ -30,7 +30,7 @@ export const createAttachments = (
       if (route === undefined) return undefined;
       const { spec } = route.object;
       const defaults = [...((spec.useDefaultGateways && defaultGateways?.get(spec.useDefaultGateways)) ?? [])];
-      const parentRefs = [...(spec.parentRefs ?? []), ...defaults.toSorted().map(refTo)];
+      const parentRefs = [...(spec.parentRefs ?? []), ...defaults.toSorted().map(parentRefToGateway)];
       const hostnames = "hostnames" in spec ? (spec.hostnames ?? []) : [];
       const { namespace = "", name = "" } = route.object.metadata;
       const parents = attachRoute(
@@ -41,7 +41,7 @@ export const createAttachments = (
     },
   });
 
-function refTo(gateway: string): ParentReference {
+function parentRefToGateway(gateway: string): ParentReference {
   const [namespace = "", name = ""] = gateway.split("/");
   return { namespace, name };
 }

@@ -1,6 +1,6 @@
-// A border is a host that `hostOwners` gives to other namespaces than the wildcard around it. If a team has a route for
-// `*.example.com`, and another team owns `shop.example.com`, that host needs one of its own without this route, even
-// while it has no routes.
+// Finds ownership borders: hosts that `hostOwners` gives to other namespaces than the wildcard that covers them. If one
+// team has a route for `*.example.com` and another owns `shop.example.com`, Envoy needs a virtual host for
+// `shop.example.com` even while it has no routes, or else the wildcard's route would get its requests.
 import { gatewayOf, parseRouteTableKey, parseVirtualHostKey, virtualHostKey } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { parseRouteKey } from "../route-objects.ts";
@@ -15,7 +15,7 @@ export type HostBorders = {
   readonly hosts: Table<unknown>;
   /** The same hosts for one route table. */
   readonly hostsIn: (routeTable: string) => readonly string[];
-  /** What a route that is attached to a route table may use of a host. `route` is a `routeKey`. */
+  /** The paths of a host that an attached route may use: all, or some prefixes. `route` is a `routeKey`. */
   readonly shareOf: (route: string, routeTable: string, host: string) => HostShare;
 };
 

@@ -16,7 +16,7 @@ export const listenersOfGateway = (groups: Table<ListenerGroup>, gateway: string
   });
 
 /** Finds the listener of a port that gets all traffic for a host. */
-export const ownerOfHost = (listeners: readonly GatewayListener[], host: string): GatewayListener | undefined =>
+export const listenerServingHost = (listeners: readonly GatewayListener[], host: string): GatewayListener | undefined =>
   listeners
     .filter(
       ({ programmable, closesHost, hostname = anyHost }) =>
@@ -32,7 +32,7 @@ export const ownerOfHost = (listeners: readonly GatewayListener[], host: string)
 export type ListenersForHost = (gateway: string, port: number, host: string) => readonly GatewayListener[];
 
 /** Warns of the hostnames for which a parent accepts a route, though another listener gets all their traffic. */
-export function lostHostnames(
+export function shadowedHostnameWarnings(
   groups: Table<ListenerGroup>,
   listenersFor: ListenersForHost,
   { parent: { parent, gateway, listeners }, parents }: AttachmentView & { readonly parent: ParentView },
@@ -42,34 +42,34 @@ export function lostHostnames(
     parents.some(
       (each) => each.gateway === gateway && each.listeners.some((at) => at.port === port && at.hosts.includes(host)),
     );
-  const viewOf = (name: string) => groups.get(parent)?.listeners.find((each) => each.name === name);
+  const listenerNamed = (name: string) => groups.get(parent)?.listeners.find((each) => each.name === name);
   const warning = (message: string, field: string, ...others: readonly string[]): Problem => ({
     ...warningOf("owned-hostname", message, field),
     dependsOn: [parent, ...others],
   });
 
-  const toNarrowerListeners = (routeHost: string, field: string) =>
+  const precedenceWarnings = (routeHost: string, field: string) =>
     listeners.flatMap(({ listener: name, port }) => {
-      const listener = isServedAt(port, routeHost) ? undefined : viewOf(name);
+      const listener = isServedAt(port, routeHost) ? undefined : listenerNamed(name);
       const host = listener?.programmable ? intersectHostnames(routeHost, listener.hostname ?? anyHost) : undefined;
       if (host === undefined || isServedAt(port, host)) return [];
-      const owner = ownerOfHost(
+      const owner = listenerServingHost(
         listenersFor(gateway, port, host).filter((each) => each.port === port),
         host,
       );
       if (owner === undefined || owner.id === listener?.id) return [];
       // Of a ListenerSet, which may be another team's, the route's author learns only the name.
-      const isOwn = owner.parent === parent;
-      const other = `${isOwn ? `listener ${owner.name}` : "a listener"} of ${owner.parent}`;
-      const advice = isOwn ? ": attach the route to that listener with sectionName" : "";
+      const hasSameParent = owner.parent === parent;
+      const other = `${hasSameParent ? `listener ${owner.name}` : "a listener"} of ${owner.parent}`;
+      const advice = hasSameParent ? ": attach the route to that listener with sectionName" : "";
       const message = `listener ${name} of ${parent} accepts the route for ${host}, but ${other} has precedence for that host${owner.programmable ? advice : ", and is not served"}`;
       return warning(message, field, owner.parent);
     });
 
-  function toConflicts(routeHost: string, field: string): readonly Problem[] {
+  function conflictWarnings(routeHost: string, field: string): readonly Problem[] {
     if (listeners.some(({ statedHosts }) => statedHosts.includes(routeHost))) return [];
     return listeners.flatMap(({ listener: name, hosts }) => {
-      const { conditions = [], hostname = anyHost } = (hosts.length === 0 && viewOf(name)) || {};
+      const { conditions = [], hostname = anyHost } = (hosts.length === 0 && listenerNamed(name)) || {};
       const conflict = conditions.find(({ type, status }) => type === ListenerConditionConflicted && status === "True");
       return conflict && intersectHostnames(routeHost, hostname)
         ? warning(`listener ${name} of ${parent} accepts the route, but is not served: ${conflict.message}`, field)
@@ -77,21 +77,26 @@ export function lostHostnames(
     });
   }
 
-  if (hostnames.length === 0) return toConflicts(anyHost, "spec.parentRefs");
+  if (hostnames.length === 0) return conflictWarnings(anyHost, "spec.parentRefs");
   return hostnames.flatMap((hostname, index) => {
     const [routeHost, field] = [normalizeHostname(hostname), `spec.hostnames[${index}]`];
-    return [...toNarrowerListeners(routeHost, field), ...toConflicts(routeHost, field)];
+    return [...precedenceWarnings(routeHost, field), ...conflictWarnings(routeHost, field)];
   });
 }
 
-/** The `lostHostnames` of a route at all its parents. It scans as `listenersOfGateway` does. */
-export const hostsOwnedByOthers = (
+/** The `shadowedHostnameWarnings` of a route at all its parents. It scans as `listenersOfGateway` does. */
+export const findShadowedHostnames = (
   groups: Table<ListenerGroup>,
   { parents }: AttachmentView,
   hostnames: readonly string[],
 ): readonly { readonly field: string; readonly message: string; readonly dependsOn?: readonly string[] }[] =>
   parents
     .flatMap((parent) =>
-      lostHostnames(groups, (gateway) => listenersOfGateway(groups, gateway), { parent, parents }, hostnames),
+      shadowedHostnameWarnings(
+        groups,
+        (gateway) => listenersOfGateway(groups, gateway),
+        { parent, parents },
+        hostnames,
+      ),
     )
     .map(({ field = "spec", message, dependsOn = [] }) => ({ field, message, dependsOn }));

@@ -20,16 +20,16 @@ export {
   matchesSelector,
 } from "./namespaces.ts";
 export {
+  findShadowedHostnames,
   type GatewayListener,
-  hostsOwnedByOthers,
+  listenerServingHost,
   type ListenersForHost,
   listenersOfGateway,
-  lostHostnames,
-  ownerOfHost,
+  shadowedHostnameWarnings,
 } from "./host-owners.ts";
 export { createHostBorders, type HostBorders } from "./host-borders.ts";
 export { createHostShares, type HostShares } from "./share-tables.ts";
-export { type HostShare, includesPath, isNothing, withinShare } from "./host-share.ts";
-export { foreignHost } from "./route-hosts.ts";
+export { type HostShare, includesPath, isEmptyShare, routesWithinShare } from "./host-share.ts";
+export { foreignHostMessage } from "./route-hosts.ts";
 export { isServiceParent, type RouteName, type ServiceParents } from "./service-parents.ts";
 export type { AllowedNamespaces } from "../views.ts";

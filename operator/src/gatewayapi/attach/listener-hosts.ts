@@ -18,7 +18,7 @@ export type ListenerHosts = {
  * These lists take quadratic space. So beyond this number, which only ListenerSets reach, a listener treats every host
  * but its own as misdirected, even a host that no listener has.
  */
-const maxListed = 64;
+const maxListedHostnames = 64;
 
 export function createListenerHosts(graph: Graph, groups: Table<ListenerGroup>, served: ServedHosts): ListenerHosts {
   const onPort = graph.index("httpsGroupsOfPort", groups, ({ gateway, listeners }) =>
@@ -28,28 +28,28 @@ export function createListenerHosts(graph: Graph, groups: Table<ListenerGroup>, 
     from: onPort,
     compute: (parents, key): readonly string[] => {
       const { gateway, port } = parsePortKey(key);
-      const sharing = [...parents].flatMap(
+      const portListeners = [...parents].flatMap(
         (parent) =>
           groups.get(parent)?.listeners.filter((listener) => isServedHttps(listener) && listener.port === port) ?? [],
       );
-      const isListed = served.countWithin(gateway, port, anyHost) < maxListed;
-      const everywhere = isListed ? [...served.within(gateway, port, anyHost)] : [];
-      if (!isListed || served.at(gateway, port, anyHost).size > 0) everywhere.push(anyHost);
+      const isListed = served.countWithin(gateway, port, anyHost) < maxListedHostnames;
+      const portHostnames = isListed ? [...served.within(gateway, port, anyHost)] : [];
+      if (!isListed || served.at(gateway, port, anyHost).size > 0) portHostnames.push(anyHost);
       // A copy of a listener has its route table.
-      const own = new Set(
-        sharing.map(({ routeTable = "", hostname = anyHost }) => virtualHostKey(routeTable, hostname)),
+      const ownHostKeys = new Set(
+        portListeners.map(({ routeTable = "", hostname = anyHost }) => virtualHostKey(routeTable, hostname)),
       );
-      return sharing
+      return portListeners
         .filter(({ isCopy }) => !isCopy)
         .flatMap(({ routeTable = "", hostname = anyHost }) => {
-          const others = isListed ? everywhere : [...served.within(gateway, port, hostname), ...everywhere];
-          return others.map((other) => virtualHostKey(routeTable, other)).filter((each) => !own.has(each));
+          const others = isListed ? portHostnames : [...served.within(gateway, port, hostname), ...portHostnames];
+          return others.map((other) => virtualHostKey(routeTable, other)).filter((each) => !ownHostKeys.has(each));
         })
         .toSorted();
     },
   });
   return {
-    reservedHosts: graph.index("reservedHosts", groups, ({ listeners }) => listeners.flatMap(reservedBy)),
+    reservedHosts: graph.index("reservedHosts", groups, ({ listeners }) => listeners.flatMap(reservedHostKeysOf)),
     misdirectedHosts: graph.index("misdirectedHosts", misdirected, (keys) => keys),
   };
 }
@@ -64,7 +64,7 @@ function parsePortKey(key: string): { readonly gateway: string; readonly port: n
   return { gateway, port: Number(port) };
 }
 
-function reservedBy({
+function reservedHostKeysOf({
   programmable,
   closesHost,
   protocol,

@@ -12,26 +12,26 @@ export type Labels = Readonly<Record<string, string>>;
 /** The API server puts this label on every Namespace, but a folder of manifests may lack the Namespaces. */
 const nameLabel = "kubernetes.io/metadata.name";
 
-export const namespaceLabelsOf = (namespace: string, stated: Labels | undefined): Labels => ({
-  ...stated,
+export const namespaceLabelsOf = (namespace: string, declared: Labels | undefined): Labels => ({
+  ...declared,
   [nameLabel]: namespace,
 });
 
 /** The labels of each namespace, even if its Namespace object is missing. */
 export function createNamespaceLabels(graph: Graph, namespaces: Table<Namespace>): (namespace: string) => Labels {
-  const stated = graph.map("namespaceLabels", {
+  const declared = graph.map("namespaceLabels", {
     from: namespaces,
     compute: (namespace): Labels | undefined => namespace.metadata.labels,
   });
-  return (namespace) => namespaceLabelsOf(namespace, stated.get(namespace));
+  return (namespace) => namespaceLabelsOf(namespace, declared.get(namespace));
 }
 
 /** The namespaces from which a listener allows routes, or from which a Gateway allows ListenerSets. */
 export function allowedNamespacesOf(
-  stated: { readonly from?: string; readonly selector?: LabelSelector } | undefined,
-  standard: "Same" | "None",
+  declared: { readonly from?: string; readonly selector?: LabelSelector } | undefined,
+  defaultFrom: "Same" | "None",
 ): AllowedNamespaces {
-  const { from = standard, selector } = stated ?? {};
+  const { from = defaultFrom, selector } = declared ?? {};
   switch (from) {
     case "All":
       return { kind: "all" };

@@ -3,7 +3,7 @@ import { formatList } from "../messages.ts";
 import type { RouteObject } from "../route-objects.ts";
 import type { HostShares } from "./share-tables.ts";
 import { isWildcard } from "./hostnames.ts";
-import { includesPath, isNothing } from "./host-share.ts";
+import { includesPath, isEmptyShare } from "./host-share.ts";
 
 /** The path of a match. Without a `path`, the match is not an exact path or a prefix. */
 export type MatchedPath = { readonly field: string; readonly path?: string };
@@ -20,7 +20,7 @@ export function pathsOfRoute(route: RouteObject): readonly MatchedPath[] | undef
   });
 }
 
-export type RouteHosts = {
+export type RouteHostAccess = {
   /** The hostnames that the route gets for this one. Of a wildcard that others own, it gets its namespace's hosts. */
   readonly hostsFor: (host: string) => readonly string[];
   /** Why the route cannot have a hostname. Undefined if it can. */
@@ -30,16 +30,16 @@ export type RouteHosts = {
 };
 
 /** The messages do not name the owners, since a route's author may have no right to read the list. */
-export function routeHostsAt(
+export function routeHostAccessAt(
   shares: HostShares,
   gateway: string,
   namespace: string,
   paths: () => readonly MatchedPath[] | undefined,
-): RouteHosts {
+): RouteHostAccess {
   function refusal(host: string): string | undefined {
     const share = shares.shareOf(gateway, namespace, host);
     if (share === "all") return undefined;
-    if (isNothing(share)) return foreignHost(gateway, namespace, host);
+    if (isEmptyShare(share)) return foreignHostMessage(gateway, namespace, host);
     const limit = `hostOwners of Gateway ${gateway} gives namespace ${namespace} only ${formatList(share)} of ${host}`;
     const all = paths();
     if (all === undefined) return `${limit}, and only for HTTPRoutes`;
@@ -57,5 +57,5 @@ export function routeHostsAt(
   };
 }
 
-export const foreignHost = (gateway: string, namespace: string, host: string): string =>
+export const foreignHostMessage = (gateway: string, namespace: string, host: string): string =>
   `hostOwners of Gateway ${gateway} does not give ${host === "*" ? "all hosts" : host} to namespace ${namespace}`;

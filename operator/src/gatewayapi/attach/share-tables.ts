@@ -2,9 +2,9 @@
 // hostname. A share is what a namespace may use of a host: all of it, or some path prefixes.
 import type { HostOwner } from "@gatewright/crd-types/config/v1";
 import { deepEqual, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
-import { type ListedHost, listedHosts } from "../owner-list.ts";
+import { type HostOwnership, parseHostOwners } from "../owner-list.ts";
 import { coversHostname, widerHostnames } from "./hostnames.ts";
-import { commonShare, type HostShare, isNothing, shareIn } from "./host-share.ts";
+import { type HostShare, intersectShares, isEmptyShare, namespaceShareOf } from "./host-share.ts";
 
 /** Says which namespaces may use which hosts. `gateway` is the key of a Gateway. */
 export type HostShares = {
@@ -21,56 +21,56 @@ export type HostShares = {
   readonly bordersWithin: (gateway: string, namespace: string, wildcard: string) => readonly string[];
 };
 
-export type OwnerSources = {
+export type HostOwnerSources = {
   /** Has the key `GATEWAY LIST` for each list that would apply to a Gateway. */
   readonly uses: Table<unknown>;
   /** The lists by their names, which have no spaces. */
   readonly lists: readonly Table<readonly HostOwner[]>[];
 };
 
-export function createHostShares(graph: Graph, { uses, lists }: OwnerSources): HostShares {
+export function createHostShares(graph: Graph, { uses, lists }: HostOwnerSources): HostShares {
   // A key has the content of an entry, so an edit of a list reaches the next table only for the entries that differ.
   const contents = lists.map((table) =>
     graph.index(`hostsOf ${table.name}`, table, (list, name) =>
-      [...listedHosts(list)].map(([hostname, host]) => `${name} ${hostname} ${JSON.stringify(host)}`),
+      [...parseHostOwners(list)].map(([hostname, host]) => `${name} ${hostname} ${JSON.stringify(host)}`),
     ),
   );
-  const parsed = graph.join<ListedHost>("listedHostContents", {
+  const parsed = graph.join<HostOwnership>("listedHostContents", {
     keysOf: contents,
-    compute: (key) => JSON.parse(key.slice(listedKey(key).length)),
+    compute: (key) => JSON.parse(key.slice(listAndHostnameOf(key).length)),
   });
   const hosts = graph.map("listedHosts", {
-    from: graph.index("contentsOfListedHost", parsed, (_, key) => [listedKey(key)]),
+    from: graph.index("contentsOfListedHost", parsed, (_, key) => [listAndHostnameOf(key)]),
     compute: ([content = ""]) => parsed.get(content),
   });
-  const within = graph.index("listedHostsWithin", hosts, (_, key) => {
+  const hostsByWildcard = graph.index("listedHostsWithin", hosts, (_, key) => {
     const [list, hostname = ""] = key.split(" ");
     return widerHostnames(hostname).map((wider) => `${list} ${wider}`);
   });
-  const given = graph.index("listedHostsOfNamespace", hosts, (host, key) =>
+  const hostsByNamespace = graph.index("listedHostsOfNamespace", hosts, (host, key) =>
     namespacesIn(host).map((each) => `${key.split(" ")[0]} ${each}`),
   );
   const inUse = graph.join("ownerListsInUse", {
     keysOf: [uses],
-    compute: (use) => lists.some((table) => table.get(secondWord(use)) !== undefined) || undefined,
+    compute: (use) => lists.some((table) => table.get(afterFirstSpace(use)) !== undefined) || undefined,
   });
-  const applying = graph.index("ownerListsOfGateway", inUse, (_, use) => use.split(" ", 1));
-  const listsOf = (gateway: string) => [...(applying.get(gateway) ?? [])].map(secondWord).toSorted();
+  const listsByGateway = graph.index("ownerListsOfGateway", inUse, (_, use) => use.split(" ", 1));
+  const listsOf = (gateway: string) => [...(listsByGateway.get(gateway) ?? [])].map(afterFirstSpace).toSorted();
 
   const hostnamesIn = (index: Table<ReadonlySet<string>>, gateway: string, ...names: readonly string[]) => {
     const keys = listsOf(gateway).flatMap((list) => names.flatMap((name) => [...(index.get(`${list} ${name}`) ?? [])]));
-    return [...new Set(keys.map(secondWord))].toSorted();
+    return [...new Set(keys.map(afterFirstSpace))].toSorted();
   };
 
   function shareOf(gateway: string, namespace: string, host: string): HostShare {
     if (namespace === namespaceOf(gateway)) return "all";
     return listsOf(gateway)
-      .map((list) => shareIn((hostname) => hosts.get(`${list} ${hostname}`), namespace, host))
-      .reduce(commonShare, "all");
+      .map((list) => namespaceShareOf((hostname) => hosts.get(`${list} ${hostname}`), namespace, host))
+      .reduce(intersectShares, "all");
   }
 
   return {
-    hasOwners: (gateway) => applying.get(gateway) !== undefined,
+    hasOwners: (gateway) => listsByGateway.get(gateway) !== undefined,
     shareOf,
     namespacesAt: (gateway, host) =>
       listsOf(gateway)
@@ -79,25 +79,26 @@ export function createHostShares(graph: Graph, { uses, lists }: OwnerSources): H
         )
         .flatMap(namespacesIn)
         .filter((namespace) => namespace !== namespaceOf(gateway)),
-    listedWithin: (gateway, wildcard) => hostnamesIn(within, gateway, wildcard),
+    listedWithin: (gateway, wildcard) => hostnamesIn(hostsByWildcard, gateway, wildcard),
     givenWithin: (gateway, namespace, wildcard) =>
-      hostnamesIn(given, gateway, namespace, "*").filter(
-        (host) => host !== wildcard && coversHostname(wildcard, host) && !isNothing(shareOf(gateway, namespace, host)),
+      hostnamesIn(hostsByNamespace, gateway, namespace, "*").filter(
+        (host) =>
+          host !== wildcard && coversHostname(wildcard, host) && !isEmptyShare(shareOf(gateway, namespace, host)),
       ),
     bordersWithin: (gateway, namespace, wildcard) =>
-      hostnamesIn(within, gateway, wildcard).filter((host) => {
+      hostnamesIn(hostsByWildcard, gateway, wildcard).filter((host) => {
         const [around = wildcard] = widerHostnames(host);
         return !deepEqual(shareOf(gateway, namespace, host), shareOf(gateway, namespace, around));
       }),
   };
 }
 
-const namespacesIn = ({ owners = [], guests }: ListedHost): readonly string[] => [
+const namespacesIn = ({ owners = [], guests }: HostOwnership): readonly string[] => [
   ...owners,
   ...guests.flatMap(({ namespaces }) => namespaces),
 ];
 
 /** The list and the hostname at the start of a key. */
-const listedKey = (key: string): string => key.split(" ", 2).join(" ");
+const listAndHostnameOf = (key: string): string => key.split(" ", 2).join(" ");
 
-const secondWord = (key: string): string => key.slice(key.indexOf(" ") + 1);
+const afterFirstSpace = (key: string): string => key.slice(key.indexOf(" ") + 1);

@@ -1,6 +1,6 @@
 import type { Cluster } from "../../core/ir/index.ts";
 
-/** A backend's protocol, and its marker in the cluster name. */
+/** A backend's protocol. `mark` is the flag that stands for it in the name of the Envoy cluster. */
 export type BackendProtocol = { readonly protocol: Cluster["protocol"]; readonly mark?: string };
 
 const http: BackendProtocol = { protocol: "http1" };
@@ -10,7 +10,7 @@ const ws: BackendProtocol = { protocol: "websocket", mark: "ws" };
 /**
  * The supported values of `appProtocol`: those of Kubernetes (https://kep.k8s.io/3726), and common unprefixed names.
  */
-const known: ReadonlyMap<string, BackendProtocol> = new Map([
+const plaintextProtocols: ReadonlyMap<string, BackendProtocol> = new Map([
   ["", http],
   ["http", http],
   ["kubernetes.io/h2c", h2c],
@@ -27,13 +27,13 @@ const known: ReadonlyMap<string, BackendProtocol> = new Map([
  */
 export function parseAppProtocol(appProtocol: string | undefined, isTls = false): BackendProtocol | undefined {
   const name = appProtocol?.toLowerCase() ?? "";
-  return known.get(name) ?? (isTls ? overTls.get(name) : undefined);
+  return plaintextProtocols.get(name) ?? (isTls ? tlsOnlyProtocols.get(name) : undefined);
 }
 
-export const needsTls = (appProtocol = ""): boolean => overTls.has(appProtocol.toLowerCase());
+export const needsTls = (appProtocol = ""): boolean => tlsOnlyProtocols.has(appProtocol.toLowerCase());
 
 /** Protocols that need a TLS policy. */
-const overTls: ReadonlyMap<string, BackendProtocol> = new Map([
+const tlsOnlyProtocols: ReadonlyMap<string, BackendProtocol> = new Map([
   ["https", http],
   ["kubernetes.io/https", http],
   ["kubernetes.io/wss", ws],

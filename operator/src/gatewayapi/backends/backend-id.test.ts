@@ -3,9 +3,9 @@ import { formatBackendKey, parseBackendKey } from "./backend-id.ts";
 import {
   backendClusterName,
   backendOfCluster,
-  calloutCluster,
+  calloutClusterName,
+  clientCertClusterName,
   weightedClusterName,
-  withClientCertificate,
 } from "./cluster-name.ts";
 
 const backend = { kind: "Service", key: "shop/cart", port: 80 } as const;
@@ -19,8 +19,8 @@ describe("the identity of a backend", () => {
   it("is read from the name of each of its clusters", () => {
     const names = [
       backendClusterName(backend, undefined, false),
-      withClientCertificate(backendClusterName(backend, "h2", true), "infra/client"),
-      calloutCluster({ namespace: "shop", name: "cart", port: 80 }),
+      clientCertClusterName(backendClusterName(backend, "h2", true), "infra/client"),
+      calloutClusterName({ namespace: "shop", name: "cart", port: 80 }),
     ];
     assert.deepEqual(names.map(backendOfCluster), [backend, backend, backend]);
   });

@@ -1,5 +1,5 @@
-// Translates a port of a Service to an Envoy cluster, with its protocol, BackendTLSPolicy and ServicePolicy. A standby
-// is a failover backend. A guard is an authentication or other fail-closed filter.
+// Translates a port of a Service to an Envoy cluster, with its protocol, BackendTLSPolicy and ServicePolicy. A guard is
+// an authentication or other fail-closed filter.
 import type { ServicePolicySpec } from "@gatewright/crd-types/config/v1";
 import type { Service, ServicePort } from "@gatewright/crd-types/core/v1";
 import type { EndpointSlice } from "@gatewright/crd-types/discovery/v1";
@@ -7,18 +7,18 @@ import type { Cluster, RequestFilter, SessionPersistence } from "../../core/ir/i
 import { compareText } from "../../core/lib/index.ts";
 import { type BackendProtocol, h2c, needsTls, parseAppProtocol } from "./app-protocol.ts";
 import type { BackendId, BackendTransport } from "./backend-id.ts";
-import { backendClusterName, unverifiedCluster } from "./cluster-name.ts";
+import { backendClusterName, unverifiedClusterName } from "./cluster-name.ts";
 import {
   type BackendTls,
   type BackendTlsView,
   clusterIpOf,
-  clusterSettings,
+  clusterSettingsOfPolicy,
   type ServicePolicies,
 } from "../policies/index.ts";
 import type { CauseSubject, Problem } from "../problem.ts";
-import { findPort, isEndpointReady, portSource, type PortSource } from "./endpoint-port.ts";
-import { type ClusterNames, externalProblem } from "./hostname.ts";
-import { absentBackend, describeBackend, formatBackendName } from "../backend-objects.ts";
+import { findSlicePort, isEndpointReady, portSource, type PortSource } from "./endpoint-port.ts";
+import { externalEndpointProblem, type InClusterDnsNames } from "./hostname.ts";
+import { describeBackend, formatBackendName, missingBackendCause } from "../backend-objects.ts";
 import type { PodSelector } from "./selectors.ts";
 
 /** A resolved port of a backend, in a table keyed by `formatBackendKey`. */
@@ -28,25 +28,27 @@ export type BackendView =
       readonly cluster: Cluster;
       readonly endpoints: EndpointsSource;
       readonly session?: SessionPersistence;
-      readonly picker?: Picker;
+      readonly picker?: BackendEndpointPicker;
       /** The key of an HTTPFilter, valid or not, that is meant to keep some clients away from this backend. */
       readonly guard?: string;
       /** Set if `guard` is the key of a TrafficExtension instead. */
       readonly guardKind?: "TrafficExtension";
       /** The keys of the TrafficExtensions of this port that opt in to running at Gateways. Never empty. */
       readonly extensions?: readonly string[];
-      /** Set if the traffic that rules forward to this backend needs further clusters, for credentials or standbys. */
+      /** Set if the traffic that rules forward to this backend needs further clusters, for credentials or failover. */
       readonly forwarded?: ForwardingClusters;
-      /** Set if this transport forwards connections, and standbys that accept only HTTP requests are left out. */
+      /**
+       * Set if this transport forwards connections, and failover backends that accept only HTTP requests are left out.
+       */
       readonly lacksStandbys?: true;
       /** Set if the Service has `sessionAffinity`, and no ServicePolicy chooses its endpoints by a hash. */
       readonly losesAffinity?: true;
-      readonly enrolled?: EnrolledBackend;
+      readonly enrolled?: MtlsBackend;
     }
   | ({ readonly kind: "invalid"; readonly reason: InvalidReason } & Pick<Problem, "subject" | "message">);
 
 /** A port whose ServicePolicy sets `mtls`. */
-export type EnrolledBackend = {
+export type MtlsBackend = {
   readonly policy: string;
   /**
    * Set if requests pass a receiver, the Envoy on the pod's node. `own`: it is in this cluster, and runs the backend's
@@ -66,12 +68,15 @@ export type ForwardingClusters = {
   /** The backend's cluster with its credentials added. */
   readonly cluster: Cluster;
   /**
-   * Set if the backend has standbys. `standbys` has the cluster of each standby, and `servers` has the keys of the
-   * backends that Envoy calls to get the standbys' credentials.
+   * Set if the backend has failover backends. `standbys` has the cluster of each, and `servers` has the keys of the
+   * backends that Envoy calls to get their credentials.
    */
   readonly failover?: {
     readonly cluster: Cluster;
-    /** Replaces `cluster` for rules with sessions. Set only if some standby has the same settings as the primary. */
+    /**
+     * Replaces `cluster` for rules with sessions. Set only if some failover backend has the same settings as the
+     * primary.
+     */
     readonly forSessions?: Cluster;
     readonly standbys: readonly Cluster[];
     readonly servers: readonly string[];
@@ -85,7 +90,7 @@ export type BackendReader = (key: string) => BackendView;
  * The filter that chooses a backend's endpoints, and the cluster of the server that it asks. The filter may call a
  * variant of that cluster.
  */
-export type Picker = { readonly filter: RequestFilter; readonly cluster: Cluster };
+export type BackendEndpointPicker = { readonly filter: RequestFilter; readonly cluster: Cluster };
 
 type InvalidReason = "BackendNotFound" | "InvalidBackend" | "RefNotPermitted" | "UnsupportedProtocol";
 
@@ -116,7 +121,7 @@ export const invalidBackend = (reason: InvalidReason, message: string, subject?:
 export const missingBackend = (backend: BackendId): BackendView => ({
   kind: "invalid",
   reason: "BackendNotFound",
-  ...absentBackend(formatBackendName(backend)),
+  ...missingBackendCause(formatBackendName(backend)),
 });
 
 /** The backend for a cluster that has a DNS name, but no Service. */
@@ -133,7 +138,7 @@ export type BackendSources = {
   readonly fqdnSlices: readonly EndpointSlice[];
   readonly policyFor: BackendTls["policyFor"];
   readonly settingsFor: ServicePolicies["settingsFor"];
-  readonly clusterNames: ClusterNames;
+  readonly clusterNames: InClusterDnsNames;
   /** Describes the guard that requests to the port of this name would bypass, if there is one. */
   readonly bypassAt?: (portName: string) => string | undefined;
 };
@@ -146,42 +151,42 @@ export function translateBackend(
   const name = formatBackendName(backend);
   const title = describeBackend(name);
   if (service === undefined) return missingBackend(backend);
-  const external = service.spec?.type === "ExternalName";
-  const wanted = transport === "udp" ? "UDP" : "TCP";
+  const isExternalName = service.spec?.type === "ExternalName";
+  const l4Protocol = transport === "udp" ? "UDP" : "TCP";
   const port = service.spec?.ports?.find(
-    (candidate) => candidate.port === number && protocolOfPort(candidate) === wanted,
+    (candidate) => candidate.port === number && protocolOfPort(candidate) === l4Protocol,
   );
-  if (port === undefined && !external) return unknownPort(title, service, number, wanted);
-  const bypass = bypassOf(port, bypassAt);
+  if (port === undefined && !isExternalName) return unknownPortError(title, service, number, l4Protocol);
+  const bypass = guardBypassAtPort(port, bypassAt);
   if (bypass !== undefined) return invalidBackend("RefNotPermitted", `${title} cannot be used: ${bypass}`);
   const { policy, spec, settings, appProtocol } = policiesOf(name, port, transport, policies);
-  const protocol = protocolOf(appProtocol, transport, policy !== undefined);
+  const protocol = backendProtocolOf(appProtocol, transport, policy !== undefined);
   if (protocol === undefined)
     return invalidBackend(
       "UnsupportedProtocol",
       `port ${number} of ${title} has the appProtocol ${port?.appProtocol}, which is not supported`,
     );
-  const endpoints = endpointsSource(service, port, wanted);
-  const dns = external
+  const endpoints = endpointsSource(service, port, l4Protocol);
+  const dns = isExternalName
     ? { hostname: service.spec.externalName ?? "", port: number }
     : fqdnEndpoint(fqdnSlices, endpoints);
   if (dns?.hostname === "") return invalidBackend("BackendNotFound", `${title} has no externalName`);
-  const problem = dns && externalProblem(dns, clusterNames);
+  const problem = dns && externalEndpointProblem(dns, clusterNames);
   if (problem !== undefined)
     return invalidBackend(
       problem.reason,
-      `${external ? "externalName" : "the endpoint"} ${JSON.stringify(dns?.hostname)} of ${title} ${problem.message}`,
+      `${isExternalName ? "externalName" : "the endpoint"} ${JSON.stringify(dns?.hostname)} of ${title} ${problem.message}`,
     );
   const cluster = {
     ...clusterOf(backend, backendClusterName(backend, protocol.mark, policy !== undefined), protocol, dns),
     ...settings,
   };
   const view = withTlsPolicy(cluster, endpoints, policy);
-  return atClusterIp(view, spec, service, number) ?? withAffinity(service, transport, view);
+  return routeToClusterIp(view, spec, service, number) ?? flagIgnoredAffinity(service, transport, view);
 }
 
 /** The backend with the Service's cluster IP in place of its endpoints, if its policy asks for that. */
-function atClusterIp(
+function routeToClusterIp(
   view: BackendView,
   spec: ServicePolicySpec | undefined,
   service: Service,
@@ -200,7 +205,7 @@ function atClusterIp(
  * We do not turn `sessionAffinity` into a hash of the client's address: behind a load balancer that hides client
  * addresses, a few pods would get all requests.
  */
-const withAffinity = ({ spec }: Service, transport: BackendTransport, view: BackendView): BackendView =>
+const flagIgnoredAffinity = ({ spec }: Service, transport: BackendTransport, view: BackendView): BackendView =>
   spec?.sessionAffinity === "ClientIP" &&
   transport !== "udp" &&
   view.kind === "service" &&
@@ -208,7 +213,8 @@ const withAffinity = ({ spec }: Service, transport: BackendTransport, view: Back
     ? { ...view, losesAffinity: true }
     : view;
 
-const bypassOf = (port: ServicePort | undefined, bypassAt: BackendSources["bypassAt"]) => bypassAt?.(port?.name ?? "");
+const guardBypassAtPort = (port: ServicePort | undefined, bypassAt: BackendSources["bypassAt"]) =>
+  bypassAt?.(port?.name ?? "");
 
 type TlsPolicy = Pick<BackendTlsView, "tls">;
 
@@ -230,7 +236,7 @@ function policiesOf(
   return {
     policy,
     spec,
-    settings: spec && clusterSettings(spec),
+    settings: spec && clusterSettingsOfPolicy(spec),
     appProtocol: spec?.protocol === undefined || lacksTls ? appProtocol : appProtocols[spec.protocol],
   };
 }
@@ -266,7 +272,7 @@ function withTlsPolicy(cluster: Cluster, endpoints: EndpointsSource, policy: Tls
   if (policy === undefined) return view;
   const { tls } = policy;
   if (tls === undefined) return { ...view, cluster: { ...cluster, endpoints: { kind: "none" } } };
-  const name = tls.authorities.kind === "unverified" ? unverifiedCluster(cluster.name) : cluster.name;
+  const name = tls.authorities.kind === "unverified" ? unverifiedClusterName(cluster.name) : cluster.name;
   return { ...view, cluster: { ...cluster, tls, name } };
 }
 
@@ -274,7 +280,7 @@ function withTlsPolicy(cluster: Cluster, endpoints: EndpointsSource, policy: Tls
 export const isRawTransport = (transport: BackendTransport): transport is "tcp" | "udp" =>
   transport === "tcp" || transport === "udp";
 
-export function protocolOf(
+export function backendProtocolOf(
   appProtocol: string | undefined,
   transport: BackendTransport,
   isTls: boolean,
@@ -289,12 +295,12 @@ export function protocolOf(
 
 const protocolOfPort = ({ protocol = "TCP" }: ServicePort): string => protocol;
 
-function unknownPort(title: string, service: Service, number: number, wanted: string): BackendView {
+function unknownPortError(title: string, service: Service, number: number, l4Protocol: string): BackendView {
   const other = service.spec?.ports?.find(({ port }) => port === number);
   if (other !== undefined)
     return invalidBackend(
       "UnsupportedProtocol",
-      `port ${number} of ${title} is ${protocolOfPort(other)}, not ${wanted}`,
+      `port ${number} of ${title} is ${protocolOfPort(other)}, not ${l4Protocol}`,
     );
   return invalidBackend("BackendNotFound", `${title} has no port ${number}`);
 }
@@ -320,7 +326,7 @@ function fqdnEndpoint(
   source: EndpointsSource,
 ): { readonly hostname: string; readonly port: number } | undefined {
   const found = slices.flatMap(({ endpoints = [], ports = [] }) => {
-    const port = findPort(ports, source);
+    const port = findSlicePort(ports, source);
     if (port === undefined) return [];
     return endpoints
       .filter(isEndpointReady)

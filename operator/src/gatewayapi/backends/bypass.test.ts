@@ -3,7 +3,7 @@ import type { Pod } from "@gatewright/crd-types/core/v1";
 import { manifest } from "../../../../test/support/manifest.ts";
 import { createGraph } from "../../core/lib/index.ts";
 import { createStore } from "../../core/store/index.ts";
-import { type BackendGuard, createBackendBypasses } from "./bypass.ts";
+import { type BackendGuard, createGuardBypassChecks } from "./bypass.ts";
 
 const selector = { namespace: "shop", labels: { app: "cart" } };
 const metadata = { ...selector, name: "cart" };
@@ -16,7 +16,7 @@ describe("a backend that selects the pods of a guarded Service", () => {
       const graph = createGraph();
       const store = createStore(graph);
       const guards = graph.source<readonly BackendGuard[]>("guards");
-      const { ofPods } = createBackendBypasses(graph, store, guards, () => [pod]);
+      const { ofPods } = createGuardBypassChecks(graph, store, guards, () => [pod]);
       const spec = { selector: selector.labels, ports: [{ port: 80, targetPort }] };
       store.objects.Service.set("shop/cart", manifest("Service", metadata, { spec }));
       guards.set("shop/cart", [{ filter: "shop/login" }]);

@@ -22,7 +22,7 @@ export type BackendGuard = {
 };
 
 /** Each function describes a guard that a backend would bypass, if there is one. */
-export type BackendBypasses = {
+export type GuardBypassChecks = {
   readonly ofPods: (key: string, selector: PodSelector, port: number, kind?: BackendKind) => string | undefined;
   /**
    * Says which guard a port of a ServiceImport would bypass. An import includes the endpoints of the Service with its
@@ -32,12 +32,12 @@ export type BackendBypasses = {
 };
 
 /** `guards` is keyed by the backend's name. */
-export function createBackendBypasses(
+export function createGuardBypassChecks(
   graph: Graph,
   { objects: { Service } }: Store,
   guards: Table<readonly BackendGuard[]>,
   podsOf: PodsOf,
-): BackendBypasses {
+): GuardBypassChecks {
   const selectors = graph.join<PodSelector>("guardedSelectors", {
     keysOf: [guards],
     compute: (key) => selectorOfService(Service.get(key)),
@@ -45,10 +45,15 @@ export function createBackendBypasses(
   const match = createSelectorMatcher(graph, selectors, (selector) => selector);
   const servicesOf = graph.index("guardedBySelector", selectors, (selector) => [selectorKey(selector)]);
 
-  function bypass(service: string, portName: string, backend: BackendObject, ownPortName?: string): readonly string[] {
-    const own = guardsAt(formatBackendName(backend), ownPortName);
+  function describeBypassedGuards(
+    service: string,
+    portName: string,
+    backend: BackendObject,
+    ownPortName?: string,
+  ): readonly string[] {
+    const backendGuards = guardsAt(formatBackendName(backend), ownPortName);
     return guardsAt(service, portName)
-      .filter(({ filter, kind }) => !own.some((other) => other.filter === filter && other.kind === kind))
+      .filter(({ filter, kind }) => !backendGuards.some((other) => other.filter === filter && other.kind === kind))
       .map(({ filter, kind }) => {
         const remedy = kind ? "refer to the Service instead" : `add the ${backend.kind} to the filter's targetRefs`;
         return `requests would bypass ${kind ?? "HTTPFilter"} ${filter}, which guards the same pods as Service ${service}; ${remedy}`;
@@ -68,13 +73,14 @@ export function createBackendBypasses(
           .flatMap((matching) => [...(servicesOf.get(matching) ?? [])])
           .flatMap((service) =>
             (Service.get(service)?.spec?.ports ?? [])
-              .filter((each) => leadsTo(each, pod, port))
-              .flatMap(({ name = "" }) => bypass(service, name, backend)),
+              .filter((each) => targetsPodPort(each, pod, port))
+              .flatMap(({ name = "" }) => describeBypassedGuards(service, name, backend)),
           ),
       );
       return found.toSorted()[0];
     },
-    ofImport: (key, portName) => bypass(key, portName, { kind: "ServiceImport", key }, portName).toSorted()[0],
+    ofImport: (key, portName) =>
+      describeBypassedGuards(key, portName, { kind: "ServiceImport", key }, portName).toSorted()[0],
   };
 }
 
@@ -83,8 +89,12 @@ function selectorOfService(service: Service | undefined): PodSelector | undefine
   return Object.keys(labels).length === 0 ? undefined : { namespace: service?.metadata.namespace ?? "", labels };
 }
 
-function leadsTo({ port, targetPort = port }: ServicePort, { spec }: Pick<Pod, "spec">, wanted: number): boolean {
-  if (typeof targetPort === "number") return (targetPort || port) === wanted;
+function targetsPodPort(
+  { port, targetPort = port }: ServicePort,
+  { spec }: Pick<Pod, "spec">,
+  podPort: number,
+): boolean {
+  if (typeof targetPort === "number") return (targetPort || port) === podPort;
   const ports = spec?.containers.flatMap((container) => container.ports ?? []) ?? [];
-  return ports.some(({ name, containerPort }) => name === targetPort && containerPort === wanted);
+  return ports.some(({ name, containerPort }) => name === targetPort && containerPort === podPort);
 }

@@ -1,176 +1,178 @@
-// Formats and parses Envoy cluster names, `backend|port|marks|certificate`. Marks name the protocol and variant. It
-// names no route, so routes share the cluster, and an edit of a route never renames it.
+// Formats and parses Envoy cluster names, `backend|port|flags|certificate`. Flags are joined by `+`, and name the
+// protocol and variant, as in `shop/cart|80|h2c+tls`. A backend's cluster name includes no route, so routes share the
+// cluster, and an edit of a route never renames it.
 import { hash } from "node:crypto";
 import { objectKey } from "../../core/store/index.ts";
 import { type BackendId, filterOfUrlBackend, formatBackendKey, parseBackendKey } from "./backend-id.ts";
 
-const tlsMark = "tls";
+const tlsFlag = "tls";
 
 /**
- * The marks for TLS that an XBackend sets, without and with a client certificate of its own. An XBackend never presents
+ * The flags for TLS that an XBackend sets, without and with a client certificate of its own. An XBackend never presents
  * the certificate of a Gateway.
  */
-const ownTlsMarks = { server: "server-tls", mutual: "mutual-tls" } as const;
+const xbackendTlsFlags = { server: "server-tls", mutual: "mutual-tls" } as const;
 
 /** How a cluster uses TLS. `true` means TLS with the client certificate of the Gateway, if that has one. */
-export type TlsUse = boolean | keyof typeof ownTlsMarks;
+export type TlsUse = boolean | keyof typeof xbackendTlsFlags;
 
-const markOfTls = (use: TlsUse): string | undefined => (use === true ? tlsMark : use ? ownTlsMarks[use] : undefined);
+const tlsFlagOf = (use: TlsUse): string | undefined =>
+  use === true ? tlsFlag : use ? xbackendTlsFlags[use] : undefined;
 
-const joinMarks = (...marks: readonly (string | undefined)[]): string =>
-  marks.filter((each) => each !== undefined).join("+");
+const joinFlags = (...flags: readonly (string | undefined)[]): string =>
+  flags.filter((each) => each !== undefined).join("+");
 
 export function tlsUseOf(cluster: string): TlsUse {
-  const { marks } = parseClusterName(cluster);
-  return ([true, "server", "mutual"] as const).find((use) => marks.includes(markOfTls(use) ?? "")) ?? false;
+  const { marks: flags } = parseClusterName(cluster);
+  return ([true, "server", "mutual"] as const).find((use) => flags.includes(tlsFlagOf(use) ?? "")) ?? false;
 }
 
-/** The mark of the cluster variant for rules that set `retry`. */
-const ruleRetriesMark = "rule-retries";
+/** The flag of the cluster variant for rules that set `retry`. */
+const ruleRetriesFlag = "rule-retries";
 
-/** Names the cluster of a backend. `mark` stands for the protocol, and is undefined for HTTP/1.1. */
-export function backendClusterName(backend: BackendId, mark: string | undefined, tls: TlsUse): string {
+/** Names the cluster of a backend. `flag` stands for the protocol, and is undefined for HTTP/1.1. */
+export function backendClusterName(backend: BackendId, flag: string | undefined, tls: TlsUse): string {
   const port = formatBackendKey(backend);
-  const marks = joinMarks(mark, markOfTls(tls));
-  return marks === "" ? port : `${port}|${marks}`;
+  const flags = joinFlags(flag, tlsFlagOf(tls));
+  return flags === "" ? port : `${port}|${flags}`;
 }
 
-const unverifiedMark = "unverified";
+const unverifiedFlag = "unverified";
 
 /** Names the variant of a TLS cluster that accepts any certificate. A GatewayClass may forbid such clusters. */
-export const unverifiedCluster = (cluster: string): string => `${cluster}+${unverifiedMark}`;
+export const unverifiedClusterName = (cluster: string): string => `${cluster}+${unverifiedFlag}`;
 
-export const isUnverified = (cluster: string): boolean =>
-  cluster.includes(unverifiedMark) && parseClusterName(cluster).marks.includes(unverifiedMark);
+export const isUnverifiedCluster = (cluster: string): boolean =>
+  cluster.includes(unverifiedFlag) && parseClusterName(cluster).marks.includes(unverifiedFlag);
 
 function parseClusterName(cluster: string): {
   readonly port: string;
   readonly marks: readonly string[];
   readonly certificate: string | undefined;
 } {
-  const [service = "", port = "", marks = "", certificate] = cluster.split("|");
-  return { port: `${service}|${port}`, marks: marks === "" ? [] : marks.split("+"), certificate };
+  const [service = "", port = "", flags = "", certificate] = cluster.split("|");
+  return { port: `${service}|${port}`, marks: flags === "" ? [] : flags.split("+"), certificate };
 }
 
 /** The keys of the backends that a cluster may come from. */
 export function backendKeysOfCluster(cluster: string): readonly string[] {
-  const { port, marks } = parseClusterName(cluster);
-  if (marks.includes("udp")) return [`${port}|udp`];
-  if (marks.includes("tcp")) return [`${port}|tcp`, `${port}|reencrypt`];
+  const { port, marks: flags } = parseClusterName(cluster);
+  if (flags.includes("udp")) return [`${port}|udp`];
+  if (flags.includes("tcp")) return [`${port}|tcp`, `${port}|reencrypt`];
   return [port, `${port}|grpc`];
 }
 
 /** Names the variant of a cluster that presents a Gateway's client certificate. Only TLS clusters have one. */
-export const withClientCertificate = (cluster: string, certificate: string | undefined): string =>
-  certificate !== undefined && parseClusterName(cluster).marks.includes(tlsMark)
+export const clientCertClusterName = (cluster: string, certificate: string | undefined): string =>
+  certificate !== undefined && parseClusterName(cluster).marks.includes(tlsFlag)
     ? `${cluster}|${certificate}`
     : cluster;
 
-/** The cluster for rules that set `retry`. Apply it before `withClientCertificate`. */
-export const withRuleRetries = (cluster: string): string => withMark(cluster, ruleRetriesMark);
+/** The cluster for rules that set `retry`. Apply it before `clientCertClusterName`. */
+export const ruleRetriesClusterName = (cluster: string): string => appendFlag(cluster, ruleRetriesFlag);
 
-function withMark(cluster: string, mark: string): string {
-  const { port, marks } = parseClusterName(cluster);
-  return `${port}|${joinMarks(...marks, mark)}`;
+function appendFlag(cluster: string, flag: string): string {
+  const { port, marks: flags } = parseClusterName(cluster);
+  return `${port}|${joinFlags(...flags, flag)}`;
 }
 
-/** A cluster's name without the marks of its variants: only the backend and its port. */
-export const withoutMarks = (cluster: string): string => parseClusterName(cluster).port;
+/** A cluster's name without the flags of its variants: only the backend and its port. */
+export const backendPortOfCluster = (cluster: string): string => parseClusterName(cluster).port;
 
-const idOf = (parts: readonly string[]): string => hash("sha256", parts.join()).slice(0, 8);
+const shortHashOf = (parts: readonly string[]): string => hash("sha256", parts.join()).slice(0, 8);
 
 /**
  * Names the variant of a cluster that adds credentials. The name depends on the headers that carry them. So a new
  * header means a new cluster, and a route uses that cluster only after the update that also makes it hide the header.
  */
-export const withCredentials = (cluster: string, headers: readonly string[]): string =>
-  withMark(cluster, `credentials-${idOf(headers)}`);
+export const credentialsClusterName = (cluster: string, headers: readonly string[]): string =>
+  appendFlag(cluster, `credentials-${shortHashOf(headers)}`);
 
 /**
  * Names the variant of a cluster that uses mTLS. Since the name differs, one update of a route changes both its cluster
  * and its filters.
  */
-export const mtlsCluster = (cluster: string): string => withMark(cluster, "mtls");
+export const mtlsClusterName = (cluster: string): string => appendFlag(cluster, "mtls");
 
-const podMark = "pod-";
+const podFlagPrefix = "pod-";
 
 /** Names the cluster by which a receiver of mTLS reaches one port of its pods. */
-export const podCluster = (cluster: string, port: number): string => withMark(cluster, `${podMark}${port}`);
+export const podClusterName = (cluster: string, port: number): string => appendFlag(cluster, `${podFlagPrefix}${port}`);
 
 export const isPodCluster = (cluster: string): boolean =>
-  cluster.includes(podMark) && parseClusterName(cluster).marks.some((mark) => mark.startsWith(podMark));
+  cluster.includes(podFlagPrefix) && parseClusterName(cluster).marks.some((flag) => flag.startsWith(podFlagPrefix));
 
-const namespaceMark = "for-";
+const namespaceFlagPrefix = "for-";
 
-/** Names the copy of a cluster that one other namespace uses. Apply it before the marks of other variants. */
-export const namespaceCluster = (cluster: string, namespace: string): string =>
-  withMark(cluster, namespaceMark + namespace);
+/** Names the copy of a cluster that one other namespace uses. Apply it before the flags of other variants. */
+export const namespaceClusterName = (cluster: string, namespace: string): string =>
+  appendFlag(cluster, namespaceFlagPrefix + namespace);
 
-const bufferMark = "buffer-";
+const bufferFlagPrefix = "buffer-";
 
 /** The rules of one namespace whose filters can buffer this many bytes of a request. */
 export type BufferUse = { readonly namespace: string; readonly bytes: number };
 
 /**
- * Names the variant of a cluster that counts only the requests of these rules. It may be applied before or after
- * `withRuleRetries` and `upgradeClustersOf`, with the same result.
+ * Names the variant of a cluster whose circuit breaker enforces the buffer budget of these rules. It may be applied
+ * before or after `ruleRetriesClusterName` and `upgradeClusterNames`, with the same result.
  */
-export function withBuffer(cluster: string, { namespace, bytes }: BufferUse): string {
-  const { port, marks } = parseClusterName(cluster);
-  const at = marks.findIndex((mark) => mark === ruleRetriesMark || upgradeMarks.some((each) => each === mark));
-  return `${port}|${joinMarks(...marks.toSpliced(at === -1 ? marks.length : at, 0, `${bufferMark}${bytes}-${namespace}`))}`;
+export function bufferLimitedClusterName(cluster: string, { namespace, bytes }: BufferUse): string {
+  const { port, marks: flags } = parseClusterName(cluster);
+  const at = flags.findIndex((flag) => flag === ruleRetriesFlag || upgradeFlags.some((each) => each === flag));
+  return `${port}|${joinFlags(...flags.toSpliced(at === -1 ? flags.length : at, 0, `${bufferFlagPrefix}${bytes}-${namespace}`))}`;
 }
 
-function parseBufferMark(mark: string): BufferUse {
-  const [, bytes, ...namespace] = mark.split("-");
+function parseBufferFlag(flag: string): BufferUse {
+  const [, bytes, ...namespace] = flag.split("-");
   return { namespace: namespace.join("-"), bytes: Number(bytes) };
 }
 
-const tokensMark = "tokens";
+const tokensFlag = "tokens";
 
 /** Names the variant of a cluster through which Envoy fetches the tokens for credentials. */
-export const tokenCluster = (cluster: string): string => withMark(cluster, tokensMark);
+export const tokenClusterName = (cluster: string): string => appendFlag(cluster, tokensFlag);
 
-const memberMarks = ["member", "last-member"] as const;
+const memberFlags = ["member", "last-member"] as const;
 
 /** Names the variant of a backend's cluster that serves as a member of a failover cluster. */
-export const memberName = (cluster: string, isLast: boolean): string =>
-  withMark(cluster, isLast ? "last-member" : "member");
+export const failoverMemberName = (cluster: string, isLast: boolean): string =>
+  appendFlag(cluster, isLast ? "last-member" : "member");
 
 /**
  * Names a failover cluster. The name depends on the members and on the `headers` of their credentials, so after a
  * change, routes switch only once the new cluster is warm. It has a variant for a client certificate if one of the
  * members has one.
  */
-export function failoverName(primary: string, members: readonly string[], headers: readonly string[]): string {
-  const id = idOf([...members, ...headers]);
+export function failoverClusterName(primary: string, members: readonly string[], headers: readonly string[]): string {
+  const id = shortHashOf([...members, ...headers]);
   const tls = members.some((member) => tlsUseOf(member) === true);
-  const { port, marks } = parseClusterName(primary);
-  return `${port}|${joinMarks(marks.includes("tcp") ? "tcp" : undefined, `failover-${id}`, markOfTls(tls))}`;
+  const { port, marks: flags } = parseClusterName(primary);
+  return `${port}|${joinFlags(flags.includes("tcp") ? "tcp" : undefined, `failover-${id}`, tlsFlagOf(tls))}`;
 }
 
 /** Names the cluster that has the endpoints of all the clusters `priorities`, and prefers them in that order. */
-export const withPriorities = (cluster: string, priorities: readonly string[]): string =>
-  withMark(cluster, `priorities-${idOf(priorities)}`);
+export const prioritiesClusterName = (cluster: string, priorities: readonly string[]): string =>
+  appendFlag(cluster, `priorities-${shortHashOf(priorities)}`);
 
-const upgradeMarks = ["upgrades", "http1", "session-upgrades", "session-http1", "session-http2"] as const;
+const upgradeFlags = ["upgrades", "http1", "session-upgrades", "session-http1", "session-http2"] as const;
 
 /**
  * Names the clusters for upgrade requests, such as WebSockets, to a backend with HTTP/2: the one that the route names,
- * and the two that this one tries. Apply it before `withClientCertificate`.
+ * and the two that this one tries. Apply it before `clientCertClusterName`.
  */
-export function upgradeClustersOf(
+export function upgradeClusterNames(
   cluster: string,
   hasSessions = false,
 ): readonly [upgrades: string, http1: string, http2: string] {
-  const { port, marks } = parseClusterName(cluster);
-  const marked = (mark: (typeof upgradeMarks)[number]) => `${port}|${[...marks, mark].join("+")}`;
+  const { port, marks: flags } = parseClusterName(cluster);
+  const nameWithFlag = (flag: (typeof upgradeFlags)[number]) => `${port}|${[...flags, flag].join("+")}`;
   return hasSessions
-    ? [marked("session-upgrades"), marked("session-http1"), marked("session-http2")]
-    : [marked("upgrades"), marked("http1"), cluster];
+    ? [nameWithFlag("session-upgrades"), nameWithFlag("session-http1"), nameWithFlag("session-http2")]
+    : [nameWithFlag("upgrades"), nameWithFlag("http1"), cluster];
 }
 
-const pickerMarks = { anyTls: "any-tls", watched: "watched" } as const;
+const pickerFlags = { anyTls: "any-tls", watched: "watched" } as const;
 
 export type PickerVariant = {
   /** Whether the cluster uses TLS and accepts any certificate, whatever the class says of `unverifiedTLS`. */
@@ -179,10 +181,10 @@ export type PickerVariant = {
   readonly watched?: boolean;
 };
 
-/** Names the cluster by which Envoy calls a backend's endpoint picker. Apply it before `withClientCertificate`. */
-export function pickerCluster(cluster: string, { anyTls, watched }: PickerVariant): string {
-  const secured = anyTls ? withMark(cluster, pickerMarks.anyTls) : cluster;
-  return watched ? withMark(secured, pickerMarks.watched) : secured;
+/** Names the cluster by which Envoy calls a backend's endpoint picker. Apply it before `clientCertClusterName`. */
+export function pickerClusterName(cluster: string, { anyTls, watched }: PickerVariant): string {
+  const secured = anyTls ? appendFlag(cluster, pickerFlags.anyTls) : cluster;
+  return watched ? appendFlag(secured, pickerFlags.watched) : secured;
 }
 
 export type ClusterVariant = {
@@ -193,52 +195,52 @@ export type ClusterVariant = {
   /** Set for a copy that only this namespace uses. */
   readonly namespace?: string;
   readonly buffer?: BufferUse;
-  readonly upgrade?: (typeof upgradeMarks)[number];
+  readonly upgrade?: (typeof upgradeFlags)[number];
   readonly servesTokens?: true;
   readonly anyTls?: true;
   readonly watched?: true;
-  readonly member?: (typeof memberMarks)[number];
+  readonly member?: (typeof memberFlags)[number];
 };
 
 /**
- * The inverse of `namespaceCluster`, `withBuffer`, `withRuleRetries`, `upgradeClustersOf`, `memberName`,
- * `tokenCluster`, `pickerCluster` and `withClientCertificate`.
+ * The inverse of `namespaceClusterName`, `bufferLimitedClusterName`, `ruleRetriesClusterName`, `upgradeClusterNames`,
+ * `failoverMemberName`, `tokenClusterName`, `pickerClusterName` and `clientCertClusterName`.
  */
-export function parseVariant(cluster: string): ClusterVariant {
-  const { port, marks, certificate } = parseClusterName(cluster);
-  const upgrade = upgradeMarks.find((mark) => marks.includes(mark));
-  const member = memberMarks.find((mark) => marks.includes(mark));
-  const copy = marks.find((mark) => mark.startsWith(namespaceMark));
-  const buffer = marks.find((mark) => mark.startsWith(bufferMark));
-  const ofVariants = [ruleRetriesMark, tokensMark, upgrade, member, copy, buffer, ...Object.values(pickerMarks)];
-  const own = marks.filter((mark) => !ofVariants.includes(mark));
+export function parseClusterVariant(cluster: string): ClusterVariant {
+  const { port, marks: flags, certificate } = parseClusterName(cluster);
+  const upgrade = upgradeFlags.find((flag) => flags.includes(flag));
+  const member = memberFlags.find((flag) => flags.includes(flag));
+  const copy = flags.find((flag) => flag.startsWith(namespaceFlagPrefix));
+  const buffer = flags.find((flag) => flag.startsWith(bufferFlagPrefix));
+  const variantFlags = [ruleRetriesFlag, tokensFlag, upgrade, member, copy, buffer, ...Object.values(pickerFlags)];
+  const baseFlags = flags.filter((flag) => !variantFlags.includes(flag));
   return {
-    base: own.length === 0 ? port : `${port}|${own.join("+")}`,
+    base: baseFlags.length === 0 ? port : `${port}|${baseFlags.join("+")}`,
     certificate,
-    ruleRetries: marks.includes(ruleRetriesMark),
-    ...(copy && { namespace: copy.slice(namespaceMark.length) }),
-    ...(buffer && { buffer: parseBufferMark(buffer) }),
+    ruleRetries: flags.includes(ruleRetriesFlag),
+    ...(copy && { namespace: copy.slice(namespaceFlagPrefix.length) }),
+    ...(buffer && { buffer: parseBufferFlag(buffer) }),
     ...(upgrade && { upgrade }),
     ...(member && { member }),
-    ...(marks.includes(tokensMark) && { servesTokens: true }),
-    ...(marks.includes(pickerMarks.anyTls) && { anyTls: true }),
-    ...(marks.includes(pickerMarks.watched) && { watched: true }),
+    ...(flags.includes(tokensFlag) && { servesTokens: true }),
+    ...(flags.includes(pickerFlags.anyTls) && { anyTls: true }),
+    ...(flags.includes(pickerFlags.watched) && { watched: true }),
   };
 }
 
-const weightedMark = "weighted";
+const weightedFlag = "weighted";
 
 /**
  * Names a cluster that belongs to one route, and has the weighted endpoints of several backends. `share` identifies the
  * rule, or is `udp` for a UDPRoute. The name cannot collide with that of a Service port's cluster.
  */
 export const weightedClusterName = (namespace: string, route: string, share = "udp", tls: TlsUse = false): string =>
-  `${namespace}/${route}|${share}|${joinMarks(weightedMark, markOfTls(tls))}`;
+  `${namespace}/${route}|${share}|${joinFlags(weightedFlag, tlsFlagOf(tls))}`;
 
-export const isWeighted = (cluster: string): boolean => parseClusterName(cluster).marks.includes(weightedMark);
+export const isWeightedCluster = (cluster: string): boolean => parseClusterName(cluster).marks.includes(weightedFlag);
 
 /** The cluster by which a TrafficExtension calls a Service. It has Istio's name, which existing scripts and plugins use. */
-export const calloutCluster = ({
+export const calloutClusterName = ({
   namespace,
   name,
   port,
@@ -248,7 +250,7 @@ export const calloutCluster = ({
   readonly port: number;
 }): string => `outbound|${port}||${name}.${namespace}.svc.cluster.local`;
 
-/** The backend key for a name made by `calloutCluster`; undefined for any other cluster. */
+/** The backend key for a name made by `calloutClusterName`; undefined for any other cluster. */
 export function backendOfCallout(cluster: string): string | undefined {
   const [, port, name = "", namespace = ""] = /^outbound\|(\d+)\|\|([^.]+)\.([^.]+)\./.exec(cluster) ?? [];
   return port && formatBackendKey({ kind: "Service", key: objectKey(namespace, name), port: Number(port) });
@@ -256,7 +258,7 @@ export function backendOfCallout(cluster: string): string | undefined {
 
 /** The backend of a cluster. Undefined for a route's weighted cluster, and for the cluster of a URL. */
 export function backendOfCluster(cluster: string): BackendId | undefined {
-  if (isWeighted(cluster) || filterOfUrlBackend(parseClusterName(cluster).port) !== undefined) return undefined;
+  if (isWeightedCluster(cluster) || filterOfUrlBackend(parseClusterName(cluster).port) !== undefined) return undefined;
   const { kind, key, port } = parseBackendKey(backendOfCallout(cluster) ?? cluster);
   return { kind, key, port };
 }
@@ -267,5 +269,5 @@ export const namespaceOfCluster = (cluster: string): string | undefined => backe
 export const isSameDestination = (left: string, right: string): boolean =>
   parseClusterName(left).port === parseClusterName(right).port;
 
-/** The cluster's name without the client certificate that `withClientCertificate` adds. */
-export const withoutCertificate = (cluster: string): string => cluster.split("|", 3).join("|");
+/** The cluster's name without the client certificate that `clientCertClusterName` adds. */
+export const stripClientCertSuffix = (cluster: string): string => cluster.split("|", 3).join("|");

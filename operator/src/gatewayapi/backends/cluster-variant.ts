@@ -5,49 +5,54 @@
 // reads the endpoint from the cookie, and therefore depends on Envoy's cookie format.
 import { type Cluster, hostOf } from "../../core/ir/index.ts";
 import {
+  clientCertClusterName,
   type ClusterVariant,
-  parseVariant,
+  parseClusterVariant,
   type PickerVariant,
-  upgradeClustersOf,
-  withClientCertificate,
+  upgradeClusterNames,
 } from "./cluster-name.ts";
-import { memberCluster, membersFor } from "./failover-cluster.ts";
+import { buildFailoverMember, failoverMembersForVariant } from "./failover-cluster.ts";
 import { copyForBuffer, copyForNamespace } from "./namespace-copies.ts";
 
 /** Derives the named variant from a backend's cluster. Undefined if the name belongs to another backend. */
-export function clusterVariant(original: Cluster, name: string): Cluster | undefined {
+export function deriveClusterVariant(original: Cluster, name: string): Cluster | undefined {
   if (original.name === name) return original;
-  const variant = parseVariant(name);
+  const variant = parseClusterVariant(name);
   if (original.name !== variant.base) return undefined;
   const used = variant.namespace === undefined ? original : copyForNamespace(original, variant.namespace);
-  return derive(variant.buffer === undefined ? used : copyForBuffer(used, variant.buffer), name, variant);
+  return applyVariant(variant.buffer === undefined ? used : copyForBuffer(used, variant.buffer), name, variant);
 }
 
-function derive(original: Cluster, name: string, variant: ClusterVariant): Cluster {
+function applyVariant(original: Cluster, name: string, variant: ClusterVariant): Cluster {
   const { certificate, ruleRetries, upgrade, member, servesTokens } = variant;
   if (servesTokens) return { ...original, name, servesTokens };
   const { tls, endpoints } = original;
-  const retries = ruleRetries && { ruleRetries: { statsName: withClientCertificate(original.name, certificate) } };
+  const retries = ruleRetries && { ruleRetries: { statsName: clientCertClusterName(original.name, certificate) } };
   if (endpoints.kind === "failover")
-    return { ...original, name, ...retries, endpoints: { ...endpoints, members: membersFor(endpoints.members, name) } };
+    return {
+      ...original,
+      name,
+      ...retries,
+      endpoints: { ...endpoints, members: failoverMembersForVariant(endpoints.members, name) },
+    };
   const forSessions = upgrade?.startsWith("session-") === true;
-  if (upgrade?.endsWith("upgrades")) return forUpgrades(original, name, certificate, forSessions);
-  const base = member ? memberCluster(original, member === "last-member") : original;
+  if (upgrade?.endsWith("upgrades")) return buildUpgradeCluster(original, name, certificate, forSessions);
+  const base = member ? buildFailoverMember(original, member === "last-member") : original;
   return {
     ...base,
     name,
     ...(tls && certificate !== undefined && { tls: { ...tls, clientCertificate: certificate } }),
     ...retries,
     ...(original.priorities && {
-      priorities: original.priorities.map((each) => withClientCertificate(each, certificate)),
+      priorities: original.priorities.map((each) => clientCertClusterName(each, certificate)),
     }),
-    ...(upgrade?.endsWith("http1") && overHttp1(base)),
+    ...(upgrade?.endsWith("http1") && http1Overrides(base)),
     ...(forSessions && { followsSession: true }),
-    ...asPicker(original, variant),
+    ...pickerOverrides(original, variant),
   };
 }
 
-const overHttp1 = ({ traffic }: Cluster): Partial<Cluster> => ({
+const http1Overrides = ({ traffic }: Cluster): Partial<Cluster> => ({
   protocol: "http1",
   ...(traffic?.offersHttp2 && { traffic: { ...traffic, offersHttp2: false } }),
 });
@@ -56,14 +61,14 @@ const overHttp1 = ({ traffic }: Cluster): Partial<Cluster> => ({
  * The health check of an endpoint picker with `FailOpen`. Envoy keeps no copy of a body that it has sent to a picker,
  * so a request can skip the picker only if Envoy knows beforehand that the picker is down.
  */
-const pickerCheck = { intervalMs: 1_000, timeoutMs: 1_000, unhealthyThreshold: 2, healthyThreshold: 1 };
+const pickerHealthCheck = { intervalMs: 1_000, timeoutMs: 1_000, unhealthyThreshold: 2, healthyThreshold: 1 };
 
-const asPicker = (original: Cluster, { anyTls, watched }: PickerVariant): Partial<Cluster> => ({
+const pickerOverrides = (original: Cluster, { anyTls, watched }: PickerVariant): Partial<Cluster> => ({
   ...(anyTls &&
     !original.mtls && {
       tls: { serverName: hostOf(original), authorities: { kind: "unverified" }, subjectAltNames: [] },
     }),
-  ...(watched && { traffic: { healthCheck: pickerCheck, ...original.traffic } }),
+  ...(watched && { traffic: { healthCheck: pickerHealthCheck, ...original.traffic } }),
 });
 
 /**
@@ -71,10 +76,15 @@ const asPicker = (original: Cluster, { anyTls, watched }: PickerVariant): Partia
  * speak only HTTP/2. So Envoy tries HTTP/1.1, HTTP/2, and HTTP/1.1 again. If an HTTP/1.1 server refuses the upgrade,
  * the third attempt lets the client see that refusal instead of the HTTP/2 error.
  */
-function forUpgrades(original: Cluster, name: string, certificate: string | undefined, hasSessions: boolean): Cluster {
+function buildUpgradeCluster(
+  original: Cluster,
+  name: string,
+  certificate: string | undefined,
+  hasSessions: boolean,
+): Cluster {
   const { origin, connectTimeoutMs, credentials, mtls, traffic: { hashBy } = {} } = original;
-  const [, http1, http2] = upgradeClustersOf(original.name, hasSessions);
-  const clusters = [http1, http2, http1].map((cluster) => withClientCertificate(cluster, certificate));
+  const [, http1, http2] = upgradeClusterNames(original.name, hasSessions);
+  const clusters = [http1, http2, http1].map((cluster) => clientCertClusterName(cluster, certificate));
   const endpoints = { kind: "attempts", clusters } as const;
   return {
     name,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
-import { findPort, portSource } from "./endpoint-port.ts";
+import { findSlicePort, portSource } from "./endpoint-port.ts";
 
 /** The ports of a Service as names with their `targetPort`, those of its slice, and the number that each of the first gets. */
 type Case = readonly [
@@ -25,7 +25,7 @@ const cases: Readonly<Record<string, Case>> = {
   "no other port of the same number": [{ web: 9000, admin: 9000 }, { admin: 9000 }, [undefined, 9000]],
 };
 
-describe("findPort() while a slice lags behind its Service", () => {
+describe("findSlicePort() while a slice lags behind its Service", () => {
   for (const [title, [service, slice, found]] of Object.entries(cases))
     it(`handles ${title}`, () => {
       const ports = Object.entries(service).map(
@@ -33,7 +33,7 @@ describe("findPort() while a slice lags behind its Service", () => {
       );
       const listed = Object.entries(slice).map(([name, port]) => ({ name, port }));
       assert.deepEqual(
-        ports.map((port) => findPort(listed, portSource(port, "TCP", ports))),
+        ports.map((port) => findSlicePort(listed, portSource(port, "TCP", ports))),
         found,
       );
     });

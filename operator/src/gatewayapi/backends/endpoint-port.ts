@@ -38,20 +38,20 @@ export function portSource(
  * Finds the port of a slice for a Service's port. Usually both have the same name. The names differ in a handwritten
  * slice without names, and after a port is renamed until its slices are updated.
  */
-export function findPort(ports: readonly EndpointPort[], source: PortSource): number | undefined {
+export function findSlicePort(ports: readonly EndpointPort[], source: PortSource): number | undefined {
   const { portName, targetPort, otherPorts = [] } = source;
   const usable = ports.filter(
     ({ protocol = "TCP", port = 0 }) => protocol === source.protocol && port >= 1 && port <= 65_535,
   );
-  const named = usable.find(({ name }) => (name ?? "") === portName);
-  if (named !== undefined && (targetPort === undefined || named.port === targetPort)) return named.port;
+  const portByName = usable.find(({ name }) => (name ?? "") === portName);
+  if (portByName !== undefined && (targetPort === undefined || portByName.port === targetPort)) return portByName.port;
   // A port that the slice lists correctly for another port of the Service is not ours: it may have other guards.
-  const free = usable.filter((each) => !otherPorts.some((other) => matchesTarget(each, other)));
-  if (targetPort === undefined) return findRenamedPort(free, usable, source)?.port;
-  const numbered = free.find(({ port }) => port === targetPort);
+  const unclaimedPorts = usable.filter((each) => !otherPorts.some((other) => matchesTarget(each, other)));
+  if (targetPort === undefined) return findRenamedPort(unclaimedPorts, usable, source)?.port;
+  const portByNumber = unclaimedPorts.find(({ port }) => port === targetPort);
   // If our port's name appears with another port's number, the name has just moved from that port.
-  const hasMoved = otherPorts.some((other) => other.targetPort === named?.port);
-  return (named === undefined || hasMoved ? (numbered ?? named) : named)?.port;
+  const hasMoved = otherPorts.some((other) => other.targetPort === portByName?.port);
+  return (portByName === undefined || hasMoved ? (portByNumber ?? portByName) : portByName)?.port;
 }
 
 const matchesTarget = ({ name, port }: EndpointPort, { portName, targetPort = port }: PortTarget): boolean =>
@@ -62,12 +62,12 @@ const matchesTarget = ({ name, port }: EndpointPort, { portName, targetPort = po
  * port could match it.
  */
 function findRenamedPort(
-  free: readonly EndpointPort[],
+  unclaimedPorts: readonly EndpointPort[],
   all: readonly EndpointPort[],
   { targetName, otherPorts = [] }: PortSource,
 ): EndpointPort | undefined {
   if (targetName === undefined) return undefined;
-  const left = free.filter(
+  const candidates = unclaimedPorts.filter(
     ({ name, port }) =>
       !otherPorts.some(
         (other) =>
@@ -82,12 +82,18 @@ function findRenamedPort(
       !all.some(({ name }) => [other.portName, other.targetName].includes(name ?? "")),
   );
   // Many Services name a port after its `targetPort`.
-  return left.find(({ name }) => name === targetName) ?? (left.length === 1 && !isAmbiguous ? left[0] : undefined);
+  return (
+    candidates.find(({ name }) => name === targetName) ??
+    (candidates.length === 1 && !isAmbiguous ? candidates[0] : undefined)
+  );
 }
 
 /** Whether the slice has an entry for the Service's port. `all` are the ports of the Service. */
-export const hasPortOf = ({ ports = [] }: EndpointSlice, port: ServicePort, all?: readonly ServicePort[]): boolean =>
-  findPort(ports, portSource(port, port.protocol === "UDP" ? "UDP" : "TCP", all)) !== undefined;
+export const sliceHasServicePort = (
+  { ports = [] }: EndpointSlice,
+  port: ServicePort,
+  all?: readonly ServicePort[],
+): boolean => findSlicePort(ports, portSource(port, port.protocol === "UDP" ? "UDP" : "TCP", all)) !== undefined;
 
 /**
  * Whether an endpoint is ready. An unknown state counts as ready. A terminating endpoint is also ready if the Service

@@ -3,7 +3,7 @@ import type { Endpoint, EndpointSlice } from "@gatewright/crd-types/discovery/v1
 import type { EndpointAddress } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import type { EndpointsSource } from "./backend.ts";
-import { findPort, isEndpointDraining, isEndpointReady } from "./endpoint-port.ts";
+import { findSlicePort, isEndpointDraining, isEndpointReady } from "./endpoint-port.ts";
 
 /**
  * The sorted, distinct addresses of a Service port. If none is ready, uses terminating endpoints that still serve, so
@@ -15,9 +15,9 @@ export function translateEndpoints(
   source: EndpointsSource,
   hasSessions = false,
 ): readonly EndpointAddress[] {
-  const ready = select(slices, source, isEndpointReady);
+  const ready = preferredFamilyAddresses(slices, source, isEndpointReady);
   if (ready.length > 0 && !hasSessions) return ready;
-  const terminating = select(slices, source, isEndpointDraining);
+  const terminating = preferredFamilyAddresses(slices, source, isEndpointDraining);
   if (ready.length === 0) return terminating;
   const known = new Set(ready.map(({ address, port }) => `${address} ${port}`));
   const draining = terminating
@@ -26,30 +26,30 @@ export function translateEndpoints(
   return [...ready, ...draining].toSorted(byAddressAndPort);
 }
 
-function select(
+function preferredFamilyAddresses(
   slices: readonly EndpointSlice[],
   source: EndpointsSource,
-  wanted: (endpoint: Endpoint) => boolean,
+  isEligible: (endpoint: Endpoint) => boolean,
 ): readonly EndpointAddress[] {
   const preferred = slices.filter(({ addressType }) => addressType === source.preferredFamily);
-  const found = collect(preferred, source, wanted);
-  return found.length > 0 ? found : collect(slices, source, wanted);
+  const found = collectAddresses(preferred, source, isEligible);
+  return found.length > 0 ? found : collectAddresses(slices, source, isEligible);
 }
 
-function collect(
+function collectAddresses(
   slices: readonly EndpointSlice[],
   source: EndpointsSource,
-  wanted: (endpoint: Endpoint) => boolean,
+  isEligible: (endpoint: Endpoint) => boolean,
 ): readonly EndpointAddress[] {
   const byAddress = new Map<string, EndpointAddress>();
   for (const { addressType, endpoints = [], ports = [] } of slices) {
-    const port = findPort(ports, source);
+    const port = findSlicePort(ports, source);
     const isAddress = addressType === "IPv4" ? isIPv4 : addressType === "IPv6" ? isIPv6 : () => false;
     if (port === undefined) continue;
     for (const endpoint of endpoints) {
       // The API defines no meaning for addresses after the first.
       const [address = ""] = endpoint.addresses;
-      if (!wanted(endpoint) || !isAddress(address)) continue;
+      if (!isEligible(endpoint) || !isAddress(address)) continue;
       const { zone } = endpoint;
       byAddress.set(`${address} ${port}`, { address, port, ...(zone !== undefined && { zone }), ...hintsOf(endpoint) });
     }

@@ -4,7 +4,7 @@ import { formatBackendName } from "../backend-objects.ts";
 import type { BackendReader } from "./backend.ts";
 import { parseBackendKey } from "./backend-id.ts";
 import type { BackendGuard } from "./bypass.ts";
-import { asService } from "./kinds/list.ts";
+import { backendAsService } from "./kinds/list.ts";
 
 /**
  * Extends a reader of backends so that each comes with its `guard`: the authentication or other fail-closed filter that
@@ -18,7 +18,7 @@ export const withGuards =
     const backend = parseBackendKey(key);
     const name = formatBackendName(backend);
     const isAtPort = (portName: string) =>
-      asService(store, name)?.spec?.ports?.some((each) => each.name === portName && each.port === backend.port);
+      backendAsService(store, name)?.spec?.ports?.some((each) => each.name === portName && each.port === backend.port);
     const guard = guards.get(name)?.find(({ port, admitsAll }) => !admitsAll && (port === undefined || isAtPort(port)));
     return guard === undefined ? view : { ...view, guard: guard.filter, ...(guard.kind && { guardKind: guard.kind }) };
   };

@@ -1,10 +1,10 @@
 export { parseAppProtocol } from "./app-protocol.ts";
 export {
+  type BackendEndpointPicker,
   type BackendReader,
   type BackendView,
   connectTimeoutMs,
   type ForwardingClusters,
-  type Picker,
   urlBackend,
 } from "./backend.ts";
 export {
@@ -12,57 +12,63 @@ export {
   type BackendTransport,
   filterOfUrlBackend,
   formatBackendKey,
-  onlyPort,
+  implicitPort,
   parseBackendKey,
   urlBackendKey,
 } from "./backend-id.ts";
 export {
   backendOfCallout,
   backendOfCluster,
-  calloutCluster,
+  bufferLimitedClusterName,
+  calloutClusterName,
+  clientCertClusterName,
+  credentialsClusterName,
   isSameDestination,
-  isUnverified,
-  mtlsCluster,
+  isUnverifiedCluster,
+  mtlsClusterName,
   namespaceOfCluster,
-  parseVariant,
-  podCluster,
+  parseClusterVariant,
+  podClusterName,
+  ruleRetriesClusterName,
+  stripClientCertSuffix,
   tlsUseOf,
-  tokenCluster,
-  unverifiedCluster,
-  upgradeClustersOf,
+  tokenClusterName,
+  unverifiedClusterName,
+  upgradeClusterNames,
   weightedClusterName,
-  withBuffer,
-  withClientCertificate,
-  withCredentials,
-  withoutCertificate,
-  withRuleRetries,
 } from "./cluster-name.ts";
-export { clusterVariant } from "./cluster-variant.ts";
-export { clusterForNamespace, isLargeBuffer, ownBufferBytes } from "./namespace-copies.ts";
-export { hasPortOf } from "./endpoint-port.ts";
+export { deriveClusterVariant } from "./cluster-variant.ts";
+export { clusterBufferBytes, clusterForNamespace, isLargeBuffer } from "./namespace-copies.ts";
+export { sliceHasServicePort } from "./endpoint-port.ts";
 export {
   backendKeyOf,
+  backendResolverFor,
   describeKind,
   type ResolveBackend,
-  resolverFor,
   serverKeysOfBackend,
-  type Unresolved,
+  type UnresolvedBackendRef,
 } from "./resolve.ts";
-export { createBackends, createClusters, type NamedClusters } from "./tables.ts";
+export { createBackends, createClusters, type RouteClusterRefs } from "./tables.ts";
 export {
   type BackendReports,
-  clusterNamesIn,
   createBackendReader,
+  inClusterDnsNamesOf,
   translateBackendKinds,
 } from "./reader.ts";
-export { asService, definitionOf, sliceOwners, policyTargetsIn, reportedBackendKinds } from "./kinds/list.ts";
+export {
+  backendAsService,
+  backendDefinitionOf,
+  policyTargetsIn,
+  reportedBackendKinds,
+  sliceLabelsByKind,
+} from "./kinds/list.ts";
 export { backendsOfSlice } from "./slices.ts";
 export { indexTlsRefs } from "./tls-refs.ts";
 export { hostnameProblem } from "./hostname.ts";
-export { type BackendBypasses, type BackendGuard, createBackendBypasses } from "./bypass.ts";
+export { type BackendGuard, createGuardBypassChecks, type GuardBypassChecks } from "./bypass.ts";
 export { createPodSelection } from "./pods.ts";
 export { createSelectorMatcher, type PodSelector, type PodsOf, selectorKey } from "./selectors.ts";
 export { withGuards } from "./guards.ts";
 export type { BackendPurpose } from "./purposes.ts";
-export type { BackendReport } from "./kinds/definition.ts";
-export { credentialHeadersOf, failoverCluster, sessionCluster } from "./failover-cluster.ts";
+export type { BackendStatusSource } from "./kinds/definition.ts";
+export { credentialHeadersOf, failoverCluster, sessionFailoverCluster } from "./failover-cluster.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { type Cluster, membersOf, type TrafficPolicy } from "../../core/ir/index.ts";
-import { upgradeClustersOf, withBuffer, withRuleRetries } from "./cluster-name.ts";
-import { clusterVariant } from "./cluster-variant.ts";
+import { type Cluster, failoverMemberClusters, type TrafficPolicy } from "../../core/ir/index.ts";
+import { bufferLimitedClusterName, ruleRetriesClusterName, upgradeClusterNames } from "./cluster-name.ts";
+import { deriveClusterVariant } from "./cluster-variant.ts";
 import { failoverCluster } from "./failover-cluster.ts";
 import { clusterForNamespace } from "./namespace-copies.ts";
 
@@ -28,7 +28,7 @@ describe("usedBy()", () => {
       const own = clusterOf("a", traffic);
       assert.equal(clusterForNamespace(own, "a"), own);
       assert.deepEqual(clusterForNamespace(own, "b"), { ...own, name: "a/app|80|for-b" });
-      assert.deepEqual(clusterVariant(own, "a/app|80|for-b"), clusterForNamespace(own, "b"));
+      assert.deepEqual(deriveClusterVariant(own, "a/app|80|for-b"), clusterForNamespace(own, "b"));
     });
 
   it("shares a cluster that counts nothing", () =>
@@ -37,7 +37,7 @@ describe("usedBy()", () => {
   it("copies the members of a failover cluster that count, unless the namespace owns them", () => {
     const own = failoverCluster([clusterOf("a", { limits }), clusterOf("a-b", { limits }), clusterOf("c")]);
     assert.deepEqual(
-      ["a", "a-b"].map((namespace) => membersOf(clusterForNamespace(own, namespace))),
+      ["a", "a-b"].map((namespace) => failoverMemberClusters(clusterForNamespace(own, namespace))),
       [
         ["a/app|80|member", "a-b/app|80|member+for-a", "c/app|80|last-member"],
         ["a/app|80|member+for-a-b", "a-b/app|80|member", "c/app|80|last-member"],
@@ -48,25 +48,31 @@ describe("usedBy()", () => {
   it("keeps the variants of a copy apart from the owner's", () => {
     const own = { ...clusterOf("a", { limits }), protocol: "http2" } as const;
     const { name } = clusterForNamespace(own, "b");
-    assert.deepEqual(clusterVariant(own, withRuleRetries(name))?.ruleRetries, { statsName: name });
-    const [upgrades, http1] = upgradeClustersOf(name);
-    assert.deepEqual(clusterVariant(own, upgrades)?.endpoints, { kind: "attempts", clusters: [http1, name, http1] });
+    assert.deepEqual(deriveClusterVariant(own, ruleRetriesClusterName(name))?.ruleRetries, { statsName: name });
+    const [upgrades, http1] = upgradeClusterNames(name);
+    assert.deepEqual(deriveClusterVariant(own, upgrades)?.endpoints, {
+      kind: "attempts",
+      clusters: [http1, name, http1],
+    });
   });
 });
 
 describe("the cluster of rules with a large buffer", () => {
-  const buffered = (name: string) => withBuffer(name, { namespace: "b-c", bytes: 2 ** 20 });
+  const buffered = (name: string) => bufferLimitedClusterName(name, { namespace: "b-c", bytes: 2 ** 20 });
   const own = { ...clusterOf("a"), protocol: "http2" } as const;
 
   it("sends upgrades through the clusters that the rule names", () => {
-    const [upgrades = "", http1, http2] = upgradeClustersOf(own.name).map(buffered);
-    assert.deepEqual(clusterVariant(own, upgrades)?.endpoints, { kind: "attempts", clusters: [http1, http2, http1] });
+    const [upgrades = "", http1, http2] = upgradeClusterNames(own.name).map(buffered);
+    assert.deepEqual(deriveClusterVariant(own, upgrades)?.endpoints, {
+      kind: "attempts",
+      clusters: [http1, http2, http1],
+    });
   });
 
   it("tries the standbys that the rule names", () => {
     const failover = failoverCluster([own, clusterOf("c")]);
-    const membersAt = (name: string) => membersOf(clusterVariant(failover, name) ?? own);
-    for (const name of [failover.name, withRuleRetries(failover.name), upgradeClustersOf(failover.name)[0]])
+    const membersAt = (name: string) => failoverMemberClusters(deriveClusterVariant(failover, name) ?? own);
+    for (const name of [failover.name, ruleRetriesClusterName(failover.name), upgradeClusterNames(failover.name)[0]])
       assert.deepEqual(membersAt(buffered(name)), membersAt(name).map(buffered));
     assert.equal(membersAt(buffered(failover.name)).length, 2);
   });

@@ -1,11 +1,10 @@
-// Envoy counts failures and open requests for a whole cluster, whichever route has sent them. So another namespace gets
-// a copy of each cluster that acts on such counts.
-//
+// Envoy keeps outlier detection, circuit breakers and retry budgets per cluster, whichever route sends the requests. So
+// another namespace gets its own copy of each cluster that uses them.
 // Otherwise, that namespace's route with a timeout of 1 ms could eject the owner's endpoints. Envoy cannot count
 // timeouts separately from failed connections, and rewrites, headers and mirrors cause failures too. With a copy for
 // each route, clusters and health checks would multiply, and a limit would lose its meaning.
 import type { Cluster, FailoverMember } from "../../core/ir/index.ts";
-import { backendOfCluster, type BufferUse, namespaceCluster, withBuffer } from "./cluster-name.ts";
+import { backendOfCluster, bufferLimitedClusterName, type BufferUse, namespaceClusterName } from "./cluster-name.ts";
 
 /**
  * Whether a buffer counts against a budget. A buffer up to the default HTTP/2 stream window does not, since any request
@@ -14,41 +13,41 @@ import { backendOfCluster, type BufferUse, namespaceCluster, withBuffer } from "
 export const isLargeBuffer = (bytes: number): boolean => bytes > 2 ** 19;
 
 /** What each request to a cluster can buffer by the cluster's own settings. */
-export const ownBufferBytes = ({ traffic: { buffers } = {} }: Cluster): number =>
+export const clusterBufferBytes = ({ traffic: { buffers } = {} }: Cluster): number =>
   Math.max(buffers?.connectionBytes ?? 0, buffers?.http2?.initialStreamWindowSize ?? 0);
 
 /** Whether the outcome of one request can make the cluster refuse another, or send it elsewhere. */
-export function countsRequests(cluster: Cluster): boolean {
+export function hasSharedRequestState(cluster: Cluster): boolean {
   const { outliers, limits, shedding, retryBudget } = cluster.traffic ?? {};
-  return (outliers ?? limits ?? shedding ?? retryBudget) !== undefined || isLargeBuffer(ownBufferBytes(cluster));
+  return (outliers ?? limits ?? shedding ?? retryBudget) !== undefined || isLargeBuffer(clusterBufferBytes(cluster));
 }
 
 const needsCopy = (member: FailoverMember, namespace: string): boolean =>
   member.countsRequests === true && backendOfCluster(member.cluster)?.key.startsWith(`${namespace}/`) !== true;
 
 /**
- * A copy of a cluster under another name. The copy of a failover cluster tries the copies of the members that `need`
- * one.
+ * A copy of a cluster under another name. The copy of a failover cluster tries the copies of the members that
+ * `shouldCopy` one.
  */
-function copyOf(
+function renamedCopyOf(
   cluster: Cluster,
   rename: (name: string) => string,
-  need: (member: FailoverMember) => boolean,
+  shouldCopy: (member: FailoverMember) => boolean,
 ): Cluster {
   const { endpoints } = cluster;
   const copy = { ...cluster, name: rename(cluster.name) };
   if (endpoints.kind !== "failover") return copy;
   const members = endpoints.members.map((member) =>
-    need(member) ? { ...member, cluster: rename(member.cluster) } : member,
+    shouldCopy(member) ? { ...member, cluster: rename(member.cluster) } : member,
   );
   return { ...copy, endpoints: { ...endpoints, members } };
 }
 
 /** The copy of a backend's cluster for a namespace. */
 export const copyForNamespace = (cluster: Cluster, namespace: string): Cluster =>
-  copyOf(
+  renamedCopyOf(
     cluster,
-    (name) => namespaceCluster(name, namespace),
+    (name) => namespaceClusterName(name, namespace),
     (member) => needsCopy(member, namespace),
   );
 
@@ -57,18 +56,18 @@ export const copyForNamespace = (cluster: Cluster, namespace: string): Cluster =
  * budget.
  */
 export const copyForBuffer = (cluster: Cluster, use: BufferUse): Cluster =>
-  copyOf(
+  renamedCopyOf(
     cluster,
-    (name) => withBuffer(name, use),
+    (name) => bufferLimitedClusterName(name, use),
     () => true,
   );
 
 /** The cluster by which the objects of a namespace reach a backend: the backend's own, or a copy. */
 export function clusterForNamespace(cluster: Cluster, namespace: string): Cluster {
   const { endpoints, origin } = cluster;
-  const isApart =
+  const needsOwnCopy =
     endpoints.kind === "failover"
       ? endpoints.members.some((member) => needsCopy(member, namespace))
-      : origin.namespace !== namespace && countsRequests(cluster);
-  return isApart ? copyForNamespace(cluster, namespace) : cluster;
+      : origin.namespace !== namespace && hasSharedRequestState(cluster);
+  return needsOwnCopy ? copyForNamespace(cluster, namespace) : cluster;
 }

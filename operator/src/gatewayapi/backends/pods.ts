@@ -10,13 +10,13 @@ import {
   type Store,
   type StoredKinds,
 } from "../../core/store/index.ts";
-import { definitionOf } from "./kinds/list.ts";
+import { backendDefinitionOf } from "./kinds/list.ts";
 import { createSelectorMatcher, podSelectorOf, type PodsOf, selectorKey } from "./selectors.ts";
 
 export function createPodSelection(graph: Graph, { objects }: Store): PodsOf {
   const { Pod } = objects;
   const matchers = backendKinds
-    .filter((kind) => definitionOf(kind).sliceLabel === undefined)
+    .filter((kind) => backendDefinitionOf(kind).sliceLabel === undefined)
     .map((kind) => createSelectorMatcher<StoredKinds[BackendKind]>(graph, objects[kind], podSelectorOf));
   const selectors = graph.map("selectorsOfPod", {
     from: Pod,

@@ -3,7 +3,7 @@
 // its purpose: with a check in each feature, a forgotten one would let requests bypass a guard whose status is fine.
 import { type BackendObject, describeBackend, formatBackendName } from "../backend-objects.ts";
 import type { GrantFrom } from "../refs/index.ts";
-import type { EnrolledBackend } from "./backend.ts";
+import type { MtlsBackend } from "./backend.ts";
 
 /** Why an object refers to a backend. */
 export type BackendPurpose =
@@ -39,7 +39,7 @@ type PurposeRule =
       readonly remedy?: string;
     };
 
-const rules: Readonly<Record<BackendPurpose, PurposeRule>> = {
+const accessByPurpose: Readonly<Record<BackendPurpose, PurposeRule>> = {
   requests: { access: "guarded" },
   // This counts as guarded, because `routes/forwarding/failover.ts` requires that the primary has all guards of its standby.
   standby: { access: "guarded" },
@@ -82,18 +82,18 @@ export function guardedUseRefusal({
   guardKind,
   isGranted,
 }: GuardedUse): string | undefined {
-  const rule = rules[purpose];
+  const rule = accessByPurpose[purpose];
   if (rule.access === "guarded") return undefined;
   if (rule.access === "granted" && isGranted()) return undefined;
-  if (rule.access === "owner" && isOwner(from, backend)) return undefined;
+  if (rule.access === "owner" && isInBackendNamespace(from, backend)) return undefined;
   const remedy = rule.access === "granted" ? `its namespace needs a ReferenceGrant for ${from.kind}s` : rule.remedy;
   const why = `${guardKind ?? "HTTPFilter"} ${guard} guards ${describeBackend(formatBackendName(backend))}, and ${rule.traffic} would bypass that guard`;
   return remedy === undefined ? why : `${why}; ${remedy}`;
 }
 
-const isOwner = (from: GrantFrom, { key }: BackendObject): boolean => key.startsWith(`${from.namespace}/`);
+const isInBackendNamespace = (from: GrantFrom, { key }: BackendObject): boolean => key.startsWith(`${from.namespace}/`);
 
-const withoutMtls: Partial<Record<BackendPurpose, string>> = {
+const mtlsRefusalReasons: Partial<Record<BackendPurpose, string>> = {
   mirror: "a mirrored request would not have the identity of its caller",
   provider: "the operator, which fetches the keys, has no identity in the mesh",
 };
@@ -101,11 +101,11 @@ const withoutMtls: Partial<Record<BackendPurpose, string>> = {
 /** Why a port with mTLS cannot be used in this way; undefined: it can. */
 export function mtlsRefusalOf(
   { purpose, from, backend }: Pick<GuardedUse, "purpose" | "from" | "backend">,
-  { policy, admitsNodes }: EnrolledBackend,
+  { policy, admitsNodes }: MtlsBackend,
 ): string | undefined {
-  const [rule, title] = [rules[purpose], describeBackend(formatBackendName(backend))];
-  if (admitsNodes && rule.access === "owner" && !isOwner(from, backend))
+  const [rule, title] = [accessByPurpose[purpose], describeBackend(formatBackendName(backend))];
+  if (admitsNodes && rule.access === "owner" && !isInBackendNamespace(from, backend))
     return `ServicePolicy ${policy} admits nodes to ${title}, so ${rule.traffic} could pass the policy's callers check with a node's identity; ${rule.remedy}`;
-  const why = withoutMtls[purpose];
+  const why = mtlsRefusalReasons[purpose];
   return why && `ServicePolicy ${policy} sets mtls for ${title}, and ${why}`;
 }

@@ -6,23 +6,25 @@ import type { BackendTraffic, BackendTrafficPolicies } from "../policies/index.t
 import type { Grants } from "../refs/index.ts";
 import { type BackendReader, type BackendView, missingBackend, translateBackend } from "./backend.ts";
 import { parseBackendKey } from "./backend-id.ts";
-import { type ClusterNames, usualDomain } from "./hostname.ts";
-import type { BackendReport, KindContext } from "./kinds/definition.ts";
-import { definitionOf, reportedBackendKinds } from "./kinds/list.ts";
+import { defaultDnsDomain, type InClusterDnsNames } from "./hostname.ts";
+import type { BackendKindContext, BackendStatusSource } from "./kinds/definition.ts";
+import { backendDefinitionOf, reportedBackendKinds } from "./kinds/list.ts";
 import type { BackendGuard } from "./bypass.ts";
 import { withGuards } from "./guards.ts";
-import { resolverFor } from "./resolve.ts";
-import { backendsOfSlice, valuesAt } from "./slices.ts";
+import { backendResolverFor } from "./resolve.ts";
+import { backendsOfSlice, valuesBySortedKeys } from "./slices.ts";
 
-export type BackendReports = ReadonlyMap<ReportedBackendKind, BackendReport>;
+export type BackendReports = ReadonlyMap<ReportedBackendKind, BackendStatusSource>;
 
-export const clusterNamesIn = ({ objects }: Store, domain: string = usualDomain): ClusterNames => ({
+export const inClusterDnsNamesOf = ({ objects }: Store, domain: string = defaultDnsDomain): InClusterDnsNames => ({
   domain,
   hasService: (key) => objects.Service.get(key) !== undefined,
 });
 
-type ReaderSources = Pick<KindContext, "policyFor" | "settingsFor"> &
-  Partial<Pick<KindContext, "authorities" | "certificateOf" | "certificateWarningsOf" | "bypasses" | "isFromFiles">> & {
+type ReaderSources = Pick<BackendKindContext, "policyFor" | "settingsFor"> &
+  Partial<
+    Pick<BackendKindContext, "authorities" | "certificateOf" | "certificateWarningsOf" | "bypasses" | "isFromFiles">
+  > & {
     /** Keyed by the name of the backend. */
     readonly guards?: Table<readonly BackendGuard[]>;
     readonly trafficFor?: BackendTrafficPolicies["trafficFor"];
@@ -35,9 +37,9 @@ const defaults = {
   certificateOf: () => ({ reason: "InvalidClientCertificateRef", message: "no certificates are read" }),
   bypasses: { ofPods: () => undefined, ofImport: () => undefined },
   isFromFiles: false,
-} satisfies Partial<KindContext>;
+} satisfies Partial<BackendKindContext>;
 
-const withinNamespace: Grants = { permits: (from, to) => from.namespace === to.namespace };
+const sameNamespaceGrants: Grants = { permits: (from, to) => from.namespace === to.namespace };
 
 export function translateBackendKinds(
   graph: Graph,
@@ -51,32 +53,32 @@ export function translateBackendKinds(
     slice.addressType === "FQDN" ? backendsOfSlice(slice) : [],
   );
   const { policyFor, settingsFor } = sources;
-  const clusterNames = clusterNamesIn(store, clusterDomain);
+  const clusterNames = inClusterDnsNamesOf(store, clusterDomain);
   const guarded = withMtls(guards === undefined ? read : withGuards(read, store, guards));
-  const context: KindContext = {
+  const context: BackendKindContext = {
     ...defaults,
     ...sources,
     graph,
     store,
     clusterNames,
-    resolveOwn: (from, ...use) => resolverFor(from, withinNamespace, guarded)(...use),
+    resolveOwn: (from, ...use) => backendResolverFor(from, sameNamespaceGrants, guarded)(...use),
     readPort: (backend, service, bypassAt) =>
       translateBackend(backend, {
         policyFor,
         settingsFor,
         clusterNames,
         service,
-        fqdnSlices: valuesAt(fqdnSlices.get(formatBackendName(backend)), EndpointSlice),
+        fqdnSlices: valuesBySortedKeys(fqdnSlices.get(formatBackendName(backend)), EndpointSlice),
         ...(bypassAt && { bypassAt }),
       }),
   };
-  const kinds = new Map(backendKinds.map((kind) => [kind, definitionOf(kind).translate(context)]));
+  const kinds = new Map(backendKinds.map((kind) => [kind, backendDefinitionOf(kind).translate(context)]));
 
   function read(key: string): BackendView {
     const backend = parseBackendKey(key);
     const view = kinds.get(backend.kind)?.read(backend) ?? missingBackend(backend);
     const hasRequests = backend.transport === "http" || backend.transport === "grpc";
-    return hasRequests ? withTraffic(view, trafficFor?.(formatBackendName(backend))) : view;
+    return hasRequests ? withTrafficPolicy(view, trafficFor?.(formatBackendName(backend))) : view;
   }
 
   const reports = reportedBackendKinds.flatMap((kind) => {
@@ -90,7 +92,7 @@ export const createBackendReader = (...sources: Parameters<typeof translateBacke
   translateBackendKinds(...sources).read;
 
 /** Adds a policy's retry budget and sessions to a backend. The backend's own sessions take precedence. */
-export function withTraffic(view: BackendView, { retryBudget, session }: BackendTraffic = {}): BackendView {
+export function withTrafficPolicy(view: BackendView, { retryBudget, session }: BackendTraffic = {}): BackendView {
   if (view.kind === "invalid") return view;
   const { cluster } = view;
   return {

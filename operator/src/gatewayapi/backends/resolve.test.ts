@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Grants } from "../refs/index.ts";
 import { urlBackend } from "./backend.ts";
 import type { BackendPurpose } from "./purposes.ts";
-import { resolverFor } from "./resolve.ts";
+import { backendResolverFor } from "./resolve.ts";
 
 const open = urlBackend({
   name: "a/app|80",
@@ -19,11 +19,11 @@ const implied: Grants = { ...granted, byOwner: { permits: () => false } };
 
 function resolves(purpose: BackendPurpose, namespace: string, grants: Grants, guard?: string): boolean {
   const view = guard === undefined ? open : { ...open, guard };
-  const resolve = resolverFor({ group: "", kind: "Referrer", namespace }, grants, () => view);
+  const resolve = backendResolverFor({ group: "", kind: "Referrer", namespace }, grants, () => view);
   return resolve({ name: "app", namespace: "a", port: 80 }, purpose).kind === "cluster";
 }
 
-describe("resolverFor", () => {
+describe("backendResolverFor", () => {
   const expected: Readonly<Record<BackendPurpose, readonly [own: boolean, granted: boolean, implied: boolean]>> = {
     requests: [true, true, true],
     standby: [true, true, true],

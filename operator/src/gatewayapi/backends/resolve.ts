@@ -5,14 +5,14 @@ import type { Cluster, SessionPersistence } from "../../core/ir/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
 import type { Problem } from "../problem.ts";
 import { type GrantFrom, grantProblem, type Grants } from "../refs/index.ts";
-import { type BackendView, type Picker, missingBackend } from "./backend.ts";
+import { type BackendEndpointPicker, type BackendView, missingBackend } from "./backend.ts";
 import { backendKindOf } from "../backend-objects.ts";
 import { type BackendId, type BackendTransport, formatBackendKey, parseBackendKey } from "./backend-id.ts";
-import { definitionOf } from "./kinds/list.ts";
+import { backendDefinitionOf } from "./kinds/list.ts";
 import { clusterForNamespace } from "./namespace-copies.ts";
 import { type BackendPurpose, guardedUseRefusal, mtlsRefusalOf } from "./purposes.ts";
 
-export type Unresolved = Problem & {
+export type UnresolvedBackendRef = Problem & {
   readonly kind: "unresolved";
   /** Set if the reference is otherwise valid, but its use would skip a guard of the backend. */
   readonly skipsGuard?: true;
@@ -24,7 +24,7 @@ export type ResolvedBackend = {
   readonly cluster: Cluster;
   readonly session?: SessionPersistence;
   readonly losesAffinity?: true;
-  readonly picker?: Picker;
+  readonly picker?: BackendEndpointPicker;
   readonly extensions?: readonly string[];
 };
 
@@ -33,13 +33,13 @@ export type ResolveBackend = (
   ref: BackendObjectReference,
   purpose: BackendPurpose,
   transport?: BackendTransport,
-) => ResolvedBackend | Unresolved;
+) => ResolvedBackend | UnresolvedBackendRef;
 
 /**
  * The resolver for everything that Envoy connects to: backends of rules, mirrors, and the servers of filters and
  * extensions.
  */
-export const resolverFor =
+export const backendResolverFor =
   (from: GrantFrom, grants: Grants, read: (key: string) => BackendView | undefined): ResolveBackend =>
   (ref, purpose, transport) => {
     const target = targetOf(ref, from.namespace);
@@ -49,7 +49,7 @@ export const resolverFor =
         reason: "InvalidKind",
         message: `${describeKind(ref)} is not supported as a backend`,
       };
-    const refusal = definitionOf(target.kind).refusalOf({ purpose, from, namespace: target.namespace });
+    const refusal = backendDefinitionOf(target.kind).refusalOf({ purpose, from, namespace: target.namespace });
     if (refusal !== undefined) return { ...refusal, kind: "unresolved" };
     // Check the grant first: without one, the referrer must not learn whether the backend exists.
     const forbidden = grantProblem(grants, from, target);
@@ -62,10 +62,10 @@ export const resolverFor =
     const view = read(formatBackendKey(backend, transport)) ?? missingBackend(backend);
     if (view.kind === "invalid") return { ...view, kind: "unresolved" };
     const { session, picker, guard, guardKind, extensions, enrolled } = view;
-    // The routes that use a standby decide which copy of its cluster they get.
+    // The routes that use a failover backend decide which copy of its cluster they get.
     const cluster = purpose.startsWith("standby") ? view.cluster : clusterForNamespace(view.cluster, from.namespace);
-    const withoutMtls = enrolled && mtlsRefusalOf({ purpose, from, backend }, enrolled);
-    if (withoutMtls !== undefined) return { kind: "unresolved", reason: "RefNotPermitted", message: withoutMtls };
+    const mtlsRefusal = enrolled && mtlsRefusalOf({ purpose, from, backend }, enrolled);
+    if (mtlsRefusal !== undefined) return { kind: "unresolved", reason: "RefNotPermitted", message: mtlsRefusal };
     const isGranted = () => (grants.byOwner ?? grants).permits(from, target);
     const message =
       guard === undefined ? undefined : guardedUseRefusal({ purpose, from, backend, guard, guardKind, isGranted });
@@ -82,10 +82,10 @@ export const resolverFor =
       : { kind: "unresolved", reason: "RefNotPermitted", message, skipsGuard: true };
   };
 
-/** The backend that an object in the namespace `local` refers to, permitted or not. */
-export function backendIdOf(ref: BackendObjectReference, local: string): BackendId | undefined {
-  const target = targetOf(ref, local);
-  const port = target && definitionOf(target.kind).portOf(ref.port);
+/** The backend that an object in the namespace `referrerNamespace` refers to, permitted or not. */
+export function backendIdOf(ref: BackendObjectReference, referrerNamespace: string): BackendId | undefined {
+  const target = targetOf(ref, referrerNamespace);
+  const port = target && backendDefinitionOf(target.kind).portOf(ref.port);
   return target === undefined || port === undefined
     ? undefined
     : { kind: target.kind, key: objectKey(target.namespace, target.name), port };
@@ -94,17 +94,17 @@ export function backendIdOf(ref: BackendObjectReference, local: string): Backend
 /** Like `backendIdOf`, but returns the backend's key in tables. */
 export function backendKeyOf(
   ref: BackendObjectReference,
-  local: string,
+  referrerNamespace: string,
   transport?: BackendTransport,
 ): string | undefined {
-  const backend = backendIdOf(ref, local);
+  const backend = backendIdOf(ref, referrerNamespace);
   return backend && formatBackendKey(backend, transport);
 }
 
 /** The keys of the backends that Envoy calls for the requests to this one. */
 export function serverKeysOfBackend({ objects }: Store, key: string): readonly string[] {
   const backend = parseBackendKey(key);
-  const { serversOf } = definitionOf(backend.kind);
+  const { serversOf } = backendDefinitionOf(backend.kind);
   const object = serversOf && objects[backend.kind].get(backend.key);
   if (serversOf === undefined || object === undefined) return [];
   return serversOf(object).flatMap(
@@ -112,9 +112,9 @@ export function serverKeysOfBackend({ objects }: Store, key: string): readonly s
   );
 }
 
-function targetOf(ref: BackendObjectReference, local: string) {
+function targetOf(ref: BackendObjectReference, referrerNamespace: string) {
   const kind = backendKindOf(ref);
-  return kind && { group: ref.group ?? "", kind, namespace: ref.namespace || local, name: ref.name };
+  return kind && { group: ref.group ?? "", kind, namespace: ref.namespace || referrerNamespace, name: ref.name };
 }
 
 /** Names a kind with its group for messages, in quotes: `"Widget.example.com"`. */

@@ -16,12 +16,13 @@ export function podSelectorOf(object: StoredKinds[BackendKind]): PodSelector | u
 }
 
 /** A key that identifies a selector by its content. */
-export const selectorKey = ({ namespace, labels }: PodSelector): string => keyFor(namespace, namesIn(labels), labels);
+export const selectorKey = ({ namespace, labels }: PodSelector): string =>
+  keyFor(namespace, sortedLabelNames(labels), labels);
 
 const keyFor = (namespace: string, names: readonly string[], labels: SelectorLabels): string =>
   JSON.stringify([namespace, names.map((name) => [name, labels[name]])]);
 
-const namesIn = (labels: SelectorLabels): readonly string[] => Object.keys(labels).toSorted();
+const sortedLabelNames = (labels: SelectorLabels): readonly string[] => Object.keys(labels).toSorted();
 
 /**
  * Returns a function that gives the `selectorKey`s that may select an object with these labels. The function reads only
@@ -34,23 +35,27 @@ export function createSelectorMatcher<V>(
   selectorOf: (value: V) => PodSelector | undefined,
 ): (labelled: PodSelector) => readonly string[] {
   /** Builds a table whose keys are the paths that selectors have. A path is a namespace, then sorted label names. */
-  const existing = (name: string, pathsOf: (path: readonly string[]) => readonly (readonly string[])[]) => {
+  const indexLabelPaths = (name: string, pathsOf: (path: readonly string[]) => readonly (readonly string[])[]) => {
     const paths = graph.index(`${table.name}${name}Index`, table, (value) => {
       const selector = selectorOf(value);
-      const found = selector === undefined ? [] : pathsOf([selector.namespace, ...namesIn(selector.labels)]);
+      const found = selector === undefined ? [] : pathsOf([selector.namespace, ...sortedLabelNames(selector.labels)]);
       return found.map((path) => path.join(" "));
     });
     return graph.join(`${table.name}${name}`, { keysOf: [paths], compute: () => true });
   };
-  const whole = existing("LabelNames", (path) => [path]);
-  const begun = existing("LabelPrefixes", (path) => path.map((_, length) => path.slice(0, length)).slice(1));
+  const completePaths = indexLabelPaths("LabelNames", (path) => [path]);
+  const pathPrefixes = indexLabelPaths("LabelPrefixes", (path) =>
+    path.map((_, length) => path.slice(0, length)).slice(1),
+  );
 
   return ({ namespace, labels }) => {
-    const walk = (taken: readonly string[], rest: readonly string[]): readonly string[] => {
-      const path = [namespace, ...taken].join(" ");
-      const longer = begun.get(path) ? rest.flatMap((name, at) => walk([...taken, name], rest.slice(at + 1))) : [];
-      return whole.get(path) ? [keyFor(namespace, taken, labels), ...longer] : longer;
+    const walk = (chosenNames: readonly string[], rest: readonly string[]): readonly string[] => {
+      const path = [namespace, ...chosenNames].join(" ");
+      const longer = pathPrefixes.get(path)
+        ? rest.flatMap((name, at) => walk([...chosenNames, name], rest.slice(at + 1)))
+        : [];
+      return completePaths.get(path) ? [keyFor(namespace, chosenNames, labels), ...longer] : longer;
     };
-    return walk([], namesIn(labels));
+    return walk([], sortedLabelNames(labels));
   };
 }

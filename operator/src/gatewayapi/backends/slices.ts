@@ -4,23 +4,23 @@ import type { Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import { formatBackendName } from "../backend-objects.ts";
 import type { EndpointsSource } from "./backend.ts";
-import { sliceOwners } from "./kinds/list.ts";
+import { sliceLabelsByKind } from "./kinds/list.ts";
 
 /** The names of the backends that a slice belongs to. */
 export const backendsOfSlice = ({ metadata: { namespace = "", labels = {} } }: EndpointSlice): readonly string[] =>
-  sliceOwners.flatMap(([kind, label]) => {
+  sliceLabelsByKind.flatMap(([kind, label]) => {
     const name = labels[label];
     return name === undefined ? [] : [formatBackendName({ kind, key: objectKey(namespace, name) })];
   });
 
-export const valuesAt = <V>(keys: ReadonlySet<string> | undefined, table: Table<V>): readonly V[] =>
+export const valuesBySortedKeys = <V>(keys: ReadonlySet<string> | undefined, table: Table<V>): readonly V[] =>
   [...(keys ?? [])].toSorted().flatMap((key) => table.get(key) ?? []);
 
 /**
  * The backend's EndpointSlices. For a backend that is reached at its own IP, it returns a synthetic slice with that
  * address instead.
  */
-export function slicesOrImported(
+export function slicesOrSyntheticSlice(
   slices: readonly EndpointSlice[],
   { imported, portName, protocol }: EndpointsSource,
 ): readonly EndpointSlice[] {

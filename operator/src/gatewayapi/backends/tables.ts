@@ -7,12 +7,12 @@ import { formatBackendName } from "../backend-objects.ts";
 import type { WeightedCluster } from "../views.ts";
 import { parseBackendKey } from "./backend-id.ts";
 import type { BackendReader, BackendView } from "./backend.ts";
-import { backendKeysOfCluster, backendOfCallout, isPodCluster, isWeighted } from "./cluster-name.ts";
-import { clusterVariant } from "./cluster-variant.ts";
+import { backendKeysOfCluster, backendOfCallout, isPodCluster, isWeightedCluster } from "./cluster-name.ts";
+import { deriveClusterVariant } from "./cluster-variant.ts";
 import { translateEndpoints } from "./endpoints.ts";
 import { activePortsOf, sliceOfPod } from "./pods.ts";
 import type { PodsOf } from "./selectors.ts";
-import { backendsOfSlice, slicesOrImported, valuesAt } from "./slices.ts";
+import { backendsOfSlice, slicesOrSyntheticSlice, valuesBySortedKeys } from "./slices.ts";
 
 /** Resolves each backend whose `formatBackendKey` is a key in one of the tables `inUse`. */
 export const createBackends = (
@@ -23,34 +23,34 @@ export const createBackends = (
 ): Table<BackendView> => graph.join(name, { keysOf: inUse, compute: read });
 
 /** The names of the clusters that a route uses, and its own weighted clusters. */
-export type NamedClusters = {
+export type RouteClusterRefs = {
   readonly clusters: readonly string[];
   /** The clusters in which the route keeps sessions. */
   readonly withSessions?: readonly string[];
   readonly weighted?: readonly WeightedCluster[];
 };
 
-/** A cluster is in use if `named` lists it, or if its name is a key in one of the tables `others`. */
+/** A cluster is in use if `routeClusters` lists it, or if its name is a key in one of the tables `otherClusterUses`. */
 export function createClusters(
   graph: Graph,
   store: Store,
   backends: Table<BackendView>,
-  named: Table<NamedClusters>,
-  others: readonly Table<unknown>[] = [],
+  routeClusters: Table<RouteClusterRefs>,
+  otherClusterUses: readonly Table<unknown>[] = [],
   podsOf: PodsOf = () => [],
-  toPods?: Table<Cluster>,
+  podClusters?: Table<Cluster>,
 ): { readonly clusters: Table<Cluster>; readonly endpoints: Table<Endpoints> } {
   const { EndpointSlice } = store.objects;
-  const names = graph.index("clusterNames", named, ({ clusters }) => clusters);
-  const withSessions = graph.index("clustersWithSessions", named, (each) => each.withSessions ?? []);
+  const names = graph.index("clusterNames", routeClusters, ({ clusters }) => clusters);
+  const withSessions = graph.index("clustersWithSessions", routeClusters, (each) => each.withSessions ?? []);
   const slicesOf = graph.index("slicesOfService", EndpointSlice, backendsOfSlice);
 
   function backendOf(name: string) {
-    const called = backendOfCallout(name);
-    if (called !== undefined) {
-      const backend = backends.get(called);
+    const calloutKey = backendOfCallout(name);
+    if (calloutKey !== undefined) {
+      const backend = backends.get(calloutKey);
       return backend?.kind === "service"
-        ? { ...backend, cluster: { ...backend.cluster, name }, key: called }
+        ? { ...backend, cluster: { ...backend.cluster, name }, key: calloutKey }
         : undefined;
     }
     for (const key of backendKeysOfCluster(name)) {
@@ -58,7 +58,7 @@ export function createClusters(
       if (backend?.kind !== "service") continue;
       const { cluster: forwarded, failover } = backend.forwarded ?? {};
       const bases = [backend.cluster, forwarded, failover?.cluster, failover?.forSessions];
-      const [cluster] = bases.flatMap((base) => (base && clusterVariant(base, name)) ?? []);
+      const [cluster] = bases.flatMap((base) => (base && deriveClusterVariant(base, name)) ?? []);
       if (cluster !== undefined) return { ...backend, cluster, key };
     }
     return undefined;
@@ -68,24 +68,29 @@ export function createClusters(
     const backend = backendOf(cluster);
     if (backend === undefined || backend.cluster.endpoints.kind !== "eds") return undefined;
     const { priorities } = backend.cluster;
-    if (priorities !== undefined) return rankAddresses(priorities.map((each) => addressesOf(each, hasSessions) ?? []));
+    if (priorities !== undefined)
+      return prioritizedEndpointsOf(priorities.map((each) => addressesOf(each, hasSessions) ?? []));
     const { selector, targetPort = 0, podPorts } = backend.endpoints;
     const portsOf = (pod: Pod) => (podPorts ? activePortsOf(pod, podPorts) : [targetPort]);
     const slices =
       selector === undefined
-        ? valuesAt(slicesOf.get(formatBackendName(parseBackendKey(backend.key))), EndpointSlice)
+        ? valuesBySortedKeys(slicesOf.get(formatBackendName(parseBackendKey(backend.key))), EndpointSlice)
         : podsOf(selector).flatMap((pod) => portsOf(pod).map((port) => sliceOfPod(pod, port)));
-    const addresses = translateEndpoints(slicesOrImported(slices, backend.endpoints), backend.endpoints, hasSessions);
+    const addresses = translateEndpoints(
+      slicesOrSyntheticSlice(slices, backend.endpoints),
+      backend.endpoints,
+      hasSessions,
+    );
     return backend.cluster.mtls ? addresses.map((each) => ({ ...each, port: meshPort })) : addresses;
   }
 
-  function weightedOf(name: string): WeightedCluster | undefined {
+  function findWeightedCluster(name: string): WeightedCluster | undefined {
     // Return before reading `names`: an ordinary cluster that depended on its routes would be recomputed for each new
     // one.
-    if (!isWeighted(name)) return undefined;
+    if (!isWeightedCluster(name)) return undefined;
     for (const key of names.get(name) ?? []) {
-      for (const weighted of named.get(key)?.weighted ?? []) {
-        const cluster = clusterVariant(weighted.cluster, name);
+      for (const weighted of routeClusters.get(key)?.weighted ?? []) {
+        const cluster = deriveClusterVariant(weighted.cluster, name);
         if (cluster !== undefined) return { ...weighted, cluster };
       }
     }
@@ -93,12 +98,14 @@ export function createClusters(
   }
 
   const clusters = graph.join<Cluster>("clusters", {
-    keysOf: [names, ...others, ...(toPods ? [toPods] : [])],
+    keysOf: [names, ...otherClusterUses, ...(podClusters ? [podClusters] : [])],
     compute: (name) => {
-      if (isPodCluster(name)) return toPods?.get(name);
-      const own = backendOf(name)?.cluster;
-      if (own === undefined) return weightedOf(name)?.cluster;
-      return own.endpoints.kind === "eds" && withSessions.get(name) ? { ...own, hasSessions: true } : own;
+      if (isPodCluster(name)) return podClusters?.get(name);
+      const backendCluster = backendOf(name)?.cluster;
+      if (backendCluster === undefined) return findWeightedCluster(name)?.cluster;
+      return backendCluster.endpoints.kind === "eds" && withSessions.get(name)
+        ? { ...backendCluster, hasSessions: true }
+        : backendCluster;
     },
     equal: Object.is,
   });
@@ -106,11 +113,11 @@ export function createClusters(
   const endpoints = graph.join<Endpoints>("endpoints", {
     keysOf: [clusters],
     compute: (name) => {
-      const weighted = weightedOf(name);
+      const weighted = findWeightedCluster(name);
       const addresses =
         weighted === undefined
           ? addressesOf(name, withSessions.get(name) !== undefined)
-          : weighAddresses(weighted, (share) => addressesOf(share, weighted.cluster.keepsSessions === true));
+          : weightedEndpointsOf(weighted, (share) => addressesOf(share, weighted.cluster.keepsSessions === true));
       return addresses && { cluster: name, addresses };
     },
   });
@@ -122,16 +129,16 @@ export function createClusters(
  * Weights are multiplied by this, to limit rounding errors when many endpoints share a backend's weight. 16 maximal
  * weights still fit in 32 bits.
  */
-const scale = 100;
+const weightScale = 100;
 
 /** The discard port of the proxy itself, on which nothing listens: requests to it fail. */
-const discard = { address: "127.0.0.1", port: 9 };
+const discardEndpoint = { address: "127.0.0.1", port: 9 };
 
 /**
  * The endpoints of all backends, with weights that give each backend its share whatever the number of its endpoints. Duplicates are merged,
  * because several Services may select the same pod.
  */
-function weighAddresses(
+function weightedEndpointsOf(
   { shares, failingWeight }: WeightedCluster,
   addressesOf: (cluster: string) => readonly EndpointAddress[] | undefined,
 ): readonly EndpointAddress[] {
@@ -141,7 +148,7 @@ function weighAddresses(
     const ready = addresses.filter(({ isDraining }) => !isDraining).length;
     for (const { address, port, isDraining } of addresses) {
       const key = `${address} ${port}`;
-      const share = weight === 0 || isDraining ? 0 : Math.max(1, Math.round((weight * scale) / ready));
+      const share = weight === 0 || isDraining ? 0 : Math.max(1, Math.round((weight * weightScale) / ready));
       weights.set(key, { address, port, weight: share + (weights.get(key)?.weight ?? 0) });
     }
   }
@@ -149,14 +156,14 @@ function weighAddresses(
   const weighted = [...weights.values()].map(
     (each): EndpointAddress => (each.weight > 0 ? each : { ...each, weight: 1, isDraining: true }),
   );
-  return failingWeight === 0 ? weighted : [...weighted, { ...discard, weight: failingWeight * scale }];
+  return failingWeight === 0 ? weighted : [...weighted, { ...discardEndpoint, weight: failingWeight * weightScale }];
 }
 
 /**
- * Lists the endpoints of a primary and its standbys, each once, with its backend's position as the priority. Topology
- * hints are left out, since they would also need Envoy's priorities.
+ * Lists the endpoints of a primary and its failover backends, each once, with its backend's position as the priority.
+ * Topology hints are left out, since they would also need Envoy's priorities.
  */
-function rankAddresses(backends: readonly (readonly EndpointAddress[])[]): readonly EndpointAddress[] {
+function prioritizedEndpointsOf(backends: readonly (readonly EndpointAddress[])[]): readonly EndpointAddress[] {
   const ranked = new Map<string, EndpointAddress>();
   for (const [priority, addresses] of backends.entries())
     for (const { forZones: _zones, forNodes: _nodes, ...endpoint } of addresses) {

@@ -2,7 +2,7 @@
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { type BackendKind, backendKinds, type Store, type StoredKinds } from "../../core/store/index.ts";
 import type { TlsRefs } from "./kinds/definition.ts";
-import { definitionOf } from "./kinds/list.ts";
+import { backendDefinitionOf } from "./kinds/list.ts";
 
 /**
  * Indexes the references in backends' own TLS settings, with an index for each kind. Services are skipped: they have no
@@ -18,6 +18,6 @@ export const indexTlsRefs = (
     .filter((kind) => kind !== "Service")
     .map((kind) =>
       graph.index<StoredKinds[BackendKind]>(`${name}Of${kind}`, objects[kind], (object) =>
-        keysOf(definitionOf(kind).tlsRefsOf(object), object.metadata.namespace ?? ""),
+        keysOf(backendDefinitionOf(kind).tlsRefsOf(object), object.metadata.namespace ?? ""),
       ),
     );

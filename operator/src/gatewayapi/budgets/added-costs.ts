@@ -1,11 +1,11 @@
 // Estimates the bytes of Envoy's memory for retries, timeouts and L4 routes, which count against a namespace's quota.
-// They refuse routes only in a class with named defaults, so that an upgrade closes none:
+// They refuse routes only in a GatewayClass that selects a preset of defaults, so that an upgrade closes none:
 // docs/reference/budgets.md#what-a-route-costs
 import type { AddressList, Route, RouteDefaults } from "../../core/ir/index.ts";
 import { sumOf } from "../../core/lib/index.ts";
 import type { RulesView } from "../views.ts";
 
-const prices = {
+const byteCosts = {
   /** The retry policy, and the copy of the route for uploads. */
   retry: 8_192,
   backendTimeout: 2_048,
@@ -15,23 +15,24 @@ const prices = {
   addressRange: 1_280,
 } as const;
 
-function costOfTries({ action, origin }: Route, defaults: RouteDefaults | undefined): number {
+function retryAndTimeoutCost({ action, origin }: Route, defaults: RouteDefaults | undefined): number {
   if (action.kind !== "forward") return 0;
   const ofKind = defaults?.[origin.kind];
   const hasTimeouts = (action.requestTimeoutMs ?? action.backendTimeoutMs ?? action.idleTimeoutMs) !== undefined;
   const backendTimeoutMs = hasTimeouts ? action.backendTimeoutMs : ofKind?.timeouts?.backendTimeoutMs;
   return (
-    ((action.retry ?? ofKind?.retry)?.attempts ? prices.retry : 0) + (backendTimeoutMs ? prices.backendTimeout : 0)
+    ((action.retry ?? ofKind?.retry)?.attempts ? byteCosts.retry : 0) +
+    (backendTimeoutMs ? byteCosts.backendTimeout : 0)
   );
 }
 
 /** What the retries and timeouts of rules cost in one host, with those that the Gateway's defaults give them. */
 export const costOfRetries = ({ rules }: RulesView, defaults: RouteDefaults | undefined): number =>
-  sumOf(rules, ({ routes }) => sumOf(routes, ({ route }) => costOfTries(route, defaults)));
+  sumOf(rules, ({ routes }) => sumOf(routes, ({ route }) => retryAndTimeoutCost(route, defaults)));
 
 export const costOfAddressLists = (lists: readonly AddressList[] = []): number =>
-  prices.addressRange * sumOf(lists, ({ ranges, except }) => ranges.length + except.length);
+  byteCosts.addressRange * sumOf(lists, ({ ranges, except }) => ranges.length + except.length);
 
 /** What a TCP, TLS or UDP route costs in one host, without the address lists of its listener. */
-export const costOfConnections = ({ tcp, udp }: RulesView): number =>
-  prices.chain + costOfAddressLists((tcp ?? udp)?.addressLists);
+export const costOfL4Route = ({ tcp, udp }: RulesView): number =>
+  byteCosts.chain + costOfAddressLists((tcp ?? udp)?.addressLists);

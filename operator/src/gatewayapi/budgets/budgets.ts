@@ -1,25 +1,25 @@
 // Enforces each namespace's budget, a quota for the Envoy memory that its routes take: docs/reference/budgets.md. A
-// stand-in is a cheap route that refuses the requests of a route which is over the budget.
+// route that is over the budget is replaced by cheap stub routes, which refuse its requests.
 import { formatMebibytes, type Graph, memoize, namespaceOf, sumOf, type Table } from "../../core/lib/index.ts";
-import { budgetOf, initialBudget } from "../namespace-budget.ts";
-import { withProblems } from "../conditions.ts";
+import { budgetBytesOf, defaultBudgetBytes } from "../namespace-budget.ts";
+import { withRuleProblems } from "../conditions.ts";
 import { describeProblem, type Problem, warningOf } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
-import { closedStatus, closeRoute, mergedStandIns, standInsOf } from "../routes/index.ts";
+import { failClosedRoute, failClosedStatus, mergeStubRoutes, stubRoutesOf } from "../routes/index.ts";
 import type { GatewaySide, RankedRoute, RulesView } from "../views.ts";
-import { type BudgetClaim, type ClaimSources, createBudgetClaims, hostsAt } from "./claims.ts";
+import { type BudgetClaim, type ClaimSources, createBudgetClaims, virtualHostKeysAt } from "./claims.ts";
 import {
   allocateBudget,
+  type BudgetAllocation,
+  type BudgetedRoute,
   type BudgetExcess,
   type ConfigBudget,
-  type Ledger,
-  type LedgerEntry,
   maxRouteBytes,
 } from "./ledger.ts";
-import { costIn } from "./weight.ts";
+import { routeCostInHost } from "./weight.ts";
 
 /** What the routes of a namespace cost each Envoy of a Gateway. */
-export type NamespaceCost = Ledger & {
+export type NamespaceCost = BudgetAllocation & {
   readonly gateway: string;
   readonly namespace: string;
   readonly budget: ConfigBudget;
@@ -30,18 +30,18 @@ export type BudgetProblem = Problem & { readonly isPartial?: boolean };
 
 export type Budgets = {
   readonly costs: Table<NamespaceCost>;
-  /** The routes that replace a rejected route, in its own host or as a copy in a narrower one. */
+  /** The stub routes that replace a rejected route, in its own host or as a copy in a narrower one. */
   readonly standInsAt: (routeKey: string, gateway: string, isCopy: boolean) => readonly RankedRoute[] | undefined;
   readonly problemAt: (routeKey: string, gateway: string) => BudgetProblem | undefined;
 };
 
 type BudgetSources = ClaimSources & Pick<GatewaySide, "classes" | "classFilters">;
 
-const unenforced: ConfigBudget = { bytes: initialBudget("configuration"), isEnforced: false };
+const unenforcedBudget: ConfigBudget = { bytes: defaultBudgetBytes("configuration"), isEnforced: false };
 
-const standIns = {
-  each: memoize((view: RulesView) => standInsOf(view, [])),
-  merged: memoize((view: RulesView) => mergedStandIns(standInsOf(view, []))),
+const stubRouteBuilders = {
+  each: memoize((view: RulesView) => stubRoutesOf(view, [])),
+  merged: memoize((view: RulesView) => mergeStubRoutes(stubRoutesOf(view, []))),
 };
 
 export function createBudgets(graph: Graph, sources: BudgetSources): Budgets {
@@ -58,27 +58,31 @@ export function createBudgets(graph: Graph, sources: BudgetSources): Budgets {
       const excess = excesses.get(route)?.get(gateway);
       if (excess?.standIns === undefined || (excess.part === "copies" && !isCopy)) return undefined;
       const view = sources.rules.get(route);
-      const { isPartial: _, ...cause } = problemOf(route, excess);
+      const { isPartial: _, ...cause } = overBudgetProblem(route, excess);
       return (
-        view && standIns[excess.standIns](view).map((each) => ({ ...each, route: closeRoute(each.route, [cause]) }))
+        view &&
+        stubRouteBuilders[excess.standIns](view).map((each) => ({
+          ...each,
+          route: failClosedRoute(each.route, [cause]),
+        }))
       );
     },
     problemAt: (route, gateway) => {
       const excess = excesses.get(route)?.get(gateway);
-      return excess && problemOf(route, excess);
+      return excess && overBudgetProblem(route, excess);
     },
   };
 }
 
 /**
- * The routes of a namespace are added up in this many groups, so that an edit of one route among 10,000 reads only
+ * The routes of a namespace are added up in this many buckets, so that an edit of one route among 10,000 reads only
  * about 300 values.
  */
-const groupCount = 37;
+const bucketCount = 37;
 
-function groupOf(route: string): number {
+function bucketOf(route: string): number {
   let hash = 0;
-  for (let index = 0; index < route.length; index++) hash = (hash * 31 + route.charCodeAt(index)) % groupCount;
+  for (let index = 0; index < route.length; index++) hash = (hash * 31 + route.charCodeAt(index)) % bucketCount;
   return hash;
 }
 
@@ -88,16 +92,16 @@ function createCosts(graph: Graph, sources: BudgetSources): Table<NamespaceCost>
     from: sources.classFilters,
     compute: ({ className }): ConfigBudget => {
       const { mesh, defaults } = sources.classes.get(className) ?? {};
-      const bytes = budgetOf(mesh?.spec, "configuration");
+      const bytes = budgetBytesOf(mesh?.spec, "configuration");
       const enforcesAddedCosts = defaults !== undefined;
-      return { bytes: bytes ?? unenforced.bytes, isEnforced: bytes !== undefined, enforcesAddedCosts };
+      return { bytes: bytes ?? unenforcedBudget.bytes, isEnforced: bytes !== undefined, enforcesAddedCosts };
     },
   });
   const claims = createBudgetClaims(graph, sources);
   const claimsAt = (route: string, gateway: string | undefined): readonly BudgetClaim[] =>
     claims.get(route)?.filter((claim) => claim.gateway === gateway) ?? [];
   const groups = graph.index("budgetGroups", claims, (all, route) =>
-    all.map(({ gateway }) => `${gateway}|${namespaceOf(parseRouteKey(route).key)}|${groupOf(route)}`),
+    all.map(({ gateway }) => `${gateway}|${namespaceOf(parseRouteKey(route).key)}|${bucketOf(route)}`),
   );
   const sums = graph.map("budgetSums", {
     from: groups,
@@ -105,7 +109,10 @@ function createCosts(graph: Graph, sources: BudgetSources): Table<NamespaceCost>
       const [gateway] = group.split("|");
       const all = [...routes].flatMap((route) => claimsAt(route, gateway));
       return {
-        bytes: sumOf(all, ({ weight, addedBytes, hosts, copies }) => (costIn(weight) + addedBytes) * (hosts + copies)),
+        bytes: sumOf(
+          all,
+          ({ weight, addedBytes, hosts, copies }) => (routeCostInHost(weight) + addedBytes) * (hosts + copies),
+        ),
         unsharedBytes: sumOf(
           all,
           ({ weight, addedBytes, hosts, copies }) => (weight.bytes + addedBytes) * (hosts + copies),
@@ -114,22 +121,22 @@ function createCosts(graph: Graph, sources: BudgetSources): Table<NamespaceCost>
     },
   });
 
-  function entriesOf(key: string, gateway: string): readonly LedgerEntry[] {
+  function entriesOf(key: string, gateway: string): readonly BudgetedRoute[] {
     const view = sources.rules.get(key);
-    const hostKeys = hostsAt(gateway, sources.attachments.get(key));
+    const hostKeys = virtualHostKeysAt(gateway, sources.attachments.get(key));
     return view ? claimsAt(key, gateway).map((claim) => ({ ...claim, key, view, hostKeys })) : [];
   }
 
   return graph.map("namespaceCosts", {
     from: graph.index("budgetAccounts", sums, (_, group) => [group.slice(0, group.lastIndexOf("|"))]),
-    compute: (own, budgetKey): NamespaceCost => {
+    compute: (bucketKeys, budgetKey): NamespaceCost => {
       const [gateway = "", namespace = ""] = budgetKey.split("|");
-      const about = { gateway, namespace, budget: budgets.get(gateway) ?? unenforced };
-      const parts = [...own].flatMap((group) => sums.get(group) ?? []);
+      const about = { gateway, namespace, budget: budgets.get(gateway) ?? unenforcedBudget };
+      const parts = [...bucketKeys].flatMap((group) => sums.get(group) ?? []);
       // Only a namespace that may exceed its budget needs its routes sorted.
       if (sumOf(parts, ({ unsharedBytes }) => unsharedBytes) <= about.budget.bytes)
         return { ...about, bytes: sumOf(parts, ({ bytes }) => bytes), excesses: new Map() };
-      const entries = [...own].flatMap((group) =>
+      const entries = [...bucketKeys].flatMap((group) =>
         [...(groups.get(group) ?? [])].flatMap((key) => entriesOf(key, gateway)),
       );
       return { ...about, ...allocateBudget(entries, about.budget) };
@@ -137,24 +144,27 @@ function createCosts(graph: Graph, sources: BudgetSources): Table<NamespaceCost>
   });
 }
 
-function problemOf(route: string, { part, bytes, hosts, budget, standIns: form }: BudgetExcess): BudgetProblem {
+function overBudgetProblem(
+  route: string,
+  { part, bytes, hosts, budget, standIns: stubMode }: BudgetExcess,
+): BudgetProblem {
   const { kind, key } = parseRouteKey(route);
   const isPartial = part === "copies";
   const where = `${hosts} ${isPartial ? "narrower " : ""}host${hosts === 1 ? "" : "s"}`;
   const cost = `${isPartial ? "the copies of " : ""}these rules cost Envoy about ${formatMebibytes(bytes)} in ${where}`;
   const limit =
-    form && !budget.isEnforced
+    stubMode && !budget.isEnforced
       ? `the ${formatMebibytes(maxRouteBytes)} that one route may cost`
       : `what is left of the budget of ${formatMebibytes(budget.bytes)} that namespace ${namespaceOf(key)} has here`;
-  const requests = form === "merged" ? "all requests below the prefix that their paths share" : "their requests";
+  const requests = stubMode === "merged" ? "all requests below the prefix that their paths share" : "their requests";
   const isHttp = kind === "HTTPRoute" || kind === "GRPCRoute";
   const refusal = isHttp
-    ? `so ${requests} get ${closedStatus(kind)}${isPartial ? " there" : ""}`
+    ? `so ${requests} get ${failClosedStatus(kind)}${isPartial ? " there" : ""}`
     : "so the route takes no connections";
-  const leniency = budget.isEnforced
+  const notEnforcedNote = budget.isEnforced
     ? "but only a class with named defaults refuses routes for their retries, timeouts and connections"
     : "but the class does not enforce it";
-  const effect = form ? refusal : leniency;
+  const effect = stubMode ? refusal : notEnforcedNote;
   const smaller = isHttp
     ? "use fewer matches and hostnames, or smaller filters and expressions"
     : "use fewer hostnames, or shorter address lists on the route and its listener";
@@ -162,16 +172,16 @@ function problemOf(route: string, { part, bytes, hosts, budget, standIns: form }
   const setting = `${budget.isEnforced ? "raise" : "set"} spec.namespaceBudget.configuration in the class's MeshConfig`;
   const message = `${cost}, which exceeds ${limit}, ${effect}; ${remedy}, or ${setting}`;
   const field = "spec.rules";
-  return form ? { reason: "OverBudget", field, message, isPartial } : warningOf("over-budget", message, field);
+  return stubMode ? { reason: "OverBudget", field, message, isPartial } : warningOf("over-budget", message, field);
 }
 
 /** Adds a rejection, or only a warning, to a route's status for a parent. */
-export function withExcess(view: RulesView, problem: BudgetProblem | undefined): RulesView {
+export function withBudgetProblem(view: RulesView, problem: BudgetProblem | undefined): RulesView {
   if (problem === undefined) return view;
   const { accepted, remarks = [] } = view;
   if (problem.isWarning)
     return { ...view, remarks: [{ field: "spec.rules", message: problem.message, rule: "over-budget" }, ...remarks] };
   const message = [describeProblem(problem), ...(accepted.kind === "ok" ? [] : [accepted.message])].join("; ");
   const kind = problem.isPartial && accepted.kind !== "problem" ? "partial" : "problem";
-  return { ...withProblems(view, [problem]), accepted: { kind, reason: problem.reason, message } };
+  return { ...withRuleProblems(view, [problem]), accepted: { kind, reason: problem.reason, message } };
 }

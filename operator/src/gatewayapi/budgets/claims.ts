@@ -5,7 +5,7 @@ import { type Graph, sumOf, type Table } from "../../core/lib/index.ts";
 import { widerHostnames } from "../attach/index.ts";
 import { hostKeysOf } from "../routes/index.ts";
 import type { AttachmentView, GatewaySide, RulesView } from "../views.ts";
-import { costOfAddressLists, costOfConnections, costOfRetries } from "./added-costs.ts";
+import { costOfAddressLists, costOfL4Route, costOfRetries } from "./added-costs.ts";
 import { type RouteWeight, weighRoutes } from "./weight.ts";
 
 export type BudgetClaim = {
@@ -27,9 +27,10 @@ export type ClaimSources = Pick<GatewaySide, "attachments" | "listenerGroups" | 
   readonly routesOfHost: Table<ReadonlySet<string>>;
 };
 
-export const hostsAt = (gateway: string, { parents }: AttachmentView = { parents: [] }): readonly string[] => [
-  ...new Set(hostKeysOf({ parents: parents.filter((parent) => parent.gateway === gateway) })),
-];
+export const virtualHostKeysAt = (
+  gateway: string,
+  { parents }: AttachmentView = { parents: [] },
+): readonly string[] => [...new Set(hostKeysOf({ parents: parents.filter((parent) => parent.gateway === gateway) }))];
 
 /** Keyed by `routeKey`. */
 export function createBudgetClaims(graph: Graph, sources: ClaimSources): Table<readonly BudgetClaim[]> {
@@ -44,10 +45,10 @@ export function createBudgetClaims(graph: Graph, sources: ClaimSources): Table<r
   ): readonly BudgetClaim[] {
     const listeners = parents.flatMap((parent) => (parent.gateway === gateway ? parent.listeners : []));
     if (listeners.some(({ proxy }) => configurationTraits(proxy).parentKind === "Service")) return [];
-    const hosts = hostsAt(gateway, { parents });
+    const hosts = virtualHostKeysAt(gateway, { parents });
     if (hosts.length === 0) return [];
     const listenerBytes = sumOf(hosts, (host) => costOfListener.get(parseVirtualHostKey(host).routeTable) ?? 0);
-    const addedBytes = costOfConnections(view) + Math.ceil(listenerBytes / hosts.length);
+    const addedBytes = costOfL4Route(view) + Math.ceil(listenerBytes / hosts.length);
     return [{ gateway, weight: { bytes: 0 }, addedBytes, hosts: hosts.length, copies: 0 }];
   }
 
@@ -59,7 +60,7 @@ export function createBudgetClaims(graph: Graph, sources: ClaimSources): Table<r
       const weight = weighRoutes(view.rules.flatMap(({ routes }) => routes));
       return [...new Set(attachment?.parents.map(({ gateway }) => gateway))].flatMap((gateway) => {
         if (view.tcp ?? view.udp) return l4Claims(view, gateway, attachment);
-        const hosts = hostsAt(gateway, attachment);
+        const hosts = virtualHostKeysAt(gateway, attachment);
         const copies = sumOf(hosts, (host) => (host.includes("*") ? (narrowerHosts.get(host)?.size ?? 0) : 0));
         const addedBytes = costOfRetries(view, sources.routeDefaults.get(gateway));
         return weight.bytes > 0 && hosts.length > 0 ? { gateway, weight, addedBytes, hosts: hosts.length, copies } : [];
@@ -84,13 +85,13 @@ function createListenerCosts(graph: Graph, { listenerGroups }: ClaimSources): Ta
 
 /** The hosts that may fall back to the rules of each wildcard host: see `routes/hosts/virtual-hosts.ts`. */
 function indexFallbackHosts(graph: Graph, { routesOfHost, reservedHosts, rules }: ClaimSources) {
-  const isComplete = (route: string) =>
+  const hasCatchAllMatch = (route: string) =>
     rules.get(route)?.rules.some(({ routes }) => routes.some((each) => matchesAllRequests(each.route.match)));
   const widerHosts = graph.map("widerHosts", {
     sharesParts: true,
     from: routesOfHost,
     compute: (routes, key) => {
-      if (routes.values().some(isComplete)) return undefined;
+      if (routes.values().some(hasCatchAllMatch)) return undefined;
       const { routeTable, host } = parseVirtualHostKey(key);
       const keys = [key, ...widerHostnames(host).map((wider) => virtualHostKey(routeTable, wider))];
       const last = keys.findIndex((each) => reservedHosts.get(each) !== undefined);

@@ -1,1 +1,1 @@
-export { type Budgets, createBudgets, type NamespaceCost, withExcess } from "./budgets.ts";
+export { type Budgets, createBudgets, type NamespaceCost, withBudgetProblem } from "./budgets.ts";

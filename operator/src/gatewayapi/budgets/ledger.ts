@@ -1,10 +1,10 @@
 // Decides which routes of a namespace fit into its budget, a quota of Envoy's memory, oldest first. The result depends
 // only on the objects, and not on the order in which they arrived, so all replicas reject the same routes.
 import { compareText, memoize, sumOf } from "../../core/lib/index.ts";
-import { standInsOf } from "../routes/index.ts";
+import { stubRoutesOf } from "../routes/index.ts";
 import type { RulesView } from "../views.ts";
 import type { BudgetClaim } from "./claims.ts";
-import { costIn, weighRoutes } from "./weight.ts";
+import { routeCostInHost, weighRoutes } from "./weight.ts";
 
 export type ConfigBudget = {
   readonly bytes: number;
@@ -17,12 +17,12 @@ export type ConfigBudget = {
 export const maxRouteBytes = 512 * 2 ** 20;
 
 /**
- * Stand-ins, which refuse the requests of rejected routes, may exceed the budget by this fraction. Further ones are
+ * Stub routes, which refuse the requests of rejected routes, may exceed the budget by this fraction. Further ones are
  * merged.
  */
-const partForStandIns = 1 / 4;
+const stubBudgetFraction = 1 / 4;
 
-export type LedgerEntry = BudgetClaim & {
+export type BudgetedRoute = BudgetClaim & {
   readonly key: string;
   readonly view: RulesView;
   readonly hostKeys: readonly string[];
@@ -35,61 +35,64 @@ export type BudgetExcess = {
   readonly bytes: number;
   readonly hosts: number;
   readonly budget: ConfigBudget;
-  /** The routes that receive its requests instead. Undefined if it is still served. */
+  /**
+   * The stub routes that refuse its requests: one for `each` of its routes, or `merged` under their common prefix.
+   * Undefined if it is still served.
+   */
   readonly standIns?: "each" | "merged";
 };
 
-export type Ledger = {
+export type BudgetAllocation = {
   /** The cost of everything that is served. */
   readonly bytes: number;
   /** Keyed by `routeKey`. */
   readonly excesses: ReadonlyMap<string, BudgetExcess>;
 };
 
-const weighStandIns = memoize((view: RulesView) => weighRoutes(standInsOf(view, [])));
+const weighStubRoutes = memoize((view: RulesView) => weighRoutes(stubRoutesOf(view, [])));
 
-const byAge = (left: LedgerEntry, right: LedgerEntry): number =>
+const byAge = (left: BudgetedRoute, right: BudgetedRoute): number =>
   compareText(left.view.createdAt, right.view.createdAt) || compareText(left.key, right.key);
 
-export function allocateBudget(entries: readonly LedgerEntry[], budget: ConfigBudget): Ledger {
+export function allocateBudget(entries: readonly BudgetedRoute[], budget: ConfigBudget): BudgetAllocation {
   const excesses = new Map<string, BudgetExcess>();
   const spent = { ofAllCosts: 0, ofEnforcedCosts: 0, served: 0, onStandIns: 0 };
 
-  function spend(account: "ofAllCosts" | "ofEnforcedCosts", bytes: number): boolean {
+  function trySpend(account: "ofAllCosts" | "ofEnforcedCosts", bytes: number): boolean {
     const fits = spent[account] + bytes <= budget.bytes;
     if (fits) spent[account] += bytes;
     return fits;
   }
 
   /** Returns whether this part of the route is served. */
-  function admit({ key, view, ...claim }: LedgerEntry, part: BudgetExcess["part"], baseBytes: number): boolean {
+  function admit({ key, view, ...claim }: BudgetedRoute, part: BudgetExcess["part"], baseBytes: number): boolean {
     const hosts = part === "route" ? claim.hosts : claim.copies;
     const bytes = baseBytes + hosts * claim.addedBytes;
     const enforced = budget.enforcesAddedCosts ? bytes : baseBytes;
     const excess = { part, bytes, hosts, budget };
-    if (spend("ofEnforcedCosts", enforced) || (!budget.isEnforced && enforced <= maxRouteBytes)) {
+    if (trySpend("ofEnforcedCosts", enforced) || (!budget.isEnforced && enforced <= maxRouteBytes)) {
       spent.served += bytes;
-      if (!spend("ofAllCosts", bytes) && !excesses.has(key)) excesses.set(key, excess);
+      if (!trySpend("ofAllCosts", bytes) && !excesses.has(key)) excesses.set(key, excess);
       return true;
     }
-    const standInBytes = weighStandIns(view).bytes * (claim.copies + (part === "route" ? claim.hosts : 0));
-    const hasRoom = spent.onStandIns + standInBytes <= budget.bytes * partForStandIns;
-    if (hasRoom) spent.onStandIns += standInBytes;
+    const stubBytes = weighStubRoutes(view).bytes * (claim.copies + (part === "route" ? claim.hosts : 0));
+    const hasRoom = spent.onStandIns + stubBytes <= budget.bytes * stubBudgetFraction;
+    if (hasRoom) spent.onStandIns += stubBytes;
     excesses.set(key, { ...excess, standIns: hasRoom ? "each" : "merged" });
     return false;
   }
 
   const sharedPrefixes = new Map<string, string | undefined>();
-  const served: LedgerEntry[] = [];
+  const served: BudgetedRoute[] = [];
   for (const entry of entries.toSorted(byAge)) {
     const { hostKeys, weight } = entry;
-    const bytes = sumOf(hostKeys, (host) => costIn(weight, sharedPrefixes.get(host)));
+    const bytes = sumOf(hostKeys, (host) => routeCostInHost(weight, sharedPrefixes.get(host)));
     if (!admit(entry, "route", bytes)) continue;
     served.push(entry);
     for (const host of hostKeys) sharedPrefixes.set(host, sharedPrefixes.get(host) ?? weight.start?.id);
   }
   // Copies come last, since other teams' hosts determine their number. So no team can push another's routes off their
   // own hosts.
-  for (const entry of served) admit(entry, "copies", entry.copies * costIn(entry.weight));
+  for (const entry of served) admit(entry, "copies", entry.copies * routeCostInHost(entry.weight));
   return { bytes: spent.served, excesses };
 }

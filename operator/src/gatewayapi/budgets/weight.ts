@@ -10,10 +10,10 @@ import {
   routeBackendsOf,
 } from "../../core/ir/index.ts";
 import { memoize, parseRegex, Sensitive, sumOf } from "../../core/lib/index.ts";
-import { isEnvoyFilter, traitsOf, treatsUpgradesApart } from "../../filters/index.ts";
+import { isEnvoyFilter, needsUpgradeVariant, traitsOf } from "../../filters/index.ts";
 import type { RankedRoute } from "../views.ts";
 
-const prices = {
+const byteCosts = {
   route: 3_072,
   backend: 256,
   filter: 1_024,
@@ -37,7 +37,7 @@ const prices = {
  * A use of a shared filter still costs this fraction of a copy, since the operator builds each route in full before it
  * shares filters.
  */
-const partOfSharedUse = 1 / 32;
+const sharedUseFraction = 1 / 32;
 
 export type RouteWeight = {
   /** The cost if each of Envoy's routes has its own copy of all its filters. */
@@ -47,23 +47,25 @@ export type RouteWeight = {
 };
 
 function costOfData(value: unknown): number {
-  if (typeof value === "string" || value instanceof Uint8Array) return prices.byte * value.length;
+  if (typeof value === "string" || value instanceof Uint8Array) return byteCosts.byte * value.length;
   if (typeof value !== "object" || value === null) return 0;
   if (value instanceof Sensitive) return costOfData(value.reveal());
-  if (Array.isArray(value)) return prices.item * value.length + sumOf(value, costOfData);
+  if (Array.isArray(value)) return byteCosts.item * value.length + sumOf(value, costOfData);
   const isRegex = "kind" in value && value.kind === "regex";
   const regex = isRegex && parseRegex(String("pattern" in value ? value.pattern : "value" in value && value.value));
-  const program = regex && regex.kind === "regex" ? prices.instruction * regex.programSize : 0;
+  const program = regex && regex.kind === "regex" ? byteCosts.instruction * regex.programSize : 0;
   return program + sumOf(Object.values(value), costOfData);
 }
 
 /** All uses of an HTTPFilter share its configuration and its exceptions. */
-const partCost = memoize((part: object) => ({ bytes: costOfData(part) }));
+const configCost = memoize((part: object) => ({ bytes: costOfData(part) }));
 
 const costOfFilter = (filter: RequestFilter): number =>
-  (traitsOf(filter).runsCode ? prices.script : prices.filter) +
-  sumOf([filter.config, filter.except], (part) => (part instanceof Object ? partCost(part).bytes : costOfData(part))) +
-  (isEnvoyFilter(filter) ? prices.instruction * (filter.config.regexProgramSize ?? 0) : 0);
+  (traitsOf(filter).runsCode ? byteCosts.script : byteCosts.filter) +
+  sumOf([filter.config, filter.except], (part) =>
+    part instanceof Object ? configCost(part).bytes : costOfData(part),
+  ) +
+  (isEnvoyFilter(filter) ? byteCosts.instruction * (filter.config.regexProgramSize ?? 0) : 0);
 
 function costWithoutFilters(route: Route): number {
   const { match, action, requestHeaders, responseHeaders, cors, overrides } = route;
@@ -75,13 +77,13 @@ function costWithoutFilters(route: Route): number {
     each.responseHeaders,
   ]);
   const parts = [match, requestHeaders, responseHeaders, cors, overrides, ...ofAction, ...ofBackends];
-  return prices.route + prices.backend * routeBackendsOf(route).length + sumOf(parts, costOfData);
+  return byteCosts.route + byteCosts.backend * routeBackendsOf(route).length + sumOf(parts, costOfData);
 }
 
 type WeighedFilters = readonly RequestFilter[];
 
 /** A route has one list of filters, unless its backends have filters: then each has a list, with those of the rule. */
-function listsOf(route: Route): readonly WeighedFilters[] {
+function filterListsOf(route: Route): readonly WeighedFilters[] {
   const isByBackend = routeBackendsOf(route).some(({ filters }) => filters);
   if (!isByBackend && route.filters === undefined && route.extensions.length === 0) return [];
   return filterPathsOf({}, route)
@@ -92,16 +94,16 @@ function listsOf(route: Route): readonly WeighedFilters[] {
 /** Each backend of a cached rule has its own copy of the script, since sharing does not move it to the host. */
 function costOfCache(route: Route): number {
   const isCached = filtersOfRoute(route).some((filter) => traitsOf(filter).storesResponses);
-  return isCached ? prices.script * routeBackendsOf(route).length : 0;
+  return isCached ? byteCosts.script * routeBackendsOf(route).length : 0;
 }
 
 const idOf = (list: WeighedFilters): string => list.map(({ origin }) => keyOfOrigin(origin)).join();
 
 /** The first filters of a list, as far as `xds/filters/sharing.ts` can share them, in the units in which it does so. */
-function sharableOf(list: WeighedFilters): readonly WeighedFilters[] {
+function sharableFilterUnits(list: WeighedFilters): readonly WeighedFilters[] {
   const filters = list.filter((filter) => !traitsOf(filter).isCors);
   const end = filters.findIndex(({ origin, counter }) => origin === undefined || counter !== undefined);
-  const isInSlots = filters.some((filter) => filter.except ?? treatsUpgradesApart(filter));
+  const isInSlots = filters.some((filter) => filter.except ?? needsUpgradeVariant(filter));
   if (isInSlots) return end === -1 ? [filters] : [];
   return filters.slice(0, end === -1 ? undefined : end).map((filter) => [filter]);
 }
@@ -109,28 +111,31 @@ function sharableOf(list: WeighedFilters): readonly WeighedFilters[] {
 /**
  * Among the list prefixes that include the first `length` units, which all lists share, the one that saves the most.
  */
-function bestPrefix(lists: readonly (readonly WeighedFilters[])[], length: number): NonNullable<RouteWeight["start"]> {
+function bestSharedPrefix(
+  lists: readonly (readonly WeighedFilters[])[],
+  length: number,
+): NonNullable<RouteWeight["start"]> {
   const filters = lists[0]?.slice(0, length).flat() ?? [];
   const bytes = sumOf(filters, costOfFilter);
-  const own = { id: idOf(filters), bytes, savedBytes: Math.floor(lists.length * bytes * (1 - partOfSharedUse)) };
+  const own = { id: idOf(filters), bytes, savedBytes: Math.floor(lists.length * bytes * (1 - sharedUseFraction)) };
   const longer = lists.filter((units) => units.length > length);
   return Map.groupBy(longer, (units) => idOf(units[length] ?? []))
     .values()
-    .map((group) => bestPrefix(group, length + 1))
+    .map((group) => bestSharedPrefix(group, length + 1))
     .reduce((best, other) => (other.savedBytes > best.savedBytes ? other : best), own);
 }
 
 export function weighRoutes(ranked: readonly RankedRoute[]): RouteWeight {
   // A CORS policy takes a further route for preflights.
   const routes = ranked.flatMap(({ route }) => (route.cors ? [route, route] : route));
-  const lists = routes.flatMap(listsOf);
+  const lists = routes.flatMap(filterListsOf);
   const bytes = sumOf(routes, costWithoutFilters) + sumOf(routes, costOfCache) + sumOf(lists.flat(), costOfFilter);
-  const start = lists.length > 0 ? bestPrefix(lists.map(sharableOf), 0) : undefined;
+  const start = lists.length > 0 ? bestSharedPrefix(lists.map(sharableFilterUnits), 0) : undefined;
   return start?.bytes ? { bytes, start } : { bytes };
 }
 
-/** The cost in a host that stores the list prefix with the ID `stored`, or none so far. */
-export function costIn({ bytes, start }: RouteWeight, stored?: string): number {
-  if (start === undefined || (stored ?? start.id) !== start.id) return bytes;
-  return Math.min(bytes, bytes - start.savedBytes + (stored === undefined ? start.bytes : 0));
+/** The cost in a host that stores the list prefix with the ID `storedPrefixId`, or none so far. */
+export function routeCostInHost({ bytes, start }: RouteWeight, storedPrefixId?: string): number {
+  if (start === undefined || (storedPrefixId ?? start.id) !== start.id) return bytes;
+  return Math.min(bytes, bytes - start.savedBytes + (storedPrefixId === undefined ? start.bytes : 0));
 }

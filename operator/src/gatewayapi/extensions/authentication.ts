@@ -6,11 +6,11 @@ import {
   type Route,
   routeBackendsOf,
   serviceChecksOf,
-  withLists,
+  withBackendFilterLists,
 } from "../../core/ir/index.ts";
-import { isFilterOf, keptHeaders, type KeptHeadersConfig, saveAndRestore } from "../../filters/index.ts";
-import { markEarly } from "../order/index.ts";
-import { withRuleFilters, withUsersForExtensions } from "../routes/index.ts";
+import { isFilterOf, keptHeaders, type KeptHeadersConfig, saveAndRestoreHeaderFilters } from "../../filters/index.ts";
+import { flagEarlyFilters } from "../order/index.ts";
+import { restoreUserForExtensions, withRuleFilters } from "../routes/index.ts";
 
 /**
  * A rule's filters are not moved ahead of a Service's filters or of a call to an authorization server, since those
@@ -20,11 +20,11 @@ export function withEarlyAuthentication(route: Route, listenerFilters: readonly 
   const checks = routeBackendsOf(route).flatMap(serviceChecksOf);
   if (checks.some((filter) => !isFilterOf(keptHeaders, filter)))
     return mapBackends(route, (backend) =>
-      withLists(backend, {
-        serviceChecks: withUsersForExtensions(markEarly(serviceChecksOf(backend)), listenerFilters, route),
+      withBackendFilterLists(backend, {
+        serviceChecks: restoreUserForExtensions(flagEarlyFilters(serviceChecksOf(backend)), listenerFilters, route),
       }),
     );
-  const marked = markEarly(filtersOfRule(route));
+  const marked = flagEarlyFilters(filtersOfRule(route));
   if (!marked.some(({ isEarly }) => isEarly)) return route;
   const all = withHeaderRestore(marked, checks.find((filter) => isFilterOf(keptHeaders, filter))?.config);
   return withRuleFilters(route, all);
@@ -42,7 +42,7 @@ function withHeaderRestore(
   const end = filters.findLastIndex(({ isEarly }) => isEarly) + 1;
   const origin = filters[end - 1]?.origin;
   if (kept === undefined || origin === undefined) return filters;
-  const [save, restore] = saveAndRestore({
+  const [save, restore] = saveAndRestoreHeaderFilters({
     place: "early",
     names: kept.names,
     ...(kept.yields && { yields: kept.yields }),

@@ -1,5 +1,6 @@
 // Builds the status conditions of a TrafficExtension (Lua, wasm or a dynamic module). A workload is a Gateway or a
-// Service of the mesh. A trial loads new code in an Envoy that serves no traffic.
+// Service of the mesh. New code first gets a test load ("trial" in messages) in an Envoy that serves no traffic, and
+// may then run on canary Envoys (`first`).
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { ModuleFailure, ModuleState, ProxyCompatibility } from "../../modules/index.ts";
 import { storeKeyOf } from "../../core/store/index.ts";
@@ -9,12 +10,12 @@ import { formatList } from "../messages.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import { luaLimitConditions } from "../script-stops.ts";
 import type { DesiredCondition } from "../views.ts";
-import { specWarnings } from "./validate.ts";
+import { extensionSpecWarnings } from "./validate.ts";
 import { failsClosedOn } from "./phase.ts";
 import type { ExtensionPlan } from "./plans.ts";
-import { extensionRejectionOf, failStrategyOf, isOmitted, servingModule } from "./running.ts";
+import { extensionRejectionOf, failStrategyOf, isExtensionOmitted, servingModule } from "./running.ts";
 import { configurationOf, configurationTraits, type ExtensionCode } from "../../core/ir/index.ts";
-import { captureFailed, programmedOnNodes, whyNoEnvoyRuns } from "../envoy-conditions.ts";
+import { captureFailedReason, meshProgrammedCondition, whyNoEnvoyRuns } from "../envoy-conditions.ts";
 
 const trafficEffects = { allow: "traffic passes without it", deny: "traffic is denied", error: "requests get 500" };
 
@@ -34,36 +35,42 @@ type ConditionInputs = {
 };
 
 /**
- * `sites` are the workloads at which the extension matches a port, `missed` the problems of its other targets, and
- * `needs` the permissions and Secrets that it lacks in the classes of those workloads.
+ * `sites` are the workloads at which the extension matches a port, `targetProblems` the problems of its other targets,
+ * and `missingRequirements` the permissions and Secrets that it lacks in the classes of those workloads.
  */
 export function extensionConditions(
   object: TrafficExtension,
   plans: readonly ExtensionPlan[],
-  { sites: workloads, missed, needs, warnings = [] }: ConditionInputs,
+  { sites: workloads, missed: targetProblems, needs: missingRequirements, warnings = [] }: ConditionInputs,
   inputs: TranslationInputs,
 ): readonly DesiredCondition[] {
   const { spec } = object;
   const problems = plans.flatMap((plan) => (plan.kind === "valid" ? [] : [plan.problem]));
-  const all = problems.length === 0 ? [] : [...problems, ...needs, ...missed];
+  const all = problems.length === 0 ? [] : [...problems, ...missingRequirements, ...targetProblems];
   const problem = joinProblems([...new Map(all.map((each) => [each.message, each])).values()]);
   if (problem !== undefined) {
-    const fails = plans.some((plan) => plan.kind !== "valid" && !isOmitted(plan, spec));
+    const fails = plans.some((plan) => plan.kind !== "valid" && !isExtensionOmitted(plan, spec));
     const effect = trafficEffects[fails ? failStrategyOf(spec) : "allow"];
     return [
       falseCondition("Accepted", problem),
       summaryCondition("Programmed", "Invalid", `where it is not accepted, ${effect}`),
     ];
   }
-  const accepted = trueCondition("Accepted", "Accepted", [...missed, ...warnings, ...specWarnings(object)]);
+  const accepted = trueCondition("Accepted", "Accepted", [
+    ...targetProblems,
+    ...warnings,
+    ...extensionSpecWarnings(object),
+  ]);
   const states = [...(inputs.modules?.get(storeKeyOf(object))?.values() ?? [])];
   const blocker = whyNotProgrammed(object, states, workloads, inputs);
   // Commands that only read files fetch no code, so they cannot tell whether it would be `Programmed`.
   if (blocker === undefined && spec.lua === undefined && states.length === 0) return [accepted];
   return [
     accepted,
-    blocker ? falseCondition("Programmed", blocker) : programmedAt(workloads, states.flatMap(trialNotes), inputs),
-    ...(spec.dynamicModule && states.length > 0 ? [compatibility(states)] : []),
+    blocker
+      ? falseCondition("Programmed", blocker)
+      : programmedCondition(workloads, states.flatMap(testLoadNotes), inputs),
+    ...(spec.dynamicModule && states.length > 0 ? [compatibilityCondition(states)] : []),
     ...crashConditions(object, inputs),
     ...luaLimitConditions(
       "TrafficExtension",
@@ -82,7 +89,7 @@ function crashConditions(object: TrafficExtension, { crashedPlugins }: Translati
   return [falseCondition("Stable", { reason: "PluginCrashed", field: "spec.wasm", message })];
 }
 
-function trialNotes(state: ModuleState): readonly string[] {
+function testLoadNotes(state: ModuleState): readonly string[] {
   if (state.kind !== "ready") return [];
   if (state.isOnRetrial)
     return ["Gateways get the class's new image or environment after the module has passed a trial with it"];
@@ -96,7 +103,7 @@ function trialNotes(state: ModuleState): readonly string[] {
   ];
 }
 
-function programmedAt(
+function programmedCondition(
   workloads: readonly MatchedWorkload[],
   notes: readonly string[],
   inputs: TranslationInputs,
@@ -110,23 +117,23 @@ function programmedAt(
   const whyNotRunning = ({ name, gateway, hasListener }: MatchedWorkload) =>
     whyNoEnvoy(gateway) ?? (hasListener ? undefined : `${name} serves no traffic that the extension can act on`);
   const running = workloads.filter((workload) => whyNotRunning(workload) === undefined).map(({ name }) => name);
-  const gaps = workloads.flatMap((workload) => whyNotRunning(workload) ?? []);
+  const notRunningReasons = workloads.flatMap((workload) => whyNotRunning(workload) ?? []);
   const isInMesh = workloads.some(({ gateway }) => configurationTraits(gateway).parentKind === "Service");
-  const nodes = isInMesh ? programmedOnNodes(inputs) : undefined;
-  if (nodes?.reason === captureFailed)
+  const nodes = isInMesh ? meshProgrammedCondition(inputs) : undefined;
+  if (nodes?.reason === captureFailedReason)
     return falseCondition("Programmed", { reason: nodes.reason, message: nodes.message });
   if (running.length > 0)
     return trueCondition(
       "Programmed",
       "Programmed",
       formatList(
-        [...new Set([`runs at ${formatList(running)}`, ...notes, ...gaps, nodes?.message ?? []].flat())],
+        [...new Set([`runs at ${formatList(running)}`, ...notes, ...notRunningReasons, nodes?.message ?? []].flat())],
         "; ",
       ),
     );
   const isWaiting = workloads.some(({ gateway }) => whyNoEnvoy(gateway) !== undefined);
   const reason = nodes?.status === "False" ? nodes.reason : isWaiting ? "Pending" : "NoMatchingListener";
-  return falseCondition("Programmed", { reason, message: formatList([...new Set(gaps)], "; ") });
+  return falseCondition("Programmed", { reason, message: formatList([...new Set(notRunningReasons)], "; ") });
 }
 
 function whyNotProgrammed(
@@ -152,33 +159,37 @@ function whyNotProgrammed(
   const hasPrevious =
     states.some((state) => state.kind !== "ready" && state.previous !== undefined) ||
     states.flatMap(failuresOf).every(({ keepsPrevious }) => keepsPrevious);
-  const kept = states.some((state) => servingModule(state)?.isLost)
+  const previousCodeEffect = states.some((state) => servingModule(state)?.isLost)
     ? `Envoys that have the code keep running it, and elsewhere ${fallback}`
     : "the previous code keeps running";
-  const instead = states.flatMap(failuresOf).every(({ isLeftOut }) => isLeftOut) ? trafficEffects.allow : fallback;
+  const failureEffect = states.flatMap(failuresOf).every(({ isLeftOut }) => isLeftOut)
+    ? trafficEffects.allow
+    : fallback;
   const runsElsewhere = states.some(({ kind, proxies }) => kind === "ready" && proxies?.some((each) => !each.failure));
   if (failure !== undefined)
     return {
       reason: failure.reason,
-      message: `${failure.message}; ${hasPrevious ? kept : instead + (runsElsewhere ? " in these Envoys" : "")}`,
+      message: `${failure.message}; ${hasPrevious ? previousCodeEffect : failureEffect + (runsElsewhere ? " in these Envoys" : "")}`,
     };
   const pending = states.find((state) => state.kind === "pending");
   if (pending !== undefined) {
     const isSlow = inputs.slowModules?.get(storeKeyOf(object));
-    const meanwhile = isSlow ? `; meanwhile ${pending.previous ? kept : downloadEffects(workloads)}` : "";
-    return { reason: "Pending", message: progressOf(pending) + meanwhile };
+    const meanwhile = isSlow
+      ? `; meanwhile ${pending.previous ? previousCodeEffect : describeDownloadEffects(workloads)}`
+      : "";
+    return { reason: "Pending", message: describeLoadProgress(pending) + meanwhile };
   }
-  const [first] = states.flatMap((state) => (state.kind === "ready" && state.first) || []);
-  if (first !== undefined)
+  const [canary] = states.flatMap((state) => (state.kind === "ready" && state.first) || []);
+  if (canary !== undefined)
     return {
       reason: "OnFirstEnvoy",
-      message: `it runs on ${formatList(first.envoys)} first; the other Envoys get it after ${first.durationMs / 1000} s without a failure`,
+      message: `it runs on ${formatList(canary.envoys)} first; the other Envoys get it after ${canary.durationMs / 1000} s without a failure`,
     };
   return inputs.unappliedExtensions?.get(storeKeyOf(object)) && { reason: "Pending", message: "Envoy is loading it" };
 }
 
 /** Only a guard (phase AUTHN or AUTHZ), or a new listener, applies the fail strategy during a first download. */
-function downloadEffects(workloads: readonly MatchedWorkload[]): string {
+function describeDownloadEffects(workloads: readonly MatchedWorkload[]): string {
   const sentences = workloads
     .flatMap(({ codes }) => codes())
     .map((kind) =>
@@ -189,7 +200,7 @@ function downloadEffects(workloads: readonly MatchedWorkload[]): string {
   return [...new Set(sentences)].toSorted().join(", and at other listeners ");
 }
 
-function progressOf({ isOnTrial, awaits }: ModuleState & { readonly kind: "pending" }): string {
+function describeLoadProgress({ isOnTrial, awaits }: ModuleState & { readonly kind: "pending" }): string {
   if (!isOnTrial) return "the code is being fetched";
   return awaits === undefined ? "an Envoy that serves no traffic is testing the code" : `its trial waits for ${awaits}`;
 }
@@ -210,7 +221,7 @@ function failuresOf(state: ModuleState): readonly ModuleFailure[] {
 const isIncompatibility = ({ reason }: ModuleFailure): boolean =>
   reason === "IncompatibleVersion" || reason === "IncompatiblePlatform" || reason === "MissingLibrary";
 
-function compatibility(states: readonly ModuleState[]): DesiredCondition {
+function compatibilityCondition(states: readonly ModuleState[]): DesiredCondition {
   const type = "ModuleCompatible";
   const problem = joinProblems(states.flatMap(failuresOf).filter(isIncompatibility));
   if (problem !== undefined) return summaryCondition(type, problem.reason, problem.message);
@@ -224,7 +235,8 @@ function compatibility(states: readonly ModuleState[]): DesiredCondition {
       message: "the module has failed; see the condition Programmed",
     };
   const pending = states.find((state) => state.kind === "pending");
-  if (pending !== undefined) return { type, status: "Unknown", reason: "Pending", message: progressOf(pending) };
+  if (pending !== undefined)
+    return { type, status: "Unknown", reason: "Pending", message: describeLoadProgress(pending) };
   const [warning] = ready.flatMap((state) => state.warning ?? []);
   if (warning !== undefined) return trueCondition(type, "NotEnforced", warning);
   const versions = new Set(ready.flatMap(({ proxies = [] }) => proxies.map(formatEnvoy)));

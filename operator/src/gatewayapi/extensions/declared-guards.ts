@@ -4,7 +4,7 @@ import type { TrafficExtension as Stated } from "@gatewright/crd-types/extension
 import { keyOfOrigin } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { guardLabel } from "../../access/index.ts";
-import { guardingGate } from "../../filters/index.ts";
+import { guardExtensionStub } from "../../filters/index.ts";
 import type { ExtensionGuard } from "../routes/index.ts";
 import { hasGuardPhase } from "./phase.ts";
 import { failStrategyOf, type RunningExtension } from "./running.ts";
@@ -30,7 +30,7 @@ export const createDeclaredGuards = (
           ports,
           isForConnections: stage === "network",
           ofService: ofService?.key,
-          ...(except && { gate: guardingGate(origin, except) }),
+          ...(except && { gate: guardExtensionStub(origin, except) }),
         }));
       return declared.length === 0 ? undefined : declared;
     },

@@ -2,7 +2,7 @@ import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import type { WantedModule } from "../../modules/index.ts";
 import { storeKeyOf } from "../../core/store/index.ts";
-import { wantedModule } from "./wanted-module.ts";
+import { desiredModuleFor } from "./wanted-module.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { modulePolicyOf } from "../module-policy.ts";
 import type { Problem } from "../problem.ts";
@@ -17,12 +17,12 @@ export type DeclaredModule = {
 /** All dynamic modules that the objects name, whether or not a Gateway uses them. */
 export function declaredModules(inputs: Pick<TranslationInputs, "store" | "settings">): readonly DeclaredModule[] {
   const { MeshConfig: configs, TrafficExtension: extensions } = inputs.store.objects;
-  const meshes = [...configs.keys()]
+  const meshConfigs = [...configs.keys()]
     .toSorted()
     .flatMap((key) => configs.get(key) ?? [])
     .filter(({ spec }) => spec?.modules);
 
-  function want(object: TrafficExtension, mesh?: MeshConfig): WantedModule | Problem {
+  function desiredModuleOf(object: TrafficExtension, mesh?: MeshConfig): WantedModule | Problem {
     const rootNamespace = mesh?.metadata.namespace ?? inputs.settings.rootNamespace;
     const policy = {
       className: "its class",
@@ -30,22 +30,23 @@ export function declaredModules(inputs: Pick<TranslationInputs, "store" | "setti
       modules: mesh?.spec?.modules ?? {},
       delivery: modulePolicyOf(mesh),
     };
-    return wantedModule(object, policy, { ...inputs, settings: { ...inputs.settings, rootNamespace } });
+    return desiredModuleFor(object, policy, { ...inputs, settings: { ...inputs.settings, rootNamespace } });
   }
 
-  const stated = [...extensions.keys()].toSorted().flatMap((key) => {
+  const ofExtensions = [...extensions.keys()].toSorted().flatMap((key) => {
     const object = extensions.get(key);
     if (object?.spec.dynamicModule === undefined) return [];
     return {
       owner: `TrafficExtension ${key}`,
-      variants: meshes.length === 0 ? [want(object)] : meshes.map((mesh) => want(object, mesh)),
+      variants:
+        meshConfigs.length === 0 ? [desiredModuleOf(object)] : meshConfigs.map((mesh) => desiredModuleOf(object, mesh)),
     };
   });
-  const registered = meshes.flatMap((mesh) =>
+  const registered = meshConfigs.flatMap((mesh) =>
     (mesh.spec?.modules?.registered ?? []).map(({ name }) => ({
       owner: `MeshConfig ${storeKeyOf(mesh)}, module ${name}`,
       variants: (["HTTP", "NETWORK"] as const).map((type) =>
-        want(
+        desiredModuleOf(
           {
             apiVersion: "extensions.istio.io/v1alpha1",
             kind: "TrafficExtension",
@@ -57,5 +58,5 @@ export function declaredModules(inputs: Pick<TranslationInputs, "store" | "setti
       ),
     })),
   );
-  return [...stated, ...registered];
+  return [...ofExtensions, ...registered];
 }

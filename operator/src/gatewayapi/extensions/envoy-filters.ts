@@ -5,8 +5,8 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { prefixFields, type Problem } from "../problem.ts";
-import { type Grants, objectRejectionOf, overrideFailure, overrideProblem } from "../refs/index.ts";
-import { entriesField, parsePatch } from "./patch.ts";
+import { type Grants, objectRejectionOf, overrideProblem, overrideTestFailure } from "../refs/index.ts";
+import { parsePatch, perFilterConfigField } from "./patch.ts";
 import { hasGuardPhase } from "./phase.ts";
 import { failStrategyOf } from "./running.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
@@ -64,7 +64,7 @@ function translateEnvoyFilter(object: EnvoyFilter, inputs: TranslationInputs, gr
     }
     return entries.flatMap(({ problem: own, ...entry }) => {
       const key = parseExtensionName(entry.extension) ?? "";
-      const failure = overrideFailure(key, entry, inputs);
+      const failure = overrideTestFailure(key, entry, inputs);
       const problem = overrideProblem(key, origin, inputs, grants) ?? own ?? failure;
       const isUnread = unreadFieldsOf(object, ["configPatches", index]).length > 0;
       const isBad = problem !== undefined || rejection !== undefined || isUnread;
@@ -76,7 +76,7 @@ function translateEnvoyFilter(object: EnvoyFilter, inputs: TranslationInputs, gr
         (hasGuardPhase(spec) || (rejection ?? failure) !== undefined) &&
         failStrategyOf(spec) === "deny";
       if (problem !== undefined)
-        report({ field: entriesField, ...(failsClosed ? withFailClosedNote(problem) : problem) });
+        report({ field: perFilterConfigField, ...(failsClosed ? withFailClosedNote(problem) : problem) });
       if (isBad && !failsClosed) return [];
       return [{ match: patch.match ?? {}, override: { ...entry, origin, builds: [] }, isBlocking: isBad }];
     });

@@ -12,11 +12,11 @@ import { backendOfCallout } from "../backends/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { createEnvoyFilters, type EnvoyFilterView } from "./envoy-filters.ts";
 import { createHostExtender } from "./hosts.ts";
-import { createPlans, type ExtensionPlan, type ExtensionPlans, type PlanSources } from "./plans.ts";
+import { createExtensionPlans, type ExtensionPlan, type ExtensionPlans, type PlanSources } from "./plans.ts";
 import { createRunningExtensions, type RunningExtension } from "./running.ts";
 import { createWorkloadSelection, type WorkloadSelection } from "./selection.ts";
 import type { ServiceUse } from "./service-uses.ts";
-import { createWorkloads, type ExtensionWorkload, workloadOf, type WorkloadSources } from "./workloads.ts";
+import { createWorkloads, type ExtensionWorkload, parseWorkloadAndPort, type WorkloadSources } from "./workloads.ts";
 
 export type TranslatedExtensions = WorkloadSelection & {
   readonly sites: Table<ExtensionWorkload>;
@@ -43,38 +43,41 @@ export function createExtensions(
   const { grants, readBackend } = sources;
   const sites = createWorkloads(graph, inputs, sources);
   const selection = createWorkloadSelection(graph, sites, objects.TrafficExtension);
-  const plans = createPlans(graph, inputs, { grants, readBackend, sitesOf: selection.sitesOf, sites });
+  const plans = createExtensionPlans(graph, inputs, { grants, readBackend, sitesOf: selection.sitesOf, sites });
   const running = createRunningExtensions(graph, inputs, { bySite: selection.bySite, sites, plans });
-  const patching = createWorkloadSelection(graph, sites, objects.EnvoyFilter);
-  const envoyFilters = createEnvoyFilters(graph, inputs, grants, patching.sitesOf);
+  const envoyFilterSelection = createWorkloadSelection(graph, sites, objects.EnvoyFilter);
+  const envoyFilters = createEnvoyFilters(graph, inputs, grants, envoyFilterSelection.sitesOf);
   return {
     ...selection,
     sites,
     plans,
     running,
     uses: sources.serviceUses,
-    selectedBy: (kind, key) => ({ TrafficExtension: selection, EnvoyFilter: patching })[kind]?.sitesOf.get(key) ?? [],
+    selectedBy: (kind, key) =>
+      ({ TrafficExtension: selection, EnvoyFilter: envoyFilterSelection })[kind]?.sitesOf.get(key) ?? [],
     envoyFilters,
     callouts: {
-      clusters: graph.index("calloutClusters", plans, calloutsOf),
+      clusters: graph.index("calloutClusters", plans, calloutClustersOf),
       backends: graph.index("calloutBackends", plans, (each) =>
-        calloutsOf(each).flatMap((name) => backendOfCallout(name) ?? []),
+        calloutClustersOf(each).flatMap((name) => backendOfCallout(name) ?? []),
       ),
     },
     extendListener: (key, listener) => {
       if (listener === undefined || listener.udp !== undefined) return listener;
-      const { site: workload, port } = workloadOf(key);
-      const own = (running.get(workload) ?? []).filter(
+      const { site: workload, port } = parseWorkloadAndPort(key);
+      const portExtensions = (running.get(workload) ?? []).filter(
         ({ ports, closesRules }) => ports.includes(port) && !closesRules,
       );
-      if (own.length === 0) return listener;
-      const extensions = own.flatMap((each) =>
+      if (portExtensions.length === 0) return listener;
+      const extensions = portExtensions.flatMap((each) =>
         each.download === "first" ? codeWhileDownloading(each, key, listener, inputs) : [each.extension],
       );
       // While we wait for a download, the code that an edit has removed keeps running, and its signature is not checked
       // again. So where signatures are required, we do not wait for a slow download.
-      const awaited = own.filter((each) => each.download && !(each.needsSignature && isSlow(each, inputs)));
-      const awaits = awaited.every((each) => isSlow(each, inputs)) ? "long" : "briefly";
+      const awaited = portExtensions.filter(
+        (each) => each.download && !(each.needsSignature && isDownloadSlow(each, inputs)),
+      );
+      const awaits = awaited.every((each) => isDownloadSlow(each, inputs)) ? "long" : "briefly";
       return { ...listener, ...(extensions.length > 0 && { extensions }), ...(awaited.length > 0 && { awaits }) };
     },
     extendHost: createHostExtender(graph, {
@@ -82,12 +85,12 @@ export function createExtensions(
       sites,
       running,
       envoyFilters,
-      patching: patching.bySite,
+      patching: envoyFilterSelection.bySite,
     }),
   };
 }
 
-const isSlow = ({ extension: { origin } }: RunningExtension, { slowModules }: TranslationInputs): boolean =>
+const isDownloadSlow = ({ extension: { origin } }: RunningExtension, { slowModules }: TranslationInputs): boolean =>
   slowModules?.get(keyOfOrigin(origin)) === true;
 
 /**
@@ -105,12 +108,12 @@ function codeWhileDownloading(
   const before = inputs.runningExtensions?.get(key)?.filter((each) => deepEqual(each.origin, fallback.origin));
   const kept = before ?? (configurationTraits(proxy).hasEarlierTraffic ? [] : undefined);
   if (kept === undefined || kept.some(({ code }) => code.kind === "pending"))
-    return [isSlow(pending, inputs) ? fallback : { ...fallback, code: { kind: "pending" } }];
+    return [isDownloadSlow(pending, inputs) ? fallback : { ...fallback, code: { kind: "pending" } }];
   // The module store no longer verifies a module that only this listener still runs, so the module's signature might
   // not satisfy the current policy.
   const isUnverified = needsSignature && kept.some(({ code }) => code.kind === "wasm" || code.kind === "native");
-  return ((isGuard && kept.length === 0) || isUnverified) && isSlow(pending, inputs) ? [fallback] : kept;
+  return ((isGuard && kept.length === 0) || isUnverified) && isDownloadSlow(pending, inputs) ? [fallback] : kept;
 }
 
-const calloutsOf = (plans: ReadonlyMap<string, ExtensionPlan>): readonly string[] =>
+const calloutClustersOf = (plans: ReadonlyMap<string, ExtensionPlan>): readonly string[] =>
   [...plans.values()].flatMap((plan) => (plan.kind === "valid" ? plan.callouts : []));

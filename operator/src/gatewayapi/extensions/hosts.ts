@@ -1,12 +1,12 @@
-// Adds to virtual hosts what TrafficExtensions need: per-route overrides, buffers, and filters that mark which requests
-// run an extension. A site, or workload, is a Gateway or a Service of the mesh.
+// Adds to virtual hosts what TrafficExtensions need: per-route overrides, buffers, and filters that tag the requests
+// for which an extension runs. A site, or workload, is a Gateway or a Service of the mesh.
 import {
   type Cause,
   extensionName,
+  filterListsOfBackend,
   filtersOfRoute,
   type HttpStage,
   keyOfOrigin,
-  listsOfBackend,
   mapBackends,
   type ModuleOverride,
   parseExtensionName,
@@ -17,20 +17,20 @@ import {
   type TrafficExtension,
   type VirtualHost,
   type WeightedBackend,
-  withLists,
+  withBackendFilterLists,
 } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
 import { extensionGate, extensionMark } from "../../filters/index.ts";
 import { backendOfCluster } from "../backends/index.ts";
 import { isSameOverride } from "../refs/index.ts";
-import { causeAt, closedAction, closeRoute, withHostExceptions } from "../routes/index.ts";
+import { causeAtRule, failClosedAction, failClosedRoute, withHostExceptions } from "../routes/index.ts";
 import { withEarlyAuthentication } from "./authentication.ts";
 import type { EnvoyFilterView, RoutePatch } from "./envoy-filters.ts";
 import { matchesContext, matchesHost, matchesRoute } from "./patch.ts";
 import type { RunningExtension } from "./running.ts";
 import { selectedServices, type SelectedWorkload, selectsWorkload } from "./selection.ts";
-import { type ExtensionWorkload, workloadOf } from "./workloads.ts";
+import { type ExtensionWorkload, parseWorkloadAndPort } from "./workloads.ts";
 
 type HostExtenderSources = {
   readonly store: Store;
@@ -58,25 +58,25 @@ type WorkloadPatch = RoutePatch & { readonly services?: readonly string[] };
 const keyOfService = ({ namespace, name }: SelectedWorkload): string => objectKey(namespace, name);
 
 /** Makes the rules that forward to a Service with one of these extensions fail closed. */
-function closeRoutesTo(forbidden: readonly string[], host: VirtualHost): VirtualHost {
+function failClosedForForbidden(forbidden: readonly string[], host: VirtualHost): VirtualHost {
   if (forbidden.length === 0) return host;
   const routes = host.routes.map((route) => {
     const lacking = routeBackendsOf(route).flatMap(({ serviceExtensions = [] }) =>
       serviceExtensions.filter((key) => forbidden.includes(key)),
     );
-    const causes = lacking.map((key) => causeAt(route, forbiddenGuard(key)));
-    return causes.length === 0 ? route : closeRoute(route, causes);
+    const causes = lacking.map((key) => causeAtRule(route, forbiddenGuardCause(key)));
+    return causes.length === 0 ? route : failClosedRoute(route, causes);
   });
   return { ...host, routes };
 }
 
-const forbiddenGuard = (key: string): Cause => ({
+const forbiddenGuardCause = (key: string): Cause => ({
   reason: "NotAllowed",
   subject: { kind: "TrafficExtension", key, trouble: "not-allowed" },
   message: `the Gateway's class does not allow TrafficExtension ${key}, which guards the Service`,
 });
 
-function unusableOverride({ origin, extension }: ModuleOverride, isInvalid: boolean): Cause {
+function unusableOverrideCause({ origin, extension }: ModuleOverride, isInvalid: boolean): Cause {
   const [kind, key] = [origin.kind, keyOfOrigin(origin)];
   const override = `the override of TrafficExtension ${parseExtensionName(extension)} in ${kind} ${key}`;
   return isInvalid
@@ -105,7 +105,7 @@ export function createHostExtender(
   }
 
   // This is a table of its own, so that an edit of a script recomputes no host.
-  const needs = graph.map("extensionsOfHosts", {
+  const extensionsByWorkload = graph.map("extensionsOfHosts", {
     from: running,
     compute: (atSite, key) => {
       const site = sites.get(key);
@@ -136,24 +136,24 @@ export function createHostExtender(
   });
 
   return (original) => {
-    const { site, port } = workloadOf(original.routeTable);
-    const all = needs.get(site);
-    const checked = closeRoutesTo(all?.forbidden ?? [], original);
+    const { site, port } = parseWorkloadAndPort(original.routeTable);
+    const all = extensionsByWorkload.get(site);
+    const checked = failClosedForForbidden(all?.forbidden ?? [], original);
     const extensions = all?.extensions.filter(({ ports }) => ports.includes(port)) ?? [];
     if (all === undefined || extensions.length === 0) return checked;
-    const host = withGatesAndMarks(checked, extensions);
+    const host = withSelectionFilters(checked, extensions);
     const patches = all.patches.filter(({ match, services }) => services ?? matchesHost(match, host.host, port));
     const routes = host.routes.map((route) => {
-      const own = extensions.filter((each) => !each.ofService || backendsFor(each, route).length > 0);
-      const bufferBytes = Math.max(route.bufferBytes ?? 0, ...own.map((each) => each.bufferBytes));
+      const routeExtensions = extensions.filter((each) => !each.ofService || backendsFor(each, route).length > 0);
+      const bufferBytes = Math.max(route.bufferBytes ?? 0, ...routeExtensions.map((each) => each.bufferBytes));
       const hasExceptions = [...(host.filters ?? []), ...filtersOfRoute(route)].some(({ except }) => except);
-      const extensionNamespaces = [...new Set(own.map(({ origin }) => origin.namespace))];
+      const extensionNamespaces = [...new Set(routeExtensions.map(({ origin }) => origin.namespace))];
       const extended = {
         ...route,
         ...(bufferBytes > 0 && { bufferBytes }),
         ...(hasExceptions && { extensionNamespaces }),
       };
-      return withOverrides(extended, own, patches);
+      return withOverrides(extended, routeExtensions, patches);
     });
     const overridden = new Set(routes.flatMap(({ overrides = [] }) => overrides.map(({ extension }) => extension)));
     const modules = extensions.flatMap(({ name, builds }) =>
@@ -173,15 +173,18 @@ export function createHostExtender(
   };
 }
 
-const runsFor = ({ ofService }: HttpExtension, { serviceExtensions }: WeightedBackend): boolean =>
+const runsForBackend = ({ ofService }: HttpExtension, { serviceExtensions }: WeightedBackend): boolean =>
   ofService !== undefined && serviceExtensions?.includes(ofService.key) === true;
 
 /** The backends of a route for which a Gateway runs this extension of a Service. */
 const backendsFor = (extension: HttpExtension, route: Route): readonly WeightedBackend[] =>
-  routeBackendsOf(route).filter((backend) => runsFor(extension, backend));
+  routeBackendsOf(route).filter((backend) => runsForBackend(extension, backend));
 
-/** Adds the filters that represent extensions, and that tell the stages for which requests to run them. */
-function withGatesAndMarks(host: VirtualHost, extensions: readonly HttpExtension[]): VirtualHost {
+/**
+ * Adds a listener filter for each extension that has `except`, and a backend filter for each extension of a Service.
+ * They tell the extension's stage for which requests to run it.
+ */
+function withSelectionFilters(host: VirtualHost, extensions: readonly HttpExtension[]): VirtualHost {
   // A host keeps the gate even if no exception applies on it, so that a request cannot be rerouted there after it has
   // skipped the extension.
   const gates = extensions.flatMap(({ origin, stage, ofService, except }): readonly RequestFilter[] => {
@@ -191,19 +194,19 @@ function withGatesAndMarks(host: VirtualHost, extensions: readonly HttpExtension
   const marked = {
     ...host,
     ...(gates.length > 0 && { filters: [...gates, ...(host.filters ?? [])] }),
-    routes: host.routes.map((route) => withMarks(route, extensions)),
+    routes: host.routes.map((route) => withServiceTagFilters(route, extensions)),
   };
   return extensions.some(({ except }) => except)
     ? withHostExceptions(marked, ({ origin }) => origin?.kind === "TrafficExtension")
     : marked;
 }
 
-/** Makes each backend mark its requests for the extensions of its Service. */
-function withMarks(route: Route, extensions: readonly HttpExtension[]): Route {
+/** Makes each backend tag its requests for the extensions of its Service. */
+function withServiceTagFilters(route: Route, extensions: readonly HttpExtension[]): Route {
   if (extensions.every((each) => !each.ofService || backendsFor(each, route).length === 0)) return route;
   return mapBackends(route, (backend) => {
-    const marks = extensions
-      .filter((each) => runsFor(each, backend))
+    const tagFilters = extensions
+      .filter((each) => runsForBackend(each, backend))
       .map(
         ({ origin, ofService, except }) =>
           ({
@@ -214,7 +217,9 @@ function withMarks(route: Route, extensions: readonly HttpExtension[]): Route {
             ...(except && { except }),
           }) as const,
       );
-    return withLists(backend, { serviceChanges: [...listsOfBackend(backend.filters).serviceChanges, ...marks] });
+    return withBackendFilterLists(backend, {
+      serviceChanges: [...filterListsOfBackend(backend.filters).serviceChanges, ...tagFilters],
+    });
   });
 }
 
@@ -222,7 +227,7 @@ function withMarks(route: Route, extensions: readonly HttpExtension[]): Route {
  * Whether a patch applies to an extension on this route. A route has one override for all of its backends, so a patch
  * for Services must select each Service for which the route runs the extension.
  */
-function isPatched(route: Route, extension: HttpExtension, { match, services }: WorkloadPatch): boolean {
+function patchAppliesTo(route: Route, extension: HttpExtension, { match, services }: WorkloadPatch): boolean {
   if (!matchesRoute(match, route)) return false;
   if (services === undefined) return true;
   const backends = backendsFor(extension, route).map(({ cluster }) => backendOfCluster(cluster));
@@ -243,7 +248,7 @@ function withOverrides(route: Route, extensions: readonly HttpExtension[], patch
     const { name, builds, withheld } = extension;
     const candidates = [
       ...(route.overrides ?? []).map((override) => ({ override, isBlocking: false })),
-      ...patches.filter((patch) => patch.override.extension === name && isPatched(route, extension, patch)),
+      ...patches.filter((patch) => patch.override.extension === name && patchAppliesTo(route, extension, patch)),
     ];
     const last = candidates.findLast(({ override }) => override.extension === name);
     if (last === undefined) return [];
@@ -252,13 +257,13 @@ function withOverrides(route: Route, extensions: readonly HttpExtension[], patch
   });
   if (chosen.length === 0) return route;
   const causes = chosen.flatMap(({ override, isBlocking, isWithheld }) =>
-    isBlocking || isWithheld ? causeAt(route, unusableOverride(override, isBlocking)) : [],
+    isBlocking || isWithheld ? causeAtRule(route, unusableOverrideCause(override, isBlocking)) : [],
   );
   // The status is 500 for a GRPCRoute too.
-  const closed: Route = { ...route, action: closedAction("HTTPRoute", causes, route.action) };
+  const closed: Route = { ...route, action: failClosedAction("HTTPRoute", causes, route.action) };
   if (chosen.some(({ isBlocking }) => isBlocking)) return closed;
-  // A rule returns 500 while its override waits for a trial. Envoys get that rule only if the trial takes longer than
-  // the operator holds back their configuration.
+  // A rule returns 500 while its override waits for its test load. Envoys get that rule only if the test load takes
+  // longer than the operator holds back their configuration.
   return {
     ...(causes.length > 0 ? closed : route),
     overrides: chosen.map(({ override, builds }) => ({ ...override, builds })),

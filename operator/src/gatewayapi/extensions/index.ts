@@ -8,11 +8,11 @@ export {
 export { createServiceUses } from "./service-uses.ts";
 export { validateExtension } from "./validate.ts";
 export type { ExtensionPlans } from "./plans.ts";
-export { extensionContent } from "./running.ts";
+export { extensionVersionId } from "./running.ts";
 export { createExtensionStatuses } from "./statuses.ts";
-export { wantedModule } from "./wanted-module.ts";
+export { desiredModuleFor } from "./wanted-module.ts";
 export { type DeclaredModule, declaredModules } from "./declared-modules.ts";
-export { unmetNeeds, unsupportedPatches } from "./unmet-needs.ts";
-export { workloadOf } from "./workloads.ts";
+export { missingRequirementsOf, unsupportedPatches } from "./unmet-needs.ts";
+export { parseWorkloadAndPort } from "./workloads.ts";
 export { createDeclaredGuards, isDeclaredGuard } from "./declared-guards.ts";
 export { hasGuardPhase } from "./phase.ts";

@@ -4,21 +4,21 @@ import { missingObject, type Problem } from "../problem.ts";
 import { isSupportedTarget } from "../refs/index.ts";
 import type { TranslatedExtensions } from "./extensions.ts";
 import { matchesPort } from "./of-services.ts";
-import { namesWorkload, type SelectedWorkload, selectorLabelsOf, type WorkloadSelector } from "./selection.ts";
+import { type SelectedWorkload, selectorLabelsOf, targetRefNamesWorkload, type WorkloadSelector } from "./selection.ts";
 import type { ServiceUse } from "./service-uses.ts";
 
 const reason = "TargetNotFound";
 /** The target exists, but no Envoy would run the extension for it. */
-export const notServed = "TargetNotServed";
+export const targetNotServedReason = "TargetNotServed";
 
-const unserved = {
+const notServedMessages = {
   Gateway: "is not served by this controller",
   Service:
     "is not in the mesh: that needs spec.mesh.enabled in the MeshConfig, and a port that carries HTTP or has routes",
   GatewayClass: "has no Gateway of this controller, or is targeted from outside its root namespace",
 };
 
-export const missedTargets = (
+export const targetRefProblems = (
   object: WorkloadSelector,
   workloads: readonly SelectedWorkload[],
   store: Store,
@@ -26,14 +26,15 @@ export const missedTargets = (
 ): readonly Problem[] =>
   (object.spec.targetRefs ?? []).flatMap((ref, index) => {
     const { namespace = "" } = object.metadata;
-    if (!isSupportedTarget(ref) || workloads.some((workload) => namesWorkload(ref, namespace, workload))) return [];
+    if (!isSupportedTarget(ref) || workloads.some((workload) => targetRefNamesWorkload(ref, namespace, workload)))
+      return [];
     const kind = ref.kind === "Service" || ref.kind === "Gateway" ? ref.kind : "GatewayClass";
     const key = kind === "GatewayClass" ? ref.name : objectKey(namespace, ref.name);
     const field = `spec.targetRefs[${index}]`;
     if (store.objects[kind].get(key) === undefined) return { reason, field, ...missingObject(kind, key) };
     const unused =
       kind === "Service" && lacksGateway(object, uses?.get(key)) ? "gets requests from no Gateway, and " : "";
-    return { reason: notServed, field, message: `${kind} ${key} ${unused}${unserved[kind]}` };
+    return { reason: targetNotServedReason, field, message: `${kind} ${key} ${unused}${notServedMessages[kind]}` };
   });
 
 /** Whether the extension would run if a Gateway had a route to the Service, but none has. */
@@ -43,7 +44,7 @@ const lacksGateway = ({ kind, spec }: WorkloadSelector, uses: readonly ServiceUs
   !uses.some(({ port, hasRequests }) => hasRequests && matchesPort(spec, port));
 
 /** Why an object selects nothing, for the case that no entry of `targetRefs` has a problem that explains it. */
-export function noTarget(object: WorkloadSelector): Problem {
+export function noTargetProblem(object: WorkloadSelector): Problem {
   const labels = Object.entries(selectorLabelsOf(object)).map(([name, value]) => `${name}=${value}`);
   if (labels.length === 0) return { reason, message: "it selects no Gateway and no Service of the mesh" };
   const field = object.kind === "EnvoyFilter" ? "spec.workloadSelector" : "spec.selector";

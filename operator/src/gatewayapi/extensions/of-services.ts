@@ -31,7 +31,7 @@ export type ServiceExtensions = {
   readonly atGateways: Table<readonly ServiceExtension[]>;
 };
 
-export const isOfConnections = ({ wasm, dynamicModule }: TrafficExtensionSpec): boolean =>
+export const isNetworkExtension = ({ wasm, dynamicModule }: TrafficExtensionSpec): boolean =>
   (wasm ?? dynamicModule)?.type === "NETWORK";
 
 /**
@@ -56,15 +56,15 @@ export function createServiceExtensions(
   const atGateways = graph.map("extensionsAtGateways", {
     from: targeting,
     compute: (keys, service): readonly ServiceExtension[] | undefined => {
-      const own = [...keys].toSorted().flatMap((key) => {
+      const extensions = [...keys].toSorted().flatMap((key) => {
         const spec = objects.TrafficExtension.get(key)?.spec;
-        if (spec === undefined || isOfConnections(spec) || !(spec.atGateways ?? byDefault.get("any"))) return [];
+        if (spec === undefined || isNetworkExtension(spec) || !(spec.atGateways ?? byDefault.get("any"))) return [];
         const ports = (objects.Service.get(service)?.spec?.ports ?? [])
           .filter(({ port, protocol = "TCP" }) => protocol === "TCP" && matchesPort(spec, port))
           .map(({ port, name = "" }) => ({ port, name }));
         return { key, isGuard: hasGuardPhase(spec), isStated: spec.atGateways === true, ports };
       });
-      return own.length > 0 ? own : undefined;
+      return extensions.length > 0 ? extensions : undefined;
     },
   });
   return { targeting, atGateways };
@@ -97,6 +97,6 @@ export const withServiceExtensions =
     const view = read(backendKey);
     const { kind, key, port } = parseBackendKey(backendKey);
     if (view.kind === "invalid" || kind !== "Service") return view;
-    const own = (atGateways.get(key) ?? []).filter(({ ports }) => ports.some((each) => each.port === port));
-    return own.length === 0 ? view : { ...view, extensions: own.map((each) => each.key) };
+    const extensions = (atGateways.get(key) ?? []).filter(({ ports }) => ports.some((each) => each.port === port));
+    return extensions.length === 0 ? view : { ...view, extensions: extensions.map((each) => each.key) };
   };

@@ -1,8 +1,8 @@
 // Parses and matches the one supported kind of EnvoyFilter patch: a MERGE of a dynamic module's per-route config.
 import type { ConfigPatch, PatchMatch } from "@gatewright/crd-types/networking/v1alpha3";
 import {
+  canonicalConfigJson,
   configSizeProblem,
-  configText,
   type ModuleOverride,
   parseExtensionName,
   type Route,
@@ -14,7 +14,7 @@ import type { Problem } from "../problem.ts";
 export type PatchEntry = Pick<ModuleOverride, "extension" | "config" | "filterName"> & { readonly problem?: Problem };
 
 const perRouteType = "type.googleapis.com/envoy.extensions.filters.http.dynamic_modules.v3.DynamicModuleFilterPerRoute";
-export const entriesField = "patch.value.typed_per_filter_config";
+export const perFilterConfigField = "patch.value.typed_per_filter_config";
 
 const unsupported = (field: string, message: string): Problem => ({ reason: "UnsupportedValue", field, message });
 
@@ -34,41 +34,42 @@ export function parsePatch({ applyTo, match = {}, patch = {} }: ConfigPatch): re
   const value = messageFields(patch.value);
   const { routeConfiguration: table = {} } = match;
   const [other] = [
-    ...otherFields("match", match, ["context", "routeConfiguration"]),
-    ...otherFields("match.routeConfiguration", table, ["portNumber", "vhost"]),
-    ...otherFields("match.routeConfiguration.vhost", table.vhost, ["name", "domainName", "route"]),
-    ...otherFields("match.routeConfiguration.vhost.route", table.vhost?.route, ["name"]),
-    ...otherFields("patch.value", value, ["typed_per_filter_config"]),
+    ...unknownFieldProblems("match", match, ["context", "routeConfiguration"]),
+    ...unknownFieldProblems("match.routeConfiguration", table, ["portNumber", "vhost"]),
+    ...unknownFieldProblems("match.routeConfiguration.vhost", table.vhost, ["name", "domainName", "route"]),
+    ...unknownFieldProblems("match.routeConfiguration.vhost.route", table.vhost?.route, ["name"]),
+    ...unknownFieldProblems("patch.value", value, ["typed_per_filter_config"]),
   ];
   if (other !== undefined) return other;
   const configs = value["typed_per_filter_config"];
   if (!isFields(configs) || Object.keys(configs).some((name) => parseExtensionName(name) === undefined))
-    return unsupported(entriesField, "its keys must be extensions.istio.io/trafficextension/NAMESPACE.NAME");
+    return unsupported(perFilterConfigField, "its keys must be extensions.istio.io/trafficextension/NAMESPACE.NAME");
   return Object.entries(configs).map(([extension, config]) => parseEntry(extension, messageFields(config)));
 }
 
-const otherFields = (path: string, value: object | undefined, known: readonly string[]): readonly Problem[] =>
+const unknownFieldProblems = (path: string, value: object | undefined, known: readonly string[]): readonly Problem[] =>
   Object.keys(value ?? {})
     .filter((name) => !known.includes(name))
     .map((name) => unsupported(`${path}.${name}`, `is not supported; use ${known.join(", ")}`));
 
 function parseEntry(extension: string, fields: Readonly<Record<string, unknown>>): PatchEntry {
-  const field = `${entriesField}[${JSON.stringify(extension)}]`;
+  const field = `${perFilterConfigField}[${JSON.stringify(extension)}]`;
   const failed = (problem: Problem) => ({ extension, config: "", problem });
   const { "@type": type, filter_name: filterName, filter_config: any } = fields;
   if (type !== perRouteType) return failed(unsupported(field, `@type must be ${perRouteType}`));
   if (filterName !== undefined && typeof filterName !== "string")
     return failed(unsupported(field, "filter_name must be a string"));
-  const config = any === undefined ? "" : textOf(messageFields(any));
+  const config = any === undefined ? "" : configTextOfAny(messageFields(any));
   if (config === undefined)
     return failed(unsupported(field, "filter_config must be a google.protobuf.Struct or StringValue with a value"));
   const problem =
-    otherFields(field, fields, ["@type", "filter_name", "filter_config"])[0] ?? configSizeProblem(config, field);
+    unknownFieldProblems(field, fields, ["@type", "filter_name", "filter_config"])[0] ??
+    configSizeProblem(config, field);
   return problem ? failed(problem) : { extension, config, ...(filterName !== undefined && { filterName }) };
 }
 
-function textOf({ "@type": type, value }: Readonly<Record<string, unknown>>): string | undefined {
-  if (type === "type.googleapis.com/google.protobuf.Struct" && isFields(value)) return configText(value);
+function configTextOfAny({ "@type": type, value }: Readonly<Record<string, unknown>>): string | undefined {
+  if (type === "type.googleapis.com/google.protobuf.Struct" && isFields(value)) return canonicalConfigJson(value);
   return type === "type.googleapis.com/google.protobuf.StringValue" && typeof value === "string" ? value : undefined;
 }
 

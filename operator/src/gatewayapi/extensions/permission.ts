@@ -9,19 +9,22 @@ import type { ExtensionPolicy } from "./workloads.ts";
 
 const notAllowed = (field: string, message: string): Problem => ({ reason: "NotAllowed", field, message });
 
-const covers = (patterns: readonly string[], namespace: string): boolean =>
+const allowsNamespaceName = (patterns: readonly string[], namespace: string): boolean =>
   patterns.includes("*") || patterns.includes(namespace);
 
-export const outsideRoot = (root: string): Problem =>
+export const outsideRootProblem = (root: string): Problem =>
   notAllowed("spec.dynamicModule", `TrafficExtension with dynamic_module must be created in root namespace "${root}"`);
 
-export function prohibitions(
+export function permissionProblems(
   { metadata: { namespace = "" }, spec }: TrafficExtension,
   policy: ExtensionPolicy,
 ): readonly Problem[] {
-  if (spec.dynamicModule !== undefined) return [...moduleProhibitions(spec.dynamicModule, namespace, policy)];
+  if (spec.dynamicModule !== undefined) return [...modulePermissionProblems(spec.dynamicModule, namespace, policy)];
   const kind = spec.lua === undefined ? "wasm" : "lua";
-  if (namespace === policy.rootNamespace || covers(policy.trafficExtensions?.[`${kind}Namespaces`] ?? [], namespace))
+  if (
+    namespace === policy.rootNamespace ||
+    allowsNamespaceName(policy.trafficExtensions?.[`${kind}Namespaces`] ?? [], namespace)
+  )
     return [];
   return [
     notAllowed(
@@ -31,14 +34,14 @@ export function prohibitions(
   ];
 }
 
-function* moduleProhibitions(
+function* modulePermissionProblems(
   { name }: DynamicModuleConfig,
   namespace: string,
   policy: ExtensionPolicy,
 ): Generator<Problem> {
   const { rootNamespace, className, modules } = policy;
   if (name === undefined && namespace !== rootNamespace) {
-    const { message } = outsideRoot(rootNamespace);
+    const { message } = outsideRootProblem(rootNamespace);
     // Suggest a change of `rootNamespace` only for istio-system: no other namespace is as trusted as ours.
     const remedy = `; to keep Istio's root namespace, set spec.rootNamespace: ${namespace} in the MeshConfig of ${className}`;
     const advice = "; create it there and choose Gateways by spec.selector, or name a module of modules.registered";
@@ -50,7 +53,7 @@ function* moduleProhibitions(
       `dynamic modules are off; set spec.modules.enabled in the MeshConfig of ${className}`,
     );
   const { namespaces = ["*"] } = modules?.registered?.find((module) => module.name === name) ?? {};
-  if (namespace !== rootNamespace && !covers(namespaces, namespace))
+  if (namespace !== rootNamespace && !allowsNamespaceName(namespaces, namespace))
     yield notAllowed(
       "spec.dynamicModule.name",
       `the MeshConfig of ${className} does not allow module ${name} in namespace ${namespace}`,
@@ -58,7 +61,7 @@ function* moduleProhibitions(
 }
 
 /** The first field of a wasm plugin that only the root namespace may use. */
-export function privilegedField({ wasm, backendRefs = [] }: TrafficExtensionSpec): Problem | undefined {
+export function privilegedFieldProblem({ wasm, backendRefs = [] }: TrafficExtensionSpec): Problem | undefined {
   if (wasm === undefined) return undefined;
   if (/^file:/i.test(wasm.url)) return notAllowed("spec.wasm.url", "only the root namespace may read files");
   if (wasm.vmConfig?.env?.some(({ valueFrom }) => valueFrom === "HOST"))

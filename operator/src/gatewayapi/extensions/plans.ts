@@ -5,21 +5,21 @@ import { configSizeProblem, type FilterException, moduleConfigOf, parseExtension
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { objectKey, storedKinds, storeKeyOf } from "../../core/store/index.ts";
 import type { RouteSettings, WantedModule } from "../../modules/index.ts";
-import { type BackendReader, calloutCluster, resolverFor } from "../backends/index.ts";
+import { type BackendReader, backendResolverFor, calloutClusterName } from "../backends/index.ts";
 import { translateExceptions } from "../filters/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import { type Grants, overrideGrantProblem } from "../refs/index.ts";
 import { unreadProblem } from "../unread.ts";
-import { isOfConnections } from "./of-services.ts";
+import { isNetworkExtension } from "./of-services.ts";
 import { parsePatch } from "./patch.ts";
-import { privilegedField, prohibitions } from "./permission.ts";
+import { permissionProblems, privilegedFieldProblem } from "./permission.ts";
 import { hasGuardPhase } from "./phase.ts";
 import type { WorkloadSelection } from "./selection.ts";
 import type { ExtensionPolicy, ExtensionWorkload } from "./workloads.ts";
-import { specProblem } from "./validate.ts";
+import { extensionSpecProblem } from "./validate.ts";
 import { readParameters } from "./values.ts";
-import { wantedModule } from "./wanted-module.ts";
+import { desiredModuleFor } from "./wanted-module.ts";
 
 export type ExtensionPlan =
   /** The extension is not allowed. It is left out, unless it is a guard. */
@@ -41,40 +41,40 @@ export type ExtensionPlans = Table<ReadonlyMap<string, ExtensionPlan>>;
 
 export type PlanSources = { readonly grants: Grants; readonly readBackend: BackendReader };
 
-export function createPlans(
+export function createExtensionPlans(
   graph: Graph,
   inputs: TranslationInputs,
   sources: PlanSources & Pick<WorkloadSelection, "sitesOf"> & { readonly sites: Table<ExtensionWorkload> },
 ): ExtensionPlans {
-  const overridesOf = createStatedOverrides(graph, inputs, sources.grants);
+  const overridesOf = createOverrideLookup(graph, inputs, sources.grants);
 
   function planOf(object: TrafficExtension, policy: ExtensionPolicy, proxies: readonly string[]): ExtensionPlan {
     const { spec, metadata } = object;
-    const [forbidden] = prohibitions(object, policy);
+    const [forbidden] = permissionProblems(object, policy);
     const subject = { kind: "GatewayClass", key: policy.className, trouble: "not-allowed" } as const;
     if (forbidden !== undefined) return { kind: "forbidden", problem: { ...forbidden, subject } };
     const problem =
       unreadProblem(object) ??
-      specProblem(spec) ??
-      (metadata.namespace === policy.rootNamespace ? undefined : privilegedField(spec)) ??
+      extensionSpecProblem(spec) ??
+      (metadata.namespace === policy.rootNamespace ? undefined : privilegedFieldProblem(spec)) ??
       calloutProblem(object, sources);
     if (problem !== undefined) return { kind: "invalid", problem };
     const parameters = readParameters(object, inputs.store, sources.grants);
     if (typeof parameters === "object") return { kind: "invalid", problem: parameters };
     const callouts = (spec.backendRefs ?? []).map((ref) =>
-      calloutCluster({ namespace: metadata.namespace ?? "", ...ref }),
+      calloutClusterName({ namespace: metadata.namespace ?? "", ...ref }),
     );
-    const except = isOfConnections(spec) ? [] : translateExceptions(spec, metadata.namespace);
+    const except = isNetworkExtension(spec) ? [] : translateExceptions(spec, metadata.namespace);
     const valid = { kind: "valid", callouts, ...("length" in except && except.length > 0 && { except }) } as const;
     if (spec.lua !== undefined) return { ...valid, ...(parameters !== undefined && { config: parameters }) };
-    const wanted = wantedModule(object, policy, inputs);
+    const desiredModule = desiredModuleFor(object, policy, inputs);
     const overrides = spec.dynamicModule ? overridesOf(storeKeyOf(object)) : [];
-    return "reason" in wanted
-      ? { kind: "invalid", problem: wanted }
+    return "reason" in desiredModule
+      ? { kind: "invalid", problem: desiredModule }
       : {
           ...valid,
           wanted: {
-            ...wanted,
+            ...desiredModule,
             proxies,
             isGuard: hasGuardPhase(spec),
             ...(spec.wasm && { callouts }),
@@ -106,7 +106,7 @@ function calloutProblem(
     kind: "TrafficExtension",
     namespace: metadata.namespace ?? "",
   };
-  const resolve = resolverFor(from, grants, readBackend);
+  const resolve = backendResolverFor(from, grants, readBackend);
   for (const [index, ref] of (spec.backendRefs ?? []).entries()) {
     const target = resolve(ref, "callout");
     if (target.kind !== "unresolved") continue;
@@ -116,44 +116,49 @@ function calloutProblem(
   return undefined;
 }
 
-type StatedOverride = { readonly target: string; readonly settings: RouteSettings };
+type DeclaredOverride = { readonly target: string; readonly settings: RouteSettings };
 
-/** Returns a lookup of an extension's per-route overrides, even those that are unused or untested. */
-function createStatedOverrides(
+/**
+ * Returns a lookup of the per-route overrides that HTTPFilters and EnvoyFilters declare for an extension, even those
+ * that are unused or have had no test load.
+ */
+function createOverrideLookup(
   graph: Graph,
   { store: { objects } }: TranslationInputs,
   grants: Grants,
 ): (key: string) => readonly RouteSettings[] {
-  function reader(
+  function lookupForKind(
     kind: "HTTPFilter" | "EnvoyFilter",
-    statedIn: (key: string, namespace: string) => readonly StatedOverride[],
+    overridesIn: (key: string, namespace: string) => readonly DeclaredOverride[],
   ) {
-    const stated = graph.join<readonly StatedOverride[]>(`overrides of ${kind}s`, {
+    const declared = graph.join<readonly DeclaredOverride[]>(`overrides of ${kind}s`, {
       keysOf: [objects[kind]],
       compute: (key) => {
         const [namespace = ""] = key.split("/");
-        const own = statedIn(key, namespace).filter(
+        const own = overridesIn(key, namespace).filter(
           ({ target }) => overrideGrantProblem(target, { kind, namespace }, grants) === undefined,
         );
         return own.length > 0 ? own : undefined;
       },
     });
-    const byTarget = graph.index(`${kind}s by overridden extension`, stated, (own) => own.map(({ target }) => target));
+    const byTarget = graph.index(`${kind}s by overridden extension`, declared, (own) =>
+      own.map(({ target }) => target),
+    );
     return (key: string) =>
       [...(byTarget.get(key) ?? [])]
         .toSorted()
-        .flatMap((each) => stated.get(each) ?? [])
+        .flatMap((each) => declared.get(each) ?? [])
         .flatMap(({ target, settings }) => (target === key ? [settings] : []));
   }
 
-  const fromFilters = reader("HTTPFilter", (key, own) => {
+  const fromFilters = lookupForKind("HTTPFilter", (key, own) => {
     const { moduleOverride } = objects.HTTPFilter.get(key)?.spec ?? {};
     if (moduleOverride === undefined) return [];
     const { namespace = own, name } = moduleOverride;
     const config = moduleConfigOf(moduleOverride).text;
     return configSizeProblem(config, "") ? [] : [{ target: objectKey(namespace, name), settings: { config } }];
   });
-  const fromPatches = reader("EnvoyFilter", (key) =>
+  const fromPatches = lookupForKind("EnvoyFilter", (key) =>
     (objects.EnvoyFilter.get(key)?.spec.configPatches ?? [])
       .map(parsePatch)
       .flatMap((entries) => ("reason" in entries ? [] : entries))

@@ -20,7 +20,7 @@ import type { ExtensionPlan, ExtensionPlans } from "./plans.ts";
 import { matchedPorts, portsForServices, type WorkloadSelection } from "./selection.ts";
 import type { ExtensionWorkload } from "./workloads.ts";
 import { valuesVersionOf } from "./values.ts";
-import { codeOf } from "./wanted-module.ts";
+import { extensionCodeOf } from "./wanted-module.ts";
 
 export type RunningExtension = {
   readonly extension: TrafficExtension;
@@ -60,10 +60,12 @@ export const servingModule = (state: ModuleState | undefined): ReadyModule | und
  * Identifies the version of an extension to which a rejection refers (`RejectedConfig.content`). It includes the module's
  * code and values, so that new ones get another chance even if the extension was not edited.
  */
-export function extensionContent(object: Stated, modules: TranslationInputs["modules"], store?: Store): string {
+export function extensionVersionId(object: Stated, modules: TranslationInputs["modules"], store?: Store): string {
   const served = [...(modules?.get(storeKeyOf(object))?.values() ?? [])].flatMap((state) => servingModule(state) ?? []);
-  const marks = served.map(({ sha256, settings }) => hash("sha256", `${sha256}${settings}`).slice(0, 8));
-  return [objectVersionOf(object), ...marks.toSorted(), ...(store ? valuesVersionOf(object, store) : [])].join("+");
+  const codeHashes = served.map(({ sha256, settings }) => hash("sha256", `${sha256}${settings}`).slice(0, 8));
+  return [objectVersionOf(object), ...codeHashes.toSorted(), ...(store ? valuesVersionOf(object, store) : [])].join(
+    "+",
+  );
 }
 
 /**
@@ -77,7 +79,7 @@ export function extensionRejectionOf(
 ): string | undefined {
   const key = `TrafficExtension ${storeKeyOf(object)}`;
   const rejections = [quarantineKeyIn(key, proxy), key].flatMap((each) => quarantine.get(each) ?? []);
-  return rejections.find(({ content }) => content === extensionContent(object, modules, store))?.message;
+  return rejections.find(({ content }) => content === extensionVersionId(object, modules, store))?.message;
 }
 
 /**
@@ -96,7 +98,7 @@ export function failStrategyOf(spec: TrafficExtensionSpec, rejection?: string): 
 }
 
 /** An extension that its class does not allow is left out, unless it is a guard that fails closed. */
-export const isOmitted = ({ kind }: ExtensionPlan, spec: TrafficExtensionSpec): boolean =>
+export const isExtensionOmitted = ({ kind }: ExtensionPlan, spec: TrafficExtensionSpec): boolean =>
   kind === "forbidden" && (!hasGuardPhase(spec) || failStrategyOf(spec) === "allow");
 
 function stageOf({ phase, wasm, dynamicModule }: TrafficExtensionSpec): TrafficExtension["stage"] {
@@ -104,19 +106,22 @@ function stageOf({ phase, wasm, dynamicModule }: TrafficExtensionSpec): TrafficE
   return phase === "AUTHN" ? "authn" : phase === "AUTHZ" ? "authz" : "last";
 }
 
-const restartOf = ({ wasm }: TrafficExtensionSpec, { kind }: ExtensionCode): Pick<TrafficExtension, "restarts"> =>
+const restartSettingOf = (
+  { wasm }: TrafficExtensionSpec,
+  { kind }: ExtensionCode,
+): Pick<TrafficExtension, "restarts"> =>
   kind === "wasm" && wasm?.failStrategy === undefined ? { restarts: true } : {};
 
 const valuesOf = (state: ModuleState | undefined, wanted: WantedModule | undefined) => state?.values ?? wanted?.values;
 
 const overridableBuilds = (module: ReadyModule | undefined, values: ModuleValues | undefined): readonly NativeCode[] =>
   [...(module?.replaced?.toReversed() ?? []), module]
-    .map((build) => (build?.acceptsRouteConfig ? codeOf(build, values) : undefined))
+    .map((build) => (build?.acceptsRouteConfig ? extensionCodeOf(build, values) : undefined))
     .filter((build) => build?.kind === "native");
 
-const withoutCode: ExtensionPlan & { kind: "valid" } = { kind: "valid", callouts: [] };
+const emptyPlan: ExtensionPlan & { kind: "valid" } = { kind: "valid", callouts: [] };
 
-const bufferOf = ({ spec: { bufferSize = "0" } }: Stated, plan: ExtensionPlan): number =>
+const bufferBytesOf = ({ spec: { bufferSize = "0" } }: Stated, plan: ExtensionPlan): number =>
   plan.kind === "valid" ? bytesOfSize(bufferSize) : 0;
 
 export function createRunningExtensions(
@@ -150,21 +155,21 @@ export function createRunningExtensions(
       };
     }
     const module = servingModule(state);
-    return module && codeOf(module, valuesOf(state, plan.wanted));
+    return module && extensionCodeOf(module, valuesOf(state, plan.wanted));
   }
 
   function runningAt(workload: ExtensionWorkload, object: Stated): readonly RunningExtension[] {
     const plan = plans.get(storeKeyOf(object))?.get(workload.policy.className);
-    if (plan === undefined || isOmitted(plan, object.spec)) return [];
+    if (plan === undefined || isExtensionOmitted(plan, object.spec)) return [];
     const { namespace = "", name = "" } = object.metadata;
     const state = inputs.modules?.get(storeKeyOf(object))?.get(workload.policy.className);
     const code = codeFor(workload, object, plan, state) ?? { kind: failStrategyOf(object.spec) };
-    const { callouts, except, wanted } = plan.kind === "valid" ? plan : withoutCode;
+    const { callouts, except, wanted } = plan.kind === "valid" ? plan : emptyPlan;
     const builds = code.kind === "native" ? overridableBuilds(servingModule(state), valuesOf(state, wanted)) : [];
     const origin = { kind: "TrafficExtension", namespace, name };
     const stage = stageOf(object.spec);
     const network = { isGuard: hasGuardPhase(object.spec), failsOpen: failStrategyOf(object.spec) === "allow" };
-    const own = { origin, code, callouts, ...restartOf(object.spec, code) };
+    const own = { origin, code, callouts, ...restartSettingOf(object.spec, code) };
     const extension = {
       ...own,
       stage,
@@ -177,7 +182,7 @@ export function createRunningExtensions(
       except,
       isGuard: network.isGuard,
       needsSignature: workload.policy.delivery.signatures !== undefined,
-      bufferBytes: bufferOf(object, plan),
+      bufferBytes: bufferBytesOf(object, plan),
       builds,
       withheld: state?.withheld ?? [],
     } as const;
@@ -199,7 +204,9 @@ export function createRunningExtensions(
     compute: (keys, key): readonly RunningExtension[] | undefined => {
       const workload = sites.get(key);
       const objects = keys.flatMap((each) => inputs.store.objects.TrafficExtension.get(each) ?? []);
-      return workload && objects.toSorted(orderAt(workload)).flatMap((object) => runningAt(workload, object));
+      return (
+        workload && objects.toSorted(compareExtensionsAt(workload)).flatMap((object) => runningAt(workload, object))
+      );
     },
   });
 }
@@ -207,7 +214,7 @@ export function createRunningExtensions(
 const phaseOf = ({ spec }: Stated): number => phases.indexOf(spec.phase ?? "UNSPECIFIED");
 const priorityOf = ({ spec }: Stated): number => spec.priority ?? -(2 ** 32);
 
-const orderAt =
+const compareExtensionsAt =
   ({ namespace }: ExtensionWorkload) =>
   (left: Stated, right: Stated): number =>
     phaseOf(left) - phaseOf(right) ||

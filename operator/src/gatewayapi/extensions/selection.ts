@@ -67,14 +67,15 @@ export type SelectedWorkload = Omit<ServiceAtGateway, "extensions">;
 export function selectsWorkload(object: WorkloadSelector, workload: SelectedWorkload): boolean {
   if (![workload.namespace, workload.policy.rootNamespace].includes(object.metadata.namespace ?? "")) return false;
   const { targetRefs = [] } = object.spec;
-  if (targetRefs.length > 0) return targetRefs.some((ref) => namesWorkload(ref, object.metadata.namespace, workload));
+  if (targetRefs.length > 0)
+    return targetRefs.some((ref) => targetRefNamesWorkload(ref, object.metadata.namespace, workload));
   return Object.entries(selectorLabelsOf(object)).every(([name, value]) => workload.labels[name] === value);
 }
 
 export const selectorLabelsOf = (object: WorkloadSelector): Readonly<Record<string, string>> =>
   (object.kind === "EnvoyFilter" ? object.spec.workloadSelector?.labels : object.spec.selector?.matchLabels) ?? {};
 
-export function namesWorkload(
+export function targetRefNamesWorkload(
   ref: PolicyTargetReference,
   namespace: string | undefined,
   workload: SelectedWorkload,

@@ -3,7 +3,13 @@ import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1
 import { gatewayOf, keyOfOrigin, type Listener, type VirtualHost } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { type StoredKinds, storeKeyOf } from "../../core/store/index.ts";
-import { conditionFor, falseCondition, observedAt, problemsOfConditions, withSignature } from "../conditions.ts";
+import {
+  conditionFor,
+  falseCondition,
+  problemsOfConditions,
+  withObservedGeneration,
+  withSignature,
+} from "../conditions.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { formatList } from "../messages.ts";
 import { joinProblems, type Problem } from "../problem.ts";
@@ -11,13 +17,13 @@ import { targetedServices } from "../refs/index.ts";
 import type { ClassView, DesiredCondition, DesiredStatus } from "../views.ts";
 import { extensionConditions } from "./conditions.ts";
 import type { TranslatedExtensions } from "./extensions.ts";
-import { missedTargets, noTarget, notServed } from "./missed-targets.ts";
-import { isOfConnections, matchesPort } from "./of-services.ts";
+import { noTargetProblem, targetNotServedReason, targetRefProblems } from "./missed-targets.ts";
+import { isNetworkExtension, matchesPort } from "./of-services.ts";
 import { hasGuardPhase } from "./phase.ts";
 import { matchedPorts, portsForServices, selectedServices, type WorkloadSelector } from "./selection.ts";
 import type { ServiceUse } from "./service-uses.ts";
-import { workloadOf } from "./workloads.ts";
-import { unmetNeeds } from "./unmet-needs.ts";
+import { parseWorkloadAndPort } from "./workloads.ts";
+import { missingRequirementsOf } from "./unmet-needs.ts";
 
 type ExtensionKind = "TrafficExtension" | "EnvoyFilter";
 
@@ -32,7 +38,7 @@ type ExtensionStatusSources = {
 /** Gives the conditions of an extension by its key. Undefined if it selects nothing. */
 type ConditionsOf = (key: string, targetProblems: readonly Problem[]) => readonly DesiredCondition[] | undefined;
 
-const noRoute: Problem = {
+const noMatchingRouteProblem: Problem = {
   reason: "TargetNotFound",
   field: "spec.configPatches",
   message:
@@ -67,7 +73,7 @@ export function createExtensionStatuses(
     ({ extensions = [], filterChains }, key) =>
       extensions
         .filter(({ stage }) => stage === "network" || filterChains.some(({ tcp }) => tcp === undefined))
-        .map(({ origin }) => `${keyOfOrigin(origin)} ${workloadOf(key).site}`),
+        .map(({ origin }) => `${keyOfOrigin(origin)} ${parseWorkloadAndPort(key).site}`),
   );
 
   /**
@@ -84,26 +90,27 @@ export function createExtensionStatuses(
   }
 
   const classNames = graph.index("classes for extensions", classes, () => ["any"]);
-  const needsIn = (object: StoredKinds["TrafficExtension"], names: Iterable<string>) =>
+  const missingRequirementsIn = (object: StoredKinds["TrafficExtension"], names: Iterable<string>) =>
     [...names]
       .toSorted()
-      .map((className) => unmetNeeds(object, { className, mesh: classes.get(className)?.mesh }, inputs));
+      .map((className) => missingRequirementsOf(object, { className, mesh: classes.get(className)?.mesh }, inputs));
 
   /**
    * The condition of an object that selects nothing. It also names what would keep an extension from running once it
    * has a target, under the most permissive class: the extension is most likely meant for that one.
    */
-  function withoutTarget(object: WorkloadSelector, targetProblems: readonly Problem[]): DesiredCondition {
-    const byClass = object.kind === "TrafficExtension" ? needsIn(object, classNames.get("any") ?? []) : [];
+  function noTargetCondition(object: WorkloadSelector, targetProblems: readonly Problem[]): DesiredCondition {
+    const byClass =
+      object.kind === "TrafficExtension" ? missingRequirementsIn(object, classNames.get("any") ?? []) : [];
     const [fewest = []] = byClass.toSorted((one, other) => one.length - other.length);
     const needs = fewest.map(
       (need): Problem => (need.subject?.trouble === "missing" ? need : { ...need, isWarning: true }),
     );
-    const [first = noTarget(object), ...rest] = targetProblems;
+    const [first = noTargetProblem(object), ...rest] = targetProblems;
     return falseCondition("Accepted", joinProblems([first, ...rest, ...needs]) ?? first);
   }
 
-  const statuses = (kind: ExtensionKind, conditionsOf: ConditionsOf) =>
+  const statusTableOf = (kind: ExtensionKind, conditionsOf: ConditionsOf) =>
     graph.map<DesiredStatus, StoredKinds[typeof kind]>(`statusOf${kind}`, {
       from: store.objects[kind],
       compute: (object, key) => {
@@ -111,24 +118,25 @@ export function createExtensionStatuses(
         const selected = [...selectedBy(kind, key)].flatMap((workload) => sites.get(workload) ?? []);
         const targets = selected.flatMap((workload) => [workload, ...selectedServices(object, workload)]);
         const targetProblems = [
-          ...missedTargets(object, targets, store, translated.uses),
-          ...(object.kind === "TrafficExtension" ? skippingGateways(object, translated) : []),
+          ...targetRefProblems(object, targets, store, translated.uses),
+          ...(object.kind === "TrafficExtension" ? gatewayBypassWarnings(object, translated) : []),
         ];
         const conditions =
-          conditionsOf(key, targetProblems) ?? (isOurs(object) ? [withoutTarget(object, targetProblems)] : undefined);
+          conditionsOf(key, targetProblems) ??
+          (isOurs(object) ? [noTargetCondition(object, targetProblems)] : undefined);
         if (conditions === undefined) return undefined;
         return {
           kind,
           key,
           generation,
-          status: { conditions: observedAt(generation, conditions.map(sign)) },
+          status: { conditions: withObservedGeneration(generation, conditions.map(sign)) },
           problems: problemsOfConditions(conditions),
         };
       },
     });
 
   return {
-    TrafficExtension: statuses("TrafficExtension", (key, targetProblems) => {
+    TrafficExtension: statusTableOf("TrafficExtension", (key, targetProblems) => {
       const object = store.objects.TrafficExtension.get(key);
       const byClass = plans.get(key);
       if (object === undefined || byClass === undefined) return undefined;
@@ -140,7 +148,7 @@ export function createExtensionStatuses(
         const active = activeListeners.get(`${key} ${name}`);
         const codes = () => {
           const own = [...(active ?? [])].flatMap((listener) => listeners.get(listener)?.extensions ?? []);
-          const served = new Set([...(active ?? [])].map((listener) => workloadOf(listener).port));
+          const served = new Set([...(active ?? [])].map((listener) => parseWorkloadAndPort(listener).port));
           const isMissing = !hasGuardPhase(object.spec) && ports.some((port) => !served.has(port));
           return [
             ...own.flatMap(({ origin, code }) => (keyOfOrigin(origin) === key ? [code.kind] : [])),
@@ -149,7 +157,7 @@ export function createExtensionStatuses(
         };
         return [{ name, gateway: gatewayOf(workload.proxy), hasListener: active !== undefined, codes }];
       });
-      const needs = needsIn(
+      const needs = missingRequirementsIn(
         object,
         [...byClass.keys()].filter((name) => byClass.get(name)?.kind !== "valid"),
       ).flat();
@@ -161,29 +169,29 @@ export function createExtensionStatuses(
         inputs,
       );
     }),
-    EnvoyFilter: statuses("EnvoyFilter", (key, targetProblems) => {
+    EnvoyFilter: statusTableOf("EnvoyFilter", (key, targetProblems) => {
       const view = envoyFilters.get(key);
       if (view === undefined) return undefined;
-      const problem = joinProblems(view.problems) ?? (patchedHosts.get(key) ? undefined : noRoute);
+      const problem = joinProblems(view.problems) ?? (patchedHosts.get(key) ? undefined : noMatchingRouteProblem);
       return [conditionFor("Accepted", problem, targetProblems)];
     }),
   };
 }
 
 /** Warns of the Gateways that forward to an extension's Services without running it. */
-function skippingGateways(
+function gatewayBypassWarnings(
   object: TrafficExtension,
   { uses, running }: Pick<TranslatedExtensions, "uses" | "running">,
 ): readonly Problem[] {
   const { spec } = object;
   if (spec.atGateways === false) return [];
   const isRun = ({ gateway, listenerPort, hasRequests }: ServiceUse) =>
-    (hasRequests || isOfConnections(spec)) &&
+    (hasRequests || isNetworkExtension(spec)) &&
     (running.get(`Gateway ${gateway}`) ?? []).some(
       ({ extension: { origin }, ports }) => keyOfOrigin(origin) === storeKeyOf(object) && ports.includes(listenerPort),
     );
   const remedyFor = ({ hasRequests }: ServiceUse) =>
-    isOfConnections(spec)
+    isNetworkExtension(spec)
       ? "a Gateway cannot run a Service's extension of type NETWORK; set spec.atGateways: false to accept that"
       : hasRequests
         ? "set spec.atGateways: true to run it there, or false to accept that"
@@ -193,7 +201,7 @@ function skippingGateways(
     return [...Map.groupBy(skipping, remedyFor)].map(([remedy, own]): Problem => {
       const gateways = formatList([...new Set(own.map(({ gateway }) => `Gateway ${gateway}`))]);
       const message = `Service ${service} is reached without this extension by ${gateways}; ${remedy}`;
-      return { reason: notServed, field: "spec.targetRefs", message, isWarning: true };
+      return { reason: targetNotServedReason, field: "spec.targetRefs", message, isWarning: true };
     });
   });
 }

@@ -4,24 +4,24 @@ import type { EnvoyFilter } from "@gatewright/crd-types/networking/v1alpha3";
 import type { TranslationInputs } from "../inputs.ts";
 import { prefixFields, type Problem } from "../problem.ts";
 import { parsePatch } from "./patch.ts";
-import { prohibitions } from "./permission.ts";
+import { permissionProblems } from "./permission.ts";
 import { extensionPolicyOf } from "./workloads.ts";
-import { wantedModule } from "./wanted-module.ts";
+import { desiredModuleFor } from "./wanted-module.ts";
 
 /**
  * Everything that an extension lacks in a class, whether or not it selects anything there: permissions, and its pull
  * Secret.
  */
-export function unmetNeeds(
+export function missingRequirementsOf(
   object: TrafficExtension,
   { className, mesh }: { readonly className: string; readonly mesh: MeshConfig | undefined },
   inputs: Pick<TranslationInputs, "store" | "settings">,
 ): readonly Problem[] {
   const policy = extensionPolicyOf(className, mesh, inputs.settings);
   const subject = { kind: "GatewayClass", key: className, trouble: "not-allowed" } as const;
-  const wanted = object.spec.lua ? undefined : wantedModule(object, policy, inputs);
+  const wanted = object.spec.lua ? undefined : desiredModuleFor(object, policy, inputs);
   return [
-    ...prohibitions(object, policy).map((problem) => ({ ...problem, subject })),
+    ...permissionProblems(object, policy).map((problem) => ({ ...problem, subject })),
     ...(wanted && "reason" in wanted && wanted.subject ? [wanted] : []),
   ];
 }

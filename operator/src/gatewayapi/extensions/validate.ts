@@ -1,17 +1,17 @@
 // Validates a TrafficExtension's spec, and warns of fields that are ignored.
 import type { TrafficExtension, TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
-import { calloutCluster } from "../backends/index.ts";
+import { calloutClusterName } from "../backends/index.ts";
 import { translateExceptions } from "../filters/index.ts";
 import { formatKind } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { configSizeProblem, moduleConfigOf } from "../../core/ir/index.ts";
-import { isOfConnections } from "./of-services.ts";
-import { outsideRoot } from "./permission.ts";
+import { isNetworkExtension } from "./of-services.ts";
+import { outsideRootProblem } from "./permission.ts";
 import { failsClosedOn, hasGuardPhase } from "./phase.ts";
 import { bufferSizeProblem, parseScript, scriptWarnings } from "../../filters/index.ts";
 import { isSupportedTarget, targetedServices } from "../refs/index.ts";
 import { parametersProblem } from "./values.ts";
-import { isFileUrl, skipAnnotation } from "./wanted-module.ts";
+import { isFileUrl, skipCanaryAnnotation } from "./wanted-module.ts";
 
 const invalid = (field: string, message: string): Problem => ({ reason: "Invalid", field, message });
 
@@ -23,13 +23,13 @@ export function validateExtension(
   const { metadata, spec } = object;
   const isMisplaced = spec.dynamicModule?.url !== undefined && !roots.includes(metadata.namespace ?? "");
   return {
-    problems: [isMisplaced ? outsideRoot(roots[0] ?? "") : [], specProblem(spec) ?? []].flat(),
-    warnings: specWarnings(object),
+    problems: [isMisplaced ? outsideRootProblem(roots[0] ?? "") : [], extensionSpecProblem(spec) ?? []].flat(),
+    warnings: extensionSpecWarnings(object),
   };
 }
 
 /** Repeats the CEL rules that translation depends on: the cluster may have another CRD than ours. */
-export function specProblem(spec: TrafficExtensionSpec): Problem | undefined {
+export function extensionSpecProblem(spec: TrafficExtensionSpec): Problem | undefined {
   const { lua, wasm, dynamicModule, bufferSize } = spec;
   if ([lua, wasm, dynamicModule].filter(Boolean).length !== 1)
     return invalid("spec", "exactly one of wasm, lua or dynamicModule must be set");
@@ -52,11 +52,11 @@ export function specProblem(spec: TrafficExtensionSpec): Problem | undefined {
   );
 }
 
-export const specWarnings = (object: TrafficExtension): readonly Problem[] => [
+export const extensionSpecWarnings = (object: TrafficExtension): readonly Problem[] => [
   ...luaWarnings(object),
-  ...(["true", "false", undefined].includes(object.metadata.annotations?.[skipAnnotation])
+  ...(["true", "false", undefined].includes(object.metadata.annotations?.[skipCanaryAnnotation])
     ? []
-    : [invalid("metadata.annotations", `${skipAnnotation} is ignored; it must be "true" or "false"`)]),
+    : [invalid("metadata.annotations", `${skipCanaryAnnotation} is ignored; it must be "true" or "false"`)]),
   ...(object.spec.targetRefs ?? []).flatMap((ref, index) => {
     const message = `${formatKind({ group: "", ...ref })} is ignored; targets are Service, and Gateway and GatewayClass of group gateway.networking.k8s.io`;
     return isSupportedTarget(ref) ? [] : [invalid(`spec.targetRefs[${index}]`, message)];
@@ -64,7 +64,7 @@ export const specWarnings = (object: TrafficExtension): readonly Problem[] => [
   ...(object.spec.atGateways !== undefined && targetedServices(object).length === 0
     ? [invalid("spec.atGateways", "is ignored; it needs a Service in targetRefs")]
     : []),
-  ...(isOfConnections(object.spec) ? (["atGateways", "bufferSize", "except"] as const) : []).flatMap((field) =>
+  ...(isNetworkExtension(object.spec) ? (["atGateways", "bufferSize", "except"] as const) : []).flatMap((field) =>
     object.spec[field] ? invalid(`spec.${field}`, "is ignored for a module of type NETWORK") : [],
   ),
   ...(["wasm", "dynamicModule"] as const).flatMap((form) => {
@@ -72,14 +72,14 @@ export const specWarnings = (object: TrafficExtension): readonly Problem[] => [
     return imagePullSecret && isFileUrl(url) ? invalid(`spec.${form}.imagePullSecret`, "is ignored for a file") : [];
   }),
   ...(object.spec.wasm?.failStrategy === "FAIL_CLOSE"
-    ? [warningOf("stays-crashed", staysCrashed, "spec.wasm.failStrategy")]
+    ? [warningOf("stays-crashed", staysCrashedWarning, "spec.wasm.failStrategy")]
     : []),
   ...(object.spec.wasm?.verificationKey
     ? [invalid("spec.wasm.verificationKey", "is ignored; set sha256 to verify the plugin")]
     : []),
 ];
 
-const staysCrashed =
+const staysCrashedWarning =
   "after one request has crashed the plugin, Envoy refuses its traffic until the next edit, and no status says so; use FAIL_RELOAD, which restarts the plugin and also fails closed";
 
 /** Checks a module's URL. The message does not quote it, since it may contain credentials. */
@@ -99,13 +99,13 @@ function luaProblem(source: string): Problem | undefined {
 function luaWarnings({ metadata: { namespace = "" }, spec }: TrafficExtension): readonly Problem[] {
   const script = spec.lua && parseScript(spec.lua.inlineCode);
   if (script?.kind !== "parsed") return [];
-  const clusters = (spec.backendRefs ?? []).map((ref) => calloutCluster({ namespace, ...ref }));
+  const clusters = (spec.backendRefs ?? []).map((ref) => calloutClusterName({ namespace, ...ref }));
   const messages = scriptWarnings(script.nodes, { clusters, refs: "spec.backendRefs", isGuard: hasGuardPhase(spec) });
   return [
     ...messages.map((message) => ({ reason: "script", field: scriptField, message })),
-    ...(failsClosedOn(spec) === "error" ? [warningOf("script-fails-open", failsOpen, "spec.phase")] : []),
+    ...(failsClosedOn(spec) === "error" ? [warningOf("script-fails-open", failsOpenWarning, "spec.phase")] : []),
   ];
 }
 
-const failsOpen =
+const failsOpenWarning =
   "the script refuses requests, but has no phase, so all requests pass if an edit makes it invalid or the class stops allowing it; set the phase to AUTHN or AUTHZ";

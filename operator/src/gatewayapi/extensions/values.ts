@@ -1,7 +1,7 @@
 // The parameters of an extension's code, with the values of its `valuesFrom`.
 import { hash } from "node:crypto";
 import type { TrafficExtension, TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
-import { configText } from "../../core/ir/index.ts";
+import { canonicalConfigJson } from "../../core/ir/index.ts";
 import { Sensitive } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
 import type { ValueReader } from "../../filters/index.ts";
@@ -46,7 +46,9 @@ export function readParameters(
   if (!hasParameters(spec)) return undefined;
   const reader = createValueReader(objects, grants, metadata.namespace ?? "");
   const filled = withValues(spec, reader);
-  return reader.problems[0] ?? ("message" in filled ? { reason: "Invalid", ...filled } : configText(filled.config));
+  return (
+    reader.problems[0] ?? ("message" in filled ? { reason: "Invalid", ...filled } : canonicalConfigJson(filled.config))
+  );
 }
 
 const entriesOf = ({ metadata, spec }: TrafficExtension, { objects }: Store) =>

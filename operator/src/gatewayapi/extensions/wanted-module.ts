@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { acknowledgeAnnotation } from "@gatewright/crd-types/internal";
 import type { DynamicModuleConfig, TrafficExtension, WasmConfig } from "@gatewright/crd-types/extensions/v1alpha1";
-import { configText, moduleConfigOf, type NativeCode, type WasmCode } from "../../core/ir/index.ts";
+import { canonicalConfigJson, moduleConfigOf, type NativeCode, type WasmCode } from "../../core/ir/index.ts";
 import { parseDurationMs, Sensitive } from "../../core/lib/index.ts";
 import {
   filledSettings,
@@ -28,13 +28,13 @@ type CodeSettings = Omit<NativeCode, "file"> | Omit<WasmCode, "file">;
 
 type ModuleInputs = Pick<TranslationInputs, "store" | "settings">;
 
-type WantedSource = {
+type ModuleSourceSpec = {
   readonly request: Pick<ModuleRequest, "kind" | "url" | "sha256" | "revision" | "builtForEnvoy">;
   readonly settings: CodeSettings;
   readonly secret: { readonly namespace: string; readonly name: string | undefined; readonly field: string };
 };
 
-export function wantedModule(
+export function desiredModuleFor(
   object: TrafficExtension,
   policy: ExtensionPolicy,
   inputs: ModuleInputs,
@@ -59,23 +59,23 @@ export function wantedModule(
     policy: policy.delivery,
     edition: [object.metadata.uid ?? "", objectVersionOf(object)].join(" "),
     ...(object.metadata.uid !== undefined && { uid: object.metadata.uid }),
-    ...(object.spec.dynamicModule && { firstEnvoyMs: firstEnvoyMsOf(object, policy) }),
+    ...(object.spec.dynamicModule && { firstEnvoyMs: canaryDurationMsOf(object, policy) }),
     ...(policy.envoy && { envoy: policy.envoy }),
     settings: JSON.stringify({ ...source.settings, filled: values && toFilledFields(values) }),
     ...(values && { values }),
   };
 }
 
-export const skipAnnotation = "gatewright.dev/skip-first-envoy";
+export const skipCanaryAnnotation = "gatewright.dev/skip-first-envoy";
 /** How long a new build runs on the canary Envoys alone. It exceeds the 30 s of Envoy's watchdog. */
-const defaultFirstEnvoyMs = 45_000;
+const defaultCanaryMs = 45_000;
 
-function firstEnvoyMsOf({ metadata }: TrafficExtension, { modules }: ExtensionPolicy): number {
-  if (metadata.annotations?.[skipAnnotation] === "true") return 0;
-  return parseDurationMs(modules?.firstEnvoyDuration ?? "") ?? defaultFirstEnvoyMs;
+function canaryDurationMsOf({ metadata }: TrafficExtension, { modules }: ExtensionPolicy): number {
+  if (metadata.annotations?.[skipCanaryAnnotation] === "true") return 0;
+  return parseDurationMs(modules?.firstEnvoyDuration ?? "") ?? defaultCanaryMs;
 }
 
-export function codeOf(
+export function extensionCodeOf(
   { settings, source, sha256, startsThreads }: ReadyModule,
   values?: ModuleValues,
 ): NativeCode | WasmCode | undefined {
@@ -92,21 +92,21 @@ function wasmSource(
   { metadata }: TrafficExtension,
   wasm: WasmConfig,
   { rootNamespace }: ExtensionPolicy,
-): WantedSource {
+): ModuleSourceSpec {
   const { namespace = "", generation, labels, annotations } = metadata;
   const { url, sha256 = "" } = wasm;
   const { HOST = [], INLINE = [] } = Object.groupBy(wasm.vmConfig?.env ?? [], ({ valueFrom = "INLINE" }) => valueFrom);
   // `revision` changes with each edit of the object. The resourceVersion would also change with each write of the
   // status. Acknowledging a warning must not cause new code to be fetched.
-  const { [acknowledgeAnnotation]: _, ...others } = annotations ?? {};
-  const revision = hash("sha256", configText([generation, labels, annotations && others]));
+  const { [acknowledgeAnnotation]: _, ...otherAnnotations } = annotations ?? {};
+  const revision = hash("sha256", canonicalConfigJson([generation, labels, annotations && otherAnnotations]));
   return {
     request: { kind: "wasm", url, ...(sha256 === "" ? { revision } : { sha256 }) },
     secret: { namespace, name: wasm.imagePullSecret, field: "spec.wasm.imagePullSecret" },
     settings: {
       kind: "wasm",
       rootId: wasm.pluginName ?? "",
-      config: wasm.pluginConfigText ?? configText(wasm.pluginConfig),
+      config: wasm.pluginConfigText ?? canonicalConfigJson(wasm.pluginConfig),
       failStrategy: wasm.failStrategy ?? "FAIL_CLOSE",
       env: Object.fromEntries(INLINE.map(({ name, value = "" }) => [name, value])),
       hostEnv: HOST.map(({ name }) => name),
@@ -117,17 +117,17 @@ function wasmSource(
 
 function nativeSource(
   { metadata }: TrafficExtension,
-  stated: DynamicModuleConfig,
+  moduleConfig: DynamicModuleConfig,
   policy: ExtensionPolicy,
   { settings }: ModuleInputs,
-): WantedSource | Problem {
+): ModuleSourceSpec | Problem {
   const field = "spec.dynamicModule.name";
-  const registered = policy.modules?.registered?.find(({ name }) => name === stated.name);
-  if (stated.name !== undefined && registered === undefined)
+  const registered = policy.modules?.registered?.find(({ name }) => name === moduleConfig.name);
+  if (moduleConfig.name !== undefined && registered === undefined)
     return {
       reason: "RefNotFound",
       field,
-      message: `the MeshConfig of ${policy.className} registers no module ${stated.name}`,
+      message: `the MeshConfig of ${policy.className} registers no module ${moduleConfig.name}`,
     };
   const {
     url = "",
@@ -136,21 +136,21 @@ function nativeSource(
     doNotClose = false,
     loadGlobally = false,
     imagePullSecret: name,
-  } = registered ?? stated;
+  } = registered ?? moduleConfig;
   const builtForEnvoy = registered ? registered.envoyVersion : metadata.annotations?.["io.envoyproxy.envoy.version"];
   return {
     request: { kind: "native", url, sha256, ...(builtForEnvoy !== undefined && { builtForEnvoy }) },
     secret: registered
       ? { namespace: settings.rootNamespace, name, field }
       : { namespace: metadata.namespace ?? "", name, field: "spec.dynamicModule.imagePullSecret" },
-    settings: { kind: "native", filterName, config: moduleConfigOf(stated).text, doNotClose, loadGlobally },
+    settings: { kind: "native", filterName, config: moduleConfigOf(moduleConfig).text, doNotClose, loadGlobally },
   };
 }
 
 export const isFileUrl = (url: string): boolean => url.startsWith("file://");
 
 function readPullSecret(
-  { namespace, name, field }: WantedSource["secret"],
+  { namespace, name, field }: ModuleSourceSpec["secret"],
   { store }: ModuleInputs,
 ): Sensitive | Problem | undefined {
   if (name === undefined) return undefined;

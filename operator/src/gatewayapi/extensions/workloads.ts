@@ -170,7 +170,7 @@ const tcpPorts = (ports: readonly { readonly port: number; readonly protocol?: s
   );
 
 /** The workload and port in the key of a listener or a route table. */
-export function workloadOf(key: string): { readonly site: string; readonly port: number } {
+export function parseWorkloadAndPort(key: string): { readonly site: string; readonly port: number } {
   const [proxy = "", port, service] = key.split(/[|@]/);
   const { parentKind } = configurationTraits(proxy);
   return { site: `${parentKind} ${parentKind === "Service" ? service : proxy}`, port: Number(port) };

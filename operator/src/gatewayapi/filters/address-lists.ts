@@ -8,38 +8,39 @@
 import type { HTTPFilterSpec, RBAC } from "@gatewright/crd-types/config/v1";
 import { type AddressList, type FilterException, originAt, parseRanges } from "../../core/ir/index.ts";
 import { fieldOf } from "../../core/lib/index.ts";
-import { type Problem, unusableFilter } from "../problem.ts";
+import { type Problem, unusableFilterProblem } from "../problem.ts";
 import type { ConnectionRole, FilterView } from "../views.ts";
 import { filterNameOf } from "./form.ts";
 import { isMeantToGuard } from "./guard.ts";
 
 const itemsOf = (value: unknown, field: string): readonly unknown[] => [fieldOf(value, field) ?? []].flat();
 
-const needsRequest = (policy: unknown): boolean =>
+const needsMoreThanAddress = (policy: unknown): boolean =>
   itemsOf(policy, "permissions").length > 0 ||
   itemsOf(policy, "principals").some((principal) =>
     ["spiffeId", "namespace", "countries", "asns", "claim"].some((field) => fieldOf(principal, field) !== undefined),
   );
 
 /**
- * The role of an HTTPFilter, valid or not. An `rbac` is a `list` (an IP allowlist or denylist) unless it is known to
- * need more than an address.
+ * What an HTTPFilter, valid or not, means for L4 connections: `none` if it refuses nothing, `guard` if it needs HTTP,
+ * or `list`. An `rbac` is a `list` (an IP allowlist or denylist) unless it is known to need more than an address.
  */
 export function connectionRoleOf(spec: HTTPFilterSpec): ConnectionRole {
   const { rbac } = spec;
   if (!isMeantToGuard(spec) || rbac?.mode === "AUDIT" || rbac?.mode === "MODE_AUDIT") return "none";
   // A spec that names no filter may have a misspelled `rbac`, so it counts as a list.
   if (rbac === undefined) return filterNameOf(spec) === undefined ? "list" : "guard";
-  return itemsOf(rbac, "policies").some(needsRequest) ? "guard" : "list";
+  return itemsOf(rbac, "policies").some(needsMoreThanAddress) ? "guard" : "list";
 }
 
 /** Why a route with an address list fails closed in the mesh. */
-export const notInMesh = "the mesh does not enforce IP allowlists or denylists";
+export const noAddressListsInMesh = "the mesh does not enforce IP allowlists or denylists";
 
 /** The start of each message about a filter that is not a `list`. */
-export const onlyLists = "TCP, TLS and UDP support only an enforcing rbac whose policies use only principals with cidr";
+export const onlyAddressListsMessage =
+  "TCP, TLS and UDP support only an enforcing rbac whose policies use only principals with cidr";
 
-const everybody = ["0.0.0.0/0", "::/0"];
+const allAddressRanges = ["0.0.0.0/0", "::/0"];
 
 /** Translates a valid `rbac` with the role `list`. An exception that names a host, path or method matches no connection. */
 export const translateAddressList = (
@@ -49,7 +50,7 @@ export const translateAddressList = (
   action: action.endsWith("DENY") ? "deny" : "allow",
   ranges: parseRanges(
     policies.flatMap(({ principals = [] }) =>
-      principals.length === 0 ? everybody : principals.flatMap(({ cidr }) => cidr ?? []),
+      principals.length === 0 ? allAddressRanges : principals.flatMap(({ cidr }) => cidr ?? []),
     ),
   ),
   except: exceptions.flatMap(({ clients = [], ...others }) => (Object.keys(others).length === 0 ? clients : [])),
@@ -60,14 +61,14 @@ export type ConnectionGuard = { readonly list: AddressList; readonly problem?: P
 /**
  * The address list that a guard applies to connections. If the guard has none, the result admits nobody, and says why.
  */
-export function guardConnections(key: string, view: FilterView | undefined): ConnectionGuard {
+export function connectionGuardOf(key: string, view: FilterView | undefined): ConnectionGuard {
   const origin = originAt("HTTPFilter", key);
   if (view?.kind === "valid" && view.addressList) return { list: { origin, ...view.addressList } };
   // The filter's own status has the details, which the owner of a ListenerSet must not see.
-  const cause = view?.kind === "invalid" ? "it is invalid" : onlyLists;
+  const cause = view?.kind === "invalid" ? "it is invalid" : onlyAddressListsMessage;
   return {
     list: { origin, action: "allow", ranges: [], except: [] },
-    problem: unusableFilter(
+    problem: unusableFilterProblem(
       key,
       `all clients are refused, because the guard HTTPFilter ${key} cannot be used: ${cause}`,
     ),

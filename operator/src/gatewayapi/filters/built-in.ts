@@ -9,11 +9,11 @@ import {
   parseRegex,
   regexProblem,
 } from "../../core/lib/index.ts";
-import { type FormProblem, respondingFilters, type ValueReader } from "../../filters/index.ts";
+import { directResponseFilters, type FormProblem, type ValueReader } from "../../filters/index.ts";
 import type { RuleSetting } from "../views.ts";
 
 export const builtInFields = [
-  ...respondingFilters.map(({ name }) => name),
+  ...directResponseFilters.map(({ name }) => name),
   "idleTimeout",
   "moduleOverride",
   "pathRewrite",
@@ -24,11 +24,11 @@ export const builtInFieldsOf = (spec: HTTPFilterSpec): readonly string[] =>
 
 /** Undefined for any other HTTPFilter. The field of a problem is relative to the spec. */
 export function translateBuiltIn(spec: HTTPFilterSpec, values: ValueReader): RuleSetting | FormProblem | undefined {
-  for (const filter of respondingFilters) {
+  for (const filter of directResponseFilters) {
     const response = filter.answerIn?.(spec, values);
     if (response)
       return "message" in response
-        ? within(filter.name, response)
+        ? prefixProblemField(filter.name, response)
         : { form: "answer", filter: filter.name, ...response };
   }
   const { idleTimeout, pathRewrite } = spec;
@@ -40,30 +40,33 @@ export function translateBuiltIn(spec: HTTPFilterSpec, values: ValueReader): Rul
   }
   if (pathRewrite === undefined) return undefined;
   const path = translatePathRewrite(pathRewrite);
-  return "message" in path ? within("pathRewrite", path) : { form: "pathRewrite", path };
+  return "message" in path ? prefixProblemField("pathRewrite", path) : { form: "pathRewrite", path };
 }
 
-const within = (form: string, { field, message }: FormProblem): FormProblem => ({ field: `${form}.${field}`, message });
+const prefixProblemField = (form: string, { field, message }: FormProblem): FormProblem => ({
+  field: `${form}.${field}`,
+  message,
+});
 
-const reference = /\$(.?)/g;
+const groupReferencePattern = /\$(.?)/g;
 
-function translatePathRewrite({ pattern: stated, replacement }: PathRewrite): PathChange | FormProblem {
-  const regex = parseRegex(stated);
+function translatePathRewrite({ pattern: declaredPattern, replacement }: PathRewrite): PathChange | FormProblem {
+  const regex = parseRegex(declaredPattern);
   if (regex.kind === "invalid") return { field: "pattern", message: regex.message };
   // Envoy replaces each match, so the pattern must cover the whole path.
-  const pattern = `^.*?(?:${normalPathRegex(stated)}).*$`;
+  const pattern = `^.*?(?:${normalPathRegex(declaredPattern)}).*$`;
   const problem = regexProblem(pattern, maxRegexProgramSize);
   if (problem !== undefined) return { field: "pattern", message: problem };
   const message = replacementProblem(replacement, regex.groups);
   if (message !== undefined) return { field: "replacement", message };
   const substitution = replacement
     .replaceAll("\\", String.raw`\\`)
-    .replaceAll(reference, (_, group: string) => (group === "$" ? "$" : `\\${group}`));
+    .replaceAll(groupReferencePattern, (_, group: string) => (group === "$" ? "$" : `\\${group}`));
   return { kind: "regex", pattern, substitution };
 }
 
 function replacementProblem(replacement: string, groups: number): string | undefined {
-  for (const [text, group = ""] of replacement.matchAll(reference)) {
+  for (const [text, group = ""] of replacement.matchAll(groupReferencePattern)) {
     if (!/[1-9$]/.test(group)) return `${text} is not a capture group: write $1 to $9, or $$ for a dollar sign`;
     if (Number(group) > groups) return `the pattern has no capture group ${text}`;
   }

@@ -8,7 +8,7 @@ import {
   filterSettingsIn,
   traitsOfName,
 } from "../../filters/index.ts";
-import { databasesNamedBy, missingDatabase } from "../databases.ts";
+import { geoIpDatabasesOf, missingDatabaseReason } from "../databases.ts";
 import { describeClass } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import type { ClassFilters, ClassView, FilterNeed, FilterView } from "../views.ts";
@@ -23,7 +23,7 @@ export function filtersAllowedBy(mesh: ClassView["mesh"]): readonly string[] {
 export function classFiltersOf(className: string, mesh: ClassView["mesh"], root?: string): ClassFilters {
   const { extensionFilters: { order, ordering } = {}, rootNamespace = root, trafficExtensions } = mesh?.spec ?? {};
   const luaNamespaces = [rootNamespace ?? [], trafficExtensions?.luaNamespaces ?? []].flat();
-  const databases = databasesNamedBy(mesh).map(([kind]) => kind);
+  const databases = geoIpDatabasesOf(mesh).map(([kind]) => kind);
   return {
     className,
     allowed: filtersAllowedBy(mesh),
@@ -38,12 +38,12 @@ export function classFiltersOf(className: string, mesh: ClassView["mesh"], root?
 /** The filters that each Gateway's class allows, by the Gateway's key. */
 export const createClassFilters = (
   graph: Graph,
-  own: Table<Gateway>,
+  ownGateways: Table<Gateway>,
   classes: Table<ClassView>,
   root?: string,
 ): Table<ClassFilters> =>
   graph.map("classFilters", {
-    from: own,
+    from: ownGateways,
     compute: (gateway): ClassFilters => {
       const className = gateway.spec.gatewayClassName;
       return classFiltersOf(className, classes.get(className)?.mesh, root);
@@ -51,7 +51,7 @@ export const createClassFilters = (
   });
 
 /** What an HTTPFilter requires from a class. Undefined if every class can serve it. */
-export function filterNeedOf(key: string, view: FilterView): FilterNeed | undefined {
+export function classRequirementOf(key: string, view: FilterView): FilterNeed | undefined {
   if (view.kind !== "valid") return undefined;
   const { filter, config, typed } = view;
   const databases = databasesOf({ filter, config });
@@ -66,27 +66,27 @@ export const notAllowedProblem = (key: string, message: string): Problem => ({
 });
 
 /** Why a filter cannot be used for a Gateway; undefined: it can. */
-export function whyNotAllowed(need: FilterNeed, filters: ClassFilters | undefined): Problem | undefined {
+export function classDenialProblem(need: FilterNeed, filters: ClassFilters | undefined): Problem | undefined {
   const { filter, key } = need;
   if (filters === undefined) return undefined;
   const denied = need.isAlwaysAllowed
     ? undefined
-    : (traitsOfName(filter).runsCode ? deniedCode : deniedFilter)(need, filters);
+    : (traitsOfName(filter).runsCode ? describeDeniedLua : describeDeniedFilter)(need, filters);
   const why =
     denied === undefined
-      ? missingDatabase(need, filters)
+      ? missingDatabaseReason(need, filters)
       : `${describeClass(filters.className)} does not allow ${denied}`;
   if (why === undefined) return undefined;
   return notAllowedProblem(key, `HTTPFilter ${key} cannot be used: ${why}`);
 }
 
-function deniedFilter({ filter }: FilterNeed, { allowed }: ClassFilters): string | undefined {
+function describeDeniedFilter({ filter }: FilterNeed, { allowed }: ClassFilters): string | undefined {
   if (allowed.includes(filter)) return undefined;
   const choice = extensionFilterNames.filter((name) => allowed.includes(name)).toSorted();
   return `${filter}; ${choice.length > 0 ? `allowed are ${choice.join(", ")}` : "it allows none"}`;
 }
 
-function deniedCode({ key }: FilterNeed, { luaNamespaces = [] }: ClassFilters): string | undefined {
+function describeDeniedLua({ key }: FilterNeed, { luaNamespaces = [] }: ClassFilters): string | undefined {
   const namespace = namespaceOf(key);
   return luaNamespaces.includes("*") || luaNamespaces.includes(namespace)
     ? undefined

@@ -8,9 +8,9 @@ import {
   type PathMatch,
 } from "../../core/ir/index.ts";
 import { expressionsProblem, isAbsolutePath, normalPath, normalPathRegex, regexProblem } from "../../core/lib/index.ts";
-import { type FormProblem, ignoringParameters, isUnambiguousPath } from "../../filters/index.ts";
+import { type FormProblem, isUnambiguousPath, patternIgnoringParameters } from "../../filters/index.ts";
 
-type StatedException = NonNullable<HTTPFilterSpec["except"]>[number] & { field: string; isPublicPath: boolean };
+type DeclaredException = NonNullable<HTTPFilterSpec["except"]>[number] & { field: string; isPublicPath: boolean };
 
 /** The exceptions, with those of `oidc.publicPaths`, or the first mistake in them. */
 export function translateExceptions(
@@ -18,17 +18,17 @@ export function translateExceptions(
   namespace = "",
 ): readonly FilterException[] | FormProblem {
   const [except, publicPaths] = [spec.except ?? [], spec.oidc?.publicPaths ?? []];
-  const stated: readonly StatedException[] = [
+  const declared: readonly DeclaredException[] = [
     ...except.map((entry, index) => ({ ...entry, field: `spec.except[${index}].path.value`, isPublicPath: false })),
     ...publicPaths.map((path, index) => ({ path, field: `spec.oidc.publicPaths[${index}].value`, isPublicPath: true })),
   ];
   const tooLarge = expressionsProblem(
-    stated.flatMap(({ path }) => (path?.type === "RegularExpression" ? path.value : [])),
+    declared.flatMap(({ path }) => (path?.type === "RegularExpression" ? path.value : [])),
   );
   if (tooLarge) return { field: except.length > 0 ? "spec.except" : "spec.oidc.publicPaths", message: tooLarge };
   const exceptions: FilterException[] = [];
-  for (const { hostnames, methods, clientCIDRs, routes, path: statedPath, field, isPublicPath } of stated) {
-    const path = statedPath && translatePath(statedPath);
+  for (const { hostnames, methods, clientCIDRs, routes, path: declaredPath, field, isPublicPath } of declared) {
+    const path = declaredPath && translatePath(declaredPath);
     if (typeof path === "string") return { field, message: path };
     exceptions.push({
       ...(hostnames && { hostnames: hostnames.map((name) => name.toLowerCase()) }),
@@ -38,7 +38,7 @@ export function translateExceptions(
       ...(clientCIDRs && { clients: parseRanges(clientCIDRs) }),
       ...(routes && {
         routes: routes.flatMap((route) =>
-          kindsOfExcepted(route).map((kind) => exceptedRouteKey({ namespace, ...route, kind })),
+          exceptedRouteKindsOf(route).map((kind) => exceptedRouteKey({ namespace, ...route, kind })),
         ),
       }),
     });
@@ -46,7 +46,7 @@ export function translateExceptions(
   return exceptions;
 }
 
-export const kindsOfExcepted = ({ kind }: ExceptedRoute) =>
+export const exceptedRouteKindsOf = ({ kind }: ExceptedRoute) =>
   (["HTTPRoute", "GRPCRoute"] as const).filter((each) => (kind ?? each) === each);
 
 /** The match, or what is wrong with it. */
@@ -55,7 +55,7 @@ function translatePath({ type = "PathPrefix", value }: ExceptedPath): PathMatch 
     const problem = regexProblem(value, maxRegexProgramSize);
     if (problem !== undefined) return problem;
     const pattern = normalPathRegex(value);
-    return ignoringParameters(pattern) === undefined
+    return patternIgnoringParameters(pattern) === undefined
       ? "the regular expression is too large"
       : { kind: "regex", value: pattern };
   }

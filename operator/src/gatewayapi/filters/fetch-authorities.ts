@@ -3,7 +3,7 @@ import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import { type Graph, splitCertificates, type Table } from "../../core/lib/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
-import { faultsOfBundle } from "../trust/index.ts";
+import { unloadableCaMessages } from "../trust/index.ts";
 import type { ClassView } from "../views.ts";
 
 /** Returns the CAs in PEM. A table that calls this function follows their changes. */
@@ -15,21 +15,21 @@ export type FilterInputs = TranslationInputs & { readonly fetchAuthorities?: Fet
  * An HTTPFilter belongs to no class, so the CAs of all classes are trusted, as they are for the operator's own fetches.
  */
 export function createFetchAuthorities(graph: Graph, classes: Table<ClassView>): FetchAuthorities {
-  const statedBy = (view: ClassView | undefined) => view?.mesh?.spec?.modules?.fetch?.caCertificates ?? "";
+  const caBundleOf = (view: ClassView | undefined) => view?.mesh?.spec?.modules?.fetch?.caCertificates ?? "";
   const joined = graph.map("fetchAuthorities", {
-    from: graph.index("classesWithAuthorities", classes, (view) => (statedBy(view) === "" ? [] : ["all"])),
+    from: graph.index("classesWithAuthorities", classes, (view) => (caBundleOf(view) === "" ? [] : ["all"])),
     compute: (names) =>
       [...names]
         .toSorted()
-        .flatMap((name) => splitCertificates(statedBy(classes.get(name))))
+        .flatMap((name) => splitCertificates(caBundleOf(classes.get(name))))
         .join(""),
   });
   return () => joined.get("all") ?? "";
 }
 
 /** Warns of the CAs that a MeshConfig adds for fetches, but that Envoy cannot load. */
-export const unusableFetchAuthorities = ({ spec }: MeshConfig): readonly Problem[] =>
-  faultsOfBundle(spec?.modules?.fetch?.caCertificates ?? "").map((message) => ({
+export const fetchCaWarnings = ({ spec }: MeshConfig): readonly Problem[] =>
+  unloadableCaMessages(spec?.modules?.fetch?.caCertificates ?? "").map((message) => ({
     reason: "certificate",
     field: "spec.modules.fetch.caCertificates",
     message,

@@ -4,8 +4,8 @@ import { moduleConfigOf } from "../../core/ir/index.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { extensionFilterNames, knownFilters, traitsOfName, typedForms } from "../../filters/index.ts";
-import { type Grants, objectRejectionOf, overrideFailure, overrideProblem } from "../refs/index.ts";
-import { type BackendReader, createBackendReader, resolverFor, withGuards } from "../backends/index.ts";
+import { type Grants, objectRejectionOf, overrideProblem, overrideTestFailure } from "../refs/index.ts";
+import { type BackendReader, backendResolverFor, createBackendReader, withGuards } from "../backends/index.ts";
 import type { ExtensionCheck, TranslationInputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import type { FilterView } from "../views.ts";
@@ -13,13 +13,13 @@ import { connectionRoleOf, translateAddressList } from "./address-lists.ts";
 import { translateExceptions } from "./exceptions.ts";
 import { parseForm } from "./form.ts";
 import type { FilterInputs } from "./fetch-authorities.ts";
-import { withKeyFallback } from "./key-servers.ts";
-import { withinProviderLimits, withProviders } from "./providers.ts";
+import { withJwksFallback } from "./key-servers.ts";
+import { enforceProviderQuota, withProviders } from "./providers.ts";
 import { defaultRateLimitService, type RateLimitService } from "./rate-limit-service.ts";
 import { createServerResolver } from "./servers.ts";
 import { createBackendGuards } from "./service-filters.ts";
 import { withUrlServer } from "./url-server.ts";
-import { withoutSecrets } from "./values-from.ts";
+import { redactSecretMessage } from "./values-from.ts";
 import { createValueReader, type RecordingValueReader } from "./values.ts";
 
 /** Unused filters are validated too, for their status. The class's allow-list is checked for each rule or listener. */
@@ -36,7 +36,7 @@ export function createFilters(
 ): Table<FilterView> {
   const { store, quarantine, checkExtension } = inputs;
   const serversOf = createServerResolver(grants, readBackend, rateLimitService);
-  const stated = graph.map("statedFilters", {
+  const translatedFilters = graph.map("statedFilters", {
     from: store.objects.HTTPFilter,
     compute: (filter, key): FilterView => {
       const unread = unreadFieldsOf(filter);
@@ -47,26 +47,26 @@ export function createFilters(
       const { namespace = "" } = filter.metadata;
       const values = withProviders(createValueReader(store.objects, grants, namespace), {
         namespace,
-        resolve: resolverFor({ group: "config.aether.io", kind: "HTTPFilter", namespace }, grants, readBackend),
+        resolve: backendResolverFor({ group: "config.aether.io", kind: "HTTPFilter", namespace }, grants, readBackend),
         states: inputs.providers,
       });
       const sessionKey = inputs.sessionKeys?.get("current") ?? inputs.settings.sessionKey;
       const translated = translateFilter(filter, checkExtension, { ...values, sessionKey });
-      const providers = values.uses.map((use) => withKeyFallback(key, use, inputs));
+      const providers = values.uses.map((use) => withJwksFallback(key, use, inputs));
       const view = providers.length === 0 ? translated : { ...translated, providers };
       if (view.kind === "invalid") return view;
-      const servers = extensionProblem(filter, inputs, grants) ?? serversOf(filter);
+      const servers = moduleOverrideProblem(filter, inputs, grants) ?? serversOf(filter);
       if ("reason" in servers) return invalid(servers.reason, servers);
-      const called = servers.length === 0 ? view : { ...view, servers };
-      return called.kind === "valid" ? withUrlServer(key, called, inputs) : called;
+      const withServers = servers.length === 0 ? view : { ...view, servers };
+      return withServers.kind === "valid" ? withUrlServer(key, withServers, inputs) : withServers;
     },
   });
-  return withinProviderLimits(graph, store.objects.HTTPFilter, stated);
+  return enforceProviderQuota(graph, store.objects.HTTPFilter, translatedFilters);
 }
 
 const noPolicies = { policyFor: () => undefined, settingsFor: () => undefined };
 
-function extensionProblem(
+function moduleOverrideProblem(
   { metadata: { namespace = "" }, spec: { moduleOverride } }: HTTPFilter,
   inputs: TranslationInputs,
   grants: Grants,
@@ -75,7 +75,7 @@ function extensionProblem(
   const key = `${moduleOverride.namespace ?? namespace}/${moduleOverride.name}`;
   const problem =
     overrideProblem(key, { kind: "HTTPFilter", namespace }, inputs, grants) ??
-    overrideFailure(key, { config: moduleConfigOf(moduleOverride).text }, inputs);
+    overrideTestFailure(key, { config: moduleConfigOf(moduleOverride).text }, inputs);
   return problem && { ...problem, field: "spec.moduleOverride" };
 }
 
@@ -123,7 +123,7 @@ export function translateFilter(
     const problems = result.problems.map(({ path, message, reason: cause }) => {
       const field = `spec.${form.authorsPath(path)}`;
       const isOfName = cause === "UnknownField" || cause === "MissingField";
-      return { field, message: isOfName ? message : withoutSecrets(spec.valuesFrom ?? [], field, message) };
+      return { field, message: isOfName ? message : redactSecretMessage(spec.valuesFrom ?? [], field, message) };
     });
     return invalid(reason, ...problems);
   }

@@ -53,7 +53,7 @@ const connectionKinds = ["TCPRoute", "TLSRoute", "UDPRoute"] as const;
 export const targetableRouteKinds = ["HTTPRoute", "GRPCRoute", ...connectionKinds] as const;
 
 /** Whether this is a kind of route for TCP, TLS or UDP. */
-export const carriesConnections = (kind: string): boolean => connectionKinds.some((each) => each === kind);
+export const isL4RouteKind = (kind: string): boolean => connectionKinds.some((each) => each === kind);
 
 /** The kind of a target that is a route. The group may be left out, since the core group has no such kinds. */
 export const routeKindOf = ({
@@ -83,7 +83,7 @@ export const filterScopeOf = ({ scope = "route" }: HTTPFilterSpec): "route" | "c
  * Whether an HTTPFilter asks to run on the nodes of its Service's pods, as all filters of a port with mTLS do. It has
  * the scope `chain`, except that a port may have several such filters.
  */
-export const isInbound = ({ scope }: HTTPFilterSpec): boolean => scope === "SCOPE_INBOUND";
+export const hasInboundScope = ({ scope }: HTTPFilterSpec): boolean => scope === "SCOPE_INBOUND";
 
 /**
  * The name of the Envoy filter that an HTTPFilter configures, valid or not. If it sets a property of the rule instead,
@@ -111,7 +111,7 @@ export function parseForm(filterSpec: HTTPFilterSpec, values: ValueReader): Pars
   return parseTyped(filterSpec, scope, values) ?? parseOpaque(filterSpec, scope, values);
 }
 
-const onlyForRoutes = "can target only routes and their rules";
+const onlyForRoutesMessage = "can target only routes and their rules";
 
 function parseTyped(filterSpec: HTTPFilterSpec, scope: "route" | "chain", values: ValueReader): ParsedForm | undefined {
   const forms = typedForms(filterSpec);
@@ -130,7 +130,7 @@ function parseTyped(filterSpec: HTTPFilterSpec, scope: "route" | "chain", values
   const isOfBackends = backend !== undefined && targets.every(({ isBackend }) => isBackend);
   if (traitsOfName(typed.filter).runsInCluster && !isOfBackends)
     return problem("spec.targetRefs", `${typed.field} needs targets, and all of them must be backends`);
-  const script = filterSpec.lua && withParameters(filterSpec.lua, filterSpec, values);
+  const script = filterSpec.lua && luaWithParameters(filterSpec.lua, filterSpec, values);
   if (script && "message" in script) return problem(script.field, script.message);
   const spec = script ? { filter: typed.filter, typedConfig: script } : typed.specOf(values);
   // The traits of a filter in `knownFilters` are looked up by name alone, because `traitsOf` needs an encoded
@@ -139,11 +139,12 @@ function parseTyped(filterSpec: HTTPFilterSpec, scope: "route" | "chain", values
     ? traitsOfName(spec.filter)
     : traitsOf({ filter: spec.filter, config: spec.typedConfig });
   const other = targets.find(({ isRoute }) => !isRoute);
-  if (other && traits.rewritesPath) return problem(other.field, `a filter that may change the path ${onlyForRoutes}`);
+  if (other && traits.rewritesPath)
+    return problem(other.field, `a filter that may change the path ${onlyForRoutesMessage}`);
   return { kind: "form", spec, scope, typed: true, authorsPath: typed.authorsPath };
 }
 
-function withParameters(lua: LuaScript, { valuesFrom = [] }: HTTPFilterSpec, values: ValueReader) {
+function luaWithParameters(lua: LuaScript, { valuesFrom = [] }: HTTPFilterSpec, values: ValueReader) {
   if (lua.filterContext === undefined && valuesFrom.length === 0) return lua;
   const filled = fillValuesForCode("lua.filterContext", lua.filterContext, valuesFrom, values);
   return "message" in filled ? filled : { ...lua, filterContext: filled.config };
@@ -154,7 +155,9 @@ function parseBuiltIn(filterSpec: HTTPFilterSpec, values: ValueReader): ParsedFo
   if (builtIn === undefined) return undefined;
   if ("message" in builtIn) return problem(`spec.${builtIn.field}`, builtIn.message);
   const other = targetsWithFields(filterSpec).find(({ isRoute }) => !isRoute);
-  return other ? problem(other.field, `${filterNameOf(filterSpec)} ${onlyForRoutes}`) : { kind: "built-in", builtIn };
+  return other
+    ? problem(other.field, `${filterNameOf(filterSpec)} ${onlyForRoutesMessage}`)
+    : { kind: "built-in", builtIn };
 }
 
 function parseOpaque(filterSpec: HTTPFilterSpec, scope: "route" | "chain", values: ValueReader): ParsedForm {

@@ -4,14 +4,14 @@ import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { originAt, type RouteExtension } from "../../core/ir/index.ts";
 import {
-  fallbackRemoval,
+  buildFallbackHeaderRemoval,
+  directResponseFilters,
   type FilterTraits,
   removesByPattern,
-  respondingFilters,
   restrictsAccess,
   traitsOfName,
   typedForms,
-  unwrapped,
+  unwrapTypedStruct,
 } from "../../filters/index.ts";
 import { filterNameOf } from "./form.ts";
 
@@ -23,8 +23,8 @@ export const unsupportedGuards = ["oauth2", "rate_limit_quota"].map((name) => `e
 const packageOfType = /envoy\.extensions\.filters\.http\.(\w+)\./i;
 
 /** The filters that an HTTPFilter's author may have meant. The `@type` counts too, as the name may be misspelled. */
-export function namesMeantBy(spec: HTTPFilterSpec): readonly string[] {
-  const type: unknown = unwrapped(spec.typedConfig)?.["@type"];
+export function intendedFilterNames(spec: HTTPFilterSpec): readonly string[] {
+  const type: unknown = unwrapTypedStruct(spec.typedConfig)?.["@type"];
   const filter = filterNameOf(spec) ?? "";
   const configured = packageOfType.exec(typeof type === "string" ? type : "")?.[1] ?? "";
   return [
@@ -39,7 +39,7 @@ export function namesMeantBy(spec: HTTPFilterSpec): readonly string[] {
  */
 export const mayHaveTrait = (hasTrait: (traits: FilterTraits) => boolean, spec: HTTPFilterSpec): boolean =>
   Object.keys(spec).some((field) => !knownFields.includes(field)) ||
-  namesMeantBy(spec).some((name) =>
+  intendedFilterNames(spec).some((name) =>
     hasTrait(unsupportedGuards.includes(name) ? { isGuard: true } : traitsOfName(name)),
   );
 
@@ -56,17 +56,19 @@ export const isMeantAsCredential = (spec: HTTPFilterSpec): boolean =>
   typedForms(spec).some(({ filter }) => traitsOfName(filter).runsInCluster);
 
 /** Whether it is meant as such a guard, or as a direct response with an error status. */
-export const isMeantToKeepOut = (spec: HTTPFilterSpec): boolean =>
-  isMeantToRestrict(spec) || respondingFilters.some((filter) => filter.refusesIn?.(spec));
+export const isMeantToRefuseClients = (spec: HTTPFilterSpec): boolean =>
+  isMeantToRestrict(spec) || directResponseFilters.some((filter) => filter.refusesIn?.(spec));
 
 /** Whether the targets of an HTTPFilter return 500 while it cannot be used. */
 export const failsClosed = (spec: HTTPFilterSpec): boolean =>
   mayHaveTrait(({ isGuard, tagsClients }) => (isGuard ?? tagsClients) === true, spec) ||
-  isMeantToKeepOut(spec) ||
+  isMeantToRefuseClients(spec) ||
   removesByPattern(spec);
 
-/** The fallback that runs at the targets of an unusable HTTPFilter, unless it fails closed. */
+/**
+ * Returns as `standIn` the fallback filter that runs at the targets of an unusable HTTPFilter, unless it fails closed.
+ */
 export function fallbackFilterOf(key: string, spec: HTTPFilterSpec): { readonly standIn?: RouteExtension } {
-  const removal = fallbackRemoval(spec);
+  const removal = buildFallbackHeaderRemoval(spec);
   return removal ? { standIn: { ...removal, origin: originAt("HTTPFilter", key) } } : {};
 }

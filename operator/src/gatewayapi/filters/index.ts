@@ -1,10 +1,10 @@
 export {
+  classDenialProblem,
   classFiltersOf,
+  classRequirementOf,
   createClassFilters,
-  filterNeedOf,
   filtersAllowedBy,
   notAllowedProblem,
-  whyNotAllowed,
 } from "./class-filters.ts";
 export {
   createBackendGuards,
@@ -13,14 +13,14 @@ export {
   type ServiceFilter,
   type ServiceFilters,
 } from "./service-filters.ts";
-export { connectionRoleOf, guardConnections, notInMesh, onlyLists } from "./address-lists.ts";
+export { connectionGuardOf, connectionRoleOf, noAddressListsInMesh, onlyAddressListsMessage } from "./address-lists.ts";
 export { conflictProblem, hasChainScope } from "./chain-conflicts.ts";
 export {
   failsClosed,
   fallbackFilterOf,
   isMeantAsCredential,
   isMeantToGuard,
-  isMeantToKeepOut,
+  isMeantToRefuseClients,
   isMeantToRestrict,
   mayHaveTrait,
 } from "./guard.ts";
@@ -28,18 +28,18 @@ export {
   backendTargetsOf,
   type FilterTarget,
   hasTargets,
-  misplacement,
-  missingTarget,
+  misplacedFilterProblem,
+  missingTargetProblem,
   type ParentTarget,
   parentTargetsOf,
   routeTargetsOf,
   unenforceableTargets,
   unsupportedTargets,
-  withOpenRequests,
+  withUnprotectedNote,
 } from "./targets.ts";
 export { createFilterTargets, type FilterTargets } from "./target-tables.ts";
 export { selectsLabels } from "./selectors.ts";
-export { carriesConnections, filterNameOf, formWarnings, isInbound, targetedBackendOf } from "./form.ts";
+export { filterNameOf, formWarnings, hasInboundScope, isL4RouteKind, targetedBackendOf } from "./form.ts";
 export { createFilters } from "./filters.ts";
 export { validateFilter } from "./validate-filter.ts";
 export type { ClassFilters, FilterNeed, RuleSetting } from "../views.ts";
@@ -47,15 +47,15 @@ export { dataRefsOf } from "./data-refs.ts";
 export {
   createRateLimitService,
   defaultRateLimitService,
+  ignoredRateLimitService,
   type RateLimitService,
-  unusedServiceProblem,
 } from "./rate-limit-service.ts";
 export { createFilterServers, serverAt, serverKeysOf } from "./servers.ts";
-export { requestFilterOf, withCounterOf } from "./request-filter.ts";
-export { createWantedProviders, describeKeys, providersOf } from "./providers.ts";
-export { withKeyServers } from "./key-servers.ts";
-export { createFetchAuthorities, unusableFetchAuthorities } from "./fetch-authorities.ts";
-export { createUrlDeadlines, indexUrlBackends, withUrlBackends } from "./url-server.ts";
-export { kindsOfExcepted, translateExceptions } from "./exceptions.ts";
+export { requestFilterOf, withRateLimitCounter } from "./request-filter.ts";
+export { createDesiredProviders, describeJwksFailure, providersOf } from "./providers.ts";
+export { withJwksServers } from "./key-servers.ts";
+export { createFetchAuthorities, fetchCaWarnings } from "./fetch-authorities.ts";
+export { createUrlCaDeadlines, indexUrlBackends, withUrlBackends } from "./url-server.ts";
+export { exceptedRouteKindsOf, translateExceptions } from "./exceptions.ts";
 export { createValueReader } from "./values.ts";
 export { fillValuesForCode } from "./values-from.ts";

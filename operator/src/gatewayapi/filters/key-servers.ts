@@ -11,7 +11,7 @@ import { providersOf } from "./providers.ts";
 import { translateUrlServer } from "./url-server.ts";
 
 /** Adds the fallback URL. If Envoy may not call it, the HTTPFilter `filter` stays valid without one. */
-export function withKeyFallback(filter: string, use: ProviderUse, inputs: FilterInputs): ProviderUse {
+export function withJwksFallback(filter: string, use: ProviderUse, inputs: FilterInputs): ProviderUse {
   const { field, order, backend } = use;
   const url = inputs.providers?.get(providerStateKey(order))?.provider?.keysUrl;
   if (url === undefined) return use;
@@ -21,16 +21,16 @@ export function withKeyFallback(filter: string, use: ProviderUse, inputs: Filter
   return "reason" in cluster ? { ...use, noFallback: cluster.message } : { ...use, fallback: { key, cluster, url } };
 }
 
-const withoutService = (view: FilterView | undefined) =>
+const urlFallbacksOf = (view: FilterView | undefined) =>
   providersOf(view).flatMap(({ backend, fallback }) => (backend === undefined && fallback ? [fallback] : []));
 
 /** Extends a reader of backends with the JWKS servers that are named by a URL and not by a Service. */
-export function withKeyServers(graph: Graph, read: BackendReader, filters: Table<FilterView>): BackendReader {
-  const users = graph.index("keyServers", filters, (view) => withoutService(view).map(({ key }) => key));
+export function withJwksServers(graph: Graph, read: BackendReader, filters: Table<FilterView>): BackendReader {
+  const users = graph.index("keyServers", filters, (view) => urlFallbacksOf(view).map(({ key }) => key));
   return (key) => {
     const [first] = filterOfUrlBackend(key) === undefined ? [] : [...(users.get(key) ?? [])].toSorted(compareText);
     const server =
-      first === undefined ? undefined : withoutService(filters.get(first)).find((each) => each.key === key);
+      first === undefined ? undefined : urlFallbacksOf(filters.get(first)).find((each) => each.key === key);
     return server ? urlBackend(server.cluster) : read(key);
   };
 }

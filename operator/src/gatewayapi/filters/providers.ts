@@ -5,21 +5,21 @@ import { type HTTPFilter, HTTPFilterReasonKeysUnavailable } from "@gatewright/cr
 import {
   type Endpoints,
   type Provider,
+  type ProviderFetchSpec,
   type ProviderState,
   providerStateKey,
   tenantPlaceholder,
-  type WantedProvider,
 } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, parsePem, type Table } from "../../core/lib/index.ts";
 import {
-  keyTimesOf,
+  jwksRefreshTimesOf,
   placeholderProvider,
   type ProviderRef,
   usesDiscovery,
   type ValueReader,
 } from "../../filters/index.ts";
 import { formatBackendKey, type ResolveBackend } from "../backends/index.ts";
-import { byAge } from "../created-at.ts";
+import { keysOldestFirst } from "../created-at.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import type { FilterView, ProviderUse } from "../views.ts";
@@ -38,9 +38,9 @@ export function withProviders(
   sources: ProviderSources,
 ): RecordingValueReader & { readonly uses: ProviderUse[] } {
   const uses: ProviderUse[] = [];
-  const lacking: Problem[] = [];
+  const missingKeyProblems: Problem[] = [];
   const provider: ValueReader["provider"] = (ref, field) => {
-    const use = useOf(ref, field, values, sources);
+    const use = resolveProviderUse(ref, field, values, sources);
     if (use !== undefined) uses.push(use);
     if (use === undefined || sources.states === undefined) return placeholderProvider(ref);
     const state = sources.states.get(providerStateKey(use.order)) ?? {};
@@ -52,8 +52,12 @@ export function withProviders(
     const tenancy = state.provider && tenancyProblem(ref, state.provider);
     if (tenancy !== undefined) values.problems.push({ reason: "Invalid", field: `${field}.issuer`, message: tenancy });
     if (state.provider === undefined) {
-      lacking.push({ reason: HTTPFilterReasonKeysUnavailable, field, message: describeKeys(use.order, state) });
-      if (lacking.length >= (ref.among ?? 1)) values.problems.push(...lacking);
+      missingKeyProblems.push({
+        reason: HTTPFilterReasonKeysUnavailable,
+        field,
+        message: describeJwksFailure(use.order, state),
+      });
+      if (missingKeyProblems.length >= (ref.among ?? 1)) values.problems.push(...missingKeyProblems);
     }
     return state.provider ?? placeholderProvider(ref);
   };
@@ -74,7 +78,7 @@ function tenancyProblem(
 /**
  * Says how to fetch the keys of one provider. Returns undefined, and records a problem, if a reference is unresolved.
  */
-function useOf(
+function resolveProviderUse(
   ref: ProviderRef,
   field: string,
   values: RecordingValueReader,
@@ -82,9 +86,9 @@ function useOf(
 ): ProviderUse | undefined {
   const { issuer, keysURL, caFrom, backendRef } = ref;
   const { problems } = values;
-  const known = problems.length;
+  const problemCountBefore = problems.length;
   const authorities = caFrom && values.text(caFrom, `${field}.caFrom`);
-  if (problems.length > known) return undefined;
+  if (problems.length > problemCountBefore) return undefined;
   if (authorities !== undefined && !parsePem(authorities).some(({ label }) => label === "CERTIFICATE")) {
     problems.push({ reason: "Invalid", field: `${field}.caFrom`, message: "has no PEM certificate" });
     return undefined;
@@ -102,18 +106,26 @@ function useOf(
     return undefined;
   }
   const backend = target && { key: formatBackendKey(target.backend), cluster: target.cluster };
-  const what = { ...(usesDiscovery(ref) && { issuer }), ...(keysURL !== undefined && { keysUrl: keysURL }) };
+  const jwksLocation = { ...(usesDiscovery(ref) && { issuer }), ...(keysURL !== undefined && { keysUrl: keysURL }) };
   // The id includes the backend and the CA, so that keys fetched through one tenant's Service or CA are never shared
   // with other tenants. The CA is identified by its reference, not by its content, so that the keys survive its
   // renewal.
   const trust = caFrom && [caFrom.kind, caFrom.namespace ?? sources.namespace, caFrom.name, caFrom.key];
-  const id = hash("sha256", JSON.stringify([what, backend?.key, trust])).slice(0, 32);
-  const wanted = { id, ...what, ...(authorities !== undefined && { authorities }), ...keyTimesOf(ref) };
-  return { field, name: ref.name, order: wanted, ...(backend && { backend }) };
+  const id = hash("sha256", JSON.stringify([jwksLocation, backend?.key, trust])).slice(0, 32);
+  const desired = {
+    id,
+    ...jwksLocation,
+    ...(authorities !== undefined && { authorities }),
+    ...jwksRefreshTimesOf(ref),
+  };
+  return { field, name: ref.name, order: desired, ...(backend && { backend }) };
 }
 
 /** Why the keys are missing or old. */
-export function describeKeys({ maxAgeMs }: WantedProvider, { provider, failure, fetchedAtMs }: ProviderState): string {
+export function describeJwksFailure(
+  { maxAgeMs }: ProviderFetchSpec,
+  { provider, failure, fetchedAtMs }: ProviderState,
+): string {
   if (failure === undefined) return "the keys are being fetched";
   if (fetchedAtMs === undefined) return `the keys were never fetched: ${failure}`;
   const end = `${provider === undefined ? "expired" : "expire"} at ${formatSeconds(fetchedAtMs + maxAgeMs)}`;
@@ -136,14 +148,14 @@ export const minDelayMsOf = (providers: number): number => providers * 250;
  * Lists the providers to fetch for each namespace. For one behind a Service, the entry includes the Service's current
  * endpoints.
  */
-export function createWantedProviders(
+export function createDesiredProviders(
   graph: Graph,
   filters: Table<FilterView>,
   endpoints: Table<Endpoints>,
-): Table<readonly WantedProvider[]> {
+): Table<readonly ProviderFetchSpec[]> {
   const fetching = graph.index("fetchingFilters", filters, namespaceIfFetching);
 
-  function withServers({ order, backend }: ProviderUse): WantedProvider {
+  function withServers({ order, backend }: ProviderUse): ProviderFetchSpec {
     if (backend === undefined) return order;
     const { name, origin, tls, endpoints: source } = backend.cluster;
     const servers =
@@ -155,11 +167,11 @@ export function createWantedProviders(
 
   return graph.map("wantedProviders", {
     from: fetching,
-    compute: (users): readonly WantedProvider[] | undefined => {
+    compute: (users): readonly ProviderFetchSpec[] | undefined => {
       const keys = [...users].toSorted();
-      const wanted = keys.flatMap((key) => providersOf(filters.get(key)).map(withServers));
-      const minPauseMs = minDelayMsOf(new Set(wanted.map(({ id }) => id)).size);
-      return wanted.length === 0 ? undefined : wanted.map((each) => ({ ...each, minPauseMs }));
+      const desired = keys.flatMap((key) => providersOf(filters.get(key)).map(withServers));
+      const minPauseMs = minDelayMsOf(new Set(desired.map(({ id }) => id)).size);
+      return desired.length === 0 ? undefined : desired.map((each) => ({ ...each, minPauseMs }));
     },
   });
 }
@@ -172,28 +184,28 @@ const maxProviders = 100;
  * Invalidates the filters that exceed their namespace's limit of providers. Older filters have priority, so a new one
  * never breaks one that works.
  */
-export function withinProviderLimits(
+export function enforceProviderQuota(
   graph: Graph,
   objects: Table<HTTPFilter>,
-  stated: Table<FilterView>,
+  translatedFilters: Table<FilterView>,
 ): Table<FilterView> {
-  const fetching = graph.index("statedFetchingFilters", stated, namespaceIfFetching);
+  const fetching = graph.index("statedFetchingFilters", translatedFilters, namespaceIfFetching);
   const quotas = graph.map("providerShares", {
     from: fetching,
     compute: (keys) => {
       let ids = new Set<string>();
-      const beyond: string[] = [];
-      for (const key of byAge(objects, keys)) {
-        const more = new Set([...ids, ...providersOf(stated.get(key)).map(({ order }) => order.id)]);
-        if (more.size > maxProviders) beyond.push(key);
+      const overQuota: string[] = [];
+      for (const key of keysOldestFirst(objects, keys)) {
+        const more = new Set([...ids, ...providersOf(translatedFilters.get(key)).map(({ order }) => order.id)]);
+        if (more.size > maxProviders) overQuota.push(key);
         else ids = more;
       }
-      return { beyond, minPauseMs: minDelayMsOf(ids.size) };
+      return { beyond: overQuota, minPauseMs: minDelayMsOf(ids.size) };
     },
   });
 
   return graph.map("filters", {
-    from: stated,
+    from: translatedFilters,
     compute: (view, key): FilterView => {
       if (view.kind === "built-in") return view;
       const [namespace] = namespaceIfFetching(view, key);

@@ -23,11 +23,11 @@ export const defaultRateLimitService = (namespace: string) => ({ namespace, name
  * service: of the classes that name one, the alphabetically first decides.
  */
 export function createRateLimitService(graph: Graph, classes: Table<ClassView>, namespace: string): RateLimitService {
-  const naming = graph.index("rateLimitClasses", classes, ({ isInEffect, mesh }) =>
+  const classesNamingService = graph.index("rateLimitClasses", classes, ({ isInEffect, mesh }) =>
     isInEffect && mesh?.spec?.rateLimitService !== undefined ? [namespace] : [],
   );
   return () => {
-    const [first = ""] = [...(naming.get(namespace) ?? [])].toSorted();
+    const [first = ""] = [...(classesNamingService.get(namespace) ?? [])].toSorted();
     const { kind = "Service", ...named } = classes.get(first)?.mesh?.spec?.rateLimitService ?? {};
     return {
       ...defaultRateLimitService(namespace),
@@ -40,11 +40,11 @@ export function createRateLimitService(graph: Graph, classes: Table<ClassView>, 
 }
 
 /** Reports a MeshConfig that names a different rate limit service from the one that the installation uses. */
-export function unusedServiceProblem({ spec }: MeshConfig, service?: RateLimitService): Problem | undefined {
-  const stated = spec?.rateLimitService;
-  const used = stated && service?.();
-  if (stated === undefined || used?.className === undefined) return undefined;
-  const { kind = "Service", name, port } = stated;
+export function ignoredRateLimitService({ spec }: MeshConfig, service?: RateLimitService): Problem | undefined {
+  const declared = spec?.rateLimitService;
+  const used = declared && service?.();
+  if (declared === undefined || used?.className === undefined) return undefined;
+  const { kind = "Service", name, port } = declared;
   if (kind === used.kind && name === used.name && port === used.port) return undefined;
   const message = `has no effect: all classes share one rate limit service, and GatewayClass ${used.className}, the first by name, sets it to port ${used.port} of ${used.name}`;
   return { reason: MeshConfigReasonInvalid, field: "spec.rateLimitService", message };

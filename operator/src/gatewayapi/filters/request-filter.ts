@@ -27,7 +27,7 @@ export function requestFilterOf(
  * Gives a limit one counter for all requests of `owner`: a rule, a backendRef, a Service, a listener or a Gateway.
  * Other filters are returned unchanged.
  */
-export function withCounterOf(owner: string, extension: RouteExtension): RouteExtension {
+export function withRateLimitCounter(owner: string, extension: RouteExtension): RouteExtension {
   const { namespace, name } = extension.origin;
   return traitsOf(extension).limit === "local"
     ? { ...extension, counter: `${namespace}/${name} for ${owner}` }

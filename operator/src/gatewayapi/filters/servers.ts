@@ -2,8 +2,8 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { type Cluster, type FilterServer, hostOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { knownFilters, type ServerRef, typedForms, unwrapped } from "../../filters/index.ts";
-import { backendKeyOf, type BackendReader, formatBackendKey, resolverFor } from "../backends/index.ts";
+import { knownFilters, type ServerRef, typedForms, unwrapTypedStruct } from "../../filters/index.ts";
+import { backendKeyOf, type BackendReader, backendResolverFor, formatBackendKey } from "../backends/index.ts";
 import type { Problem } from "../problem.ts";
 import type { GrantFrom, Grants } from "../refs/index.ts";
 import type { FilterView } from "../views.ts";
@@ -11,7 +11,7 @@ import type { RateLimitService } from "./rate-limit-service.ts";
 
 function serverRefsOf({ spec }: HTTPFilter): readonly ServerRef[] {
   const { filter = "", typedConfig = {}, backendRef: ref } = spec;
-  const transport = knownFilters.get(filter)?.server?.transportOf(unwrapped(typedConfig));
+  const transport = knownFilters.get(filter)?.server?.transportOf(unwrapTypedStruct(typedConfig));
   if (ref && transport) return [{ field: "spec.backendRef", ref, transport }];
   return typedForms(spec).flatMap(({ field, servers }) =>
     servers.map((server) => ({ ...server, field: `spec.${field}${server.field && "."}${server.field}` })),
@@ -36,13 +36,17 @@ export function createServerResolver(
   /** Resolves the rate limit service. It needs no ReferenceGrant, because the administrator names it. */
   function resolveRateLimitService(from: GrantFrom, transport: ServerRef["transport"]) {
     const ref = rateLimitService();
-    const target = resolverFor({ ...from, namespace: ref.namespace }, grants, read)(ref, "filterServer", transport);
+    const target = backendResolverFor({ ...from, namespace: ref.namespace }, grants, read)(
+      ref,
+      "filterServer",
+      transport,
+    );
     const remedy = "an administrator must set the chart's value rateLimit, or rateLimitService in the MeshConfig";
     return target.kind === "unresolved" ? { ...target, message: `${target.message}; ${remedy}` } : target;
   }
   return (filter) => {
     const from = { group: "config.aether.io", kind: "HTTPFilter", namespace: filter.metadata.namespace ?? "" };
-    const resolve = resolverFor(from, grants, read);
+    const resolve = backendResolverFor(from, grants, read);
     const servers: ResolvedServers[number][] = [];
     for (const { field, ref, transport, purpose = "filterServer" } of serverRefsOf(filter)) {
       const target =

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { manifest, type Manifest } from "../../../../test/support/manifest.ts";
-import { maxWaitingOfService } from "../../core/ir/index.ts";
+import { maxPausingServiceFilters } from "../../core/ir/index.ts";
 import { createWorld } from "../../../../test/support/translation.ts";
 import { createGrants } from "../refs/index.ts";
 import { createFilters } from "./filters.ts";
@@ -102,15 +102,17 @@ describe("createServiceFilters()", () => {
 
   it("limits the number of filters that make requests wait", () => {
     const { at, apply } = world();
-    const names = Array.from({ length: maxWaitingOfService + 1 }, (_, index) => `f${10 + index}`);
+    const names = Array.from({ length: maxPausingServiceFilters + 1 }, (_, index) => `f${10 + index}`);
     apply(names.map((name) => filter(name, { filter: "buffer" })));
-    assert.equal(at.get("a/app")?.filters.length, maxWaitingOfService);
+    assert.equal(at.get("a/app")?.filters.length, maxPausingServiceFilters);
     assert.match(at.get("a/app")?.conflicts.get(`a/${names.at(-1)}`) ?? "", /the limit/);
   });
 
   it("closes the Service if there is no room for a guard", () => {
     const { at, apply } = world();
-    const older = Array.from({ length: maxWaitingOfService }, (_, index) => filter(`f${index}`, { filter: "buffer" }));
+    const older = Array.from({ length: maxPausingServiceFilters }, (_, index) =>
+      filter(`f${index}`, { filter: "buffer" }),
+    );
     apply([...older, filter("limit", { filter: "local_ratelimit" })]);
     const { key, isGuard, extension } = at.get("a/app")?.filters.at(-1) ?? {};
     assert.deepEqual([key, isGuard, extension], ["a/limit", true, undefined]);

@@ -2,19 +2,19 @@
 // authentication or other filter without which requests must not be served.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
-import { type FilterServer, maxWaitingOfService, type RouteExtension } from "../../core/ir/index.ts";
+import { type FilterServer, maxPausingServiceFilters, type RouteExtension } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
-import { headerUseOf, needsOwnRoute, removesByPattern, traitsOf } from "../../filters/index.ts";
-import { byAge } from "../created-at.ts";
+import { headerUseOf, removesByPattern, reroutesByRequestData, traitsOf } from "../../filters/index.ts";
+import { keysOldestFirst } from "../created-at.ts";
 import type { FilterNeed, FilterView } from "../views.ts";
-import { chainConflict, hasChainScope } from "./chain-conflicts.ts";
+import { chainConflictMessage, hasChainScope } from "./chain-conflicts.ts";
 import { failsClosed, fallbackFilterOf, isMeantAsCredential, isMeantToGuard, isMeantToRestrict } from "./guard.ts";
-import { filterNeedOf } from "./class-filters.ts";
-import { requestFilterOf, withCounterOf } from "./request-filter.ts";
+import { classRequirementOf } from "./class-filters.ts";
+import { requestFilterOf, withRateLimitCounter } from "./request-filter.ts";
 import { createFilterTargets, type FilterTargets } from "./target-tables.ts";
 import { describeBackend, formatBackendName } from "../backend-objects.ts";
-import { asService, type BackendGuard, type BackendId, tokenCluster } from "../backends/index.ts";
+import { backendAsService, type BackendGuard, type BackendId, tokenClusterName } from "../backends/index.ts";
 
 /** An HTTPFilter that applies to all requests to a Service, through any route. */
 export type ServiceFilter = {
@@ -77,7 +77,7 @@ export function createServiceFilters(
 
   function filtersAt(service: string): readonly TargetingHttpFilter[] {
     const targets = Map.groupBy(atBackend.get(service) ?? [], ({ filter }) => filter);
-    return byAge(HTTPFilter, targets.keys()).flatMap((key) => {
+    return keysOldestFirst(HTTPFilter, targets.keys()).flatMap((key) => {
       const [object, view] = [HTTPFilter.get(key), filters.get(key)];
       return object && view ? { key, object, view, ports: portNamesOf(targets.get(key) ?? []) } : [];
     });
@@ -88,12 +88,12 @@ export function createServiceFilters(
     compute: (service) => {
       const targeting = filtersAt(service);
       const conflicts = conflictsAmong(targeting);
-      const object = targeting.some(({ ports }) => ports !== undefined) ? asService(store, service) : undefined;
+      const object = targeting.some(({ ports }) => ports !== undefined) ? backendAsService(store, service) : undefined;
       return {
         filters: targeting.flatMap((each) => {
           const conflict = conflicts.get(each.key);
-          const found = serviceFilter(each, service, object);
-          if (conflict === noRoomForGuard)
+          const found = toServiceFilter(each, service, object);
+          if (conflict === tooManyForGuardMessage)
             return found.map(({ key, ports }) => ({ key, isGuard: true, ...(ports && { ports }) }));
           return conflict === undefined ? found : [];
         }),
@@ -133,41 +133,41 @@ function conflictsAmong(targeting: readonly TargetingHttpFilter[]): ReadonlyMap<
  */
 function conflictWith(older: readonly TargetingHttpFilter[], filter: TargetingHttpFilter): string | undefined {
   const first = isChain(filter) ? older.find(isChain) : undefined;
-  if (first !== undefined) return chainConflict(first.key);
+  if (first !== undefined) return chainConflictMessage(first.key);
   const header = credentialHeaderOf(filter);
   const conflicting = header === undefined ? undefined : older.find((other) => credentialHeaderOf(other) === header);
   if (conflicting !== undefined)
     return `the older HTTPFilter ${conflicting.key} has a credential for the header ${header}`;
-  const isFull = mayPause(filter) && older.filter(mayPause).length >= maxWaitingOfService;
+  const isFull = mayPauseRequests(filter) && older.filter(mayPauseRequests).length >= maxPausingServiceFilters;
   if (!isFull) return undefined;
-  return isMeantToGuard(filter.object.spec) ? noRoomForGuard : noRoom;
+  return isMeantToGuard(filter.object.spec) ? tooManyForGuardMessage : tooManyPausingMessage;
 }
 
-const noRoom = `${maxWaitingOfService} older HTTPFilters of this Service can already pause requests, which is the limit`;
-const noRoomForGuard = `${noRoom}; requests get 500, since this filter guards the Service`;
+const tooManyPausingMessage = `${maxPausingServiceFilters} older HTTPFilters of this Service can already pause requests, which is the limit`;
+const tooManyForGuardMessage = `${tooManyPausingMessage}; requests get 500, since this filter guards the Service`;
 
 const credentialHeaderOf = ({ view }: TargetingHttpFilter): string | undefined =>
   view.kind === "valid" && traitsOf(view).runsInCluster ? headerUseOf(view)?.writes[0] : undefined;
 
 const isChain = ({ object }: TargetingHttpFilter): boolean => hasChainScope(object);
 
-const mayPause = ({ view }: TargetingHttpFilter): boolean => view.kind === "valid" && !traitsOf(view).isInstant;
+const mayPauseRequests = ({ view }: TargetingHttpFilter): boolean => view.kind === "valid" && !traitsOf(view).isInstant;
 
 const sharesPort = ({ ports: left }: TargetingHttpFilter, { ports: right }: TargetingHttpFilter): boolean =>
   left === undefined || right === undefined || left.some((port) => right.includes(port));
 
-const tokenServer = ({ cluster, authority }: FilterServer): FilterServer => ({
-  cluster: tokenCluster(cluster),
+const asTokenServer = ({ cluster, authority }: FilterServer): FilterServer => ({
+  cluster: tokenClusterName(cluster),
   authority,
 });
 
-function unusable(common: Omit<ServiceFilter, "isGuard">, { spec }: HTTPFilter): readonly ServiceFilter[] {
+function unusableFilterEntry(common: Omit<ServiceFilter, "isGuard">, { spec }: HTTPFilter): readonly ServiceFilter[] {
   if (common.isCredential ?? failsClosed(spec)) return [{ ...common, isGuard: true }];
   const { standIn } = fallbackFilterOf(common.key, spec);
   return standIn ? [{ ...common, isGuard: false, extension: standIn }] : [];
 }
 
-function serviceFilter(
+function toServiceFilter(
   { key, object, view, ports: names }: TargetingHttpFilter,
   serviceKey: string,
   service: Service | undefined,
@@ -175,17 +175,17 @@ function serviceFilter(
   const ports = names?.flatMap((name) => service?.spec?.ports?.find((port) => port.name === name)?.port ?? []);
   const isCredential = isMeantAsCredential(object.spec);
   const common = { key, ...(ports !== undefined && { ports }), ...(isCredential && { isCredential }) };
-  if (view.kind !== "valid") return unusable(common, object);
+  if (view.kind !== "valid") return unusableFilterEntry(common, object);
   const { servers } = view;
-  const need = filterNeedOf(key, view);
-  if (needsOwnRoute(traitsOf(view))) return [];
+  const need = classRequirementOf(key, view);
+  if (reroutesByRequestData(traitsOf(view))) return [];
   return [
     {
       ...common,
       isGuard: traitsOf(view).isGuard === true || removesByPattern(object.spec),
       extension: {
-        ...withCounterOf(describeBackend(serviceKey), requestFilterOf(key, view)),
-        ...(isCredential && servers && { servers: servers.map(tokenServer) }),
+        ...withRateLimitCounter(describeBackend(serviceKey), requestFilterOf(key, view)),
+        ...(isCredential && servers && { servers: servers.map(asTokenServer) }),
         ...(object.spec.valuesFrom?.some(({ kind = "Secret" }) => kind === "Secret") && { hasSecrets: true }),
       },
       ...(servers && { backends: servers.map(({ backend }) => backend) }),

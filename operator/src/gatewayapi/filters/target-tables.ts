@@ -14,7 +14,7 @@ import { parentKey, parseParentKey } from "../listener-parents.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { TargetingFilter } from "../views.ts";
 import { connectionRoleOf } from "./address-lists.ts";
-import { carriesConnections } from "./form.ts";
+import { isL4RouteKind } from "./form.ts";
 import { failsClosed, fallbackFilterOf } from "./guard.ts";
 import { createSelectors, type FilterSelection } from "./selectors.ts";
 import { backendTargetsOf, type FilterTarget, type ParentTarget, parentTargetsOf, routeTargetsOf } from "./targets.ts";
@@ -38,7 +38,7 @@ export function createFilterTargets(graph: Graph, store: Store): FilterTargets {
   const selectorsOf = createSelectors(graph, store);
 
   /** The selections of some objects, and a function that lists those of one filter. */
-  function selections(
+  function createSelectionTable(
     name: string,
     keysOf: readonly Table<unknown>[],
     find: (key: string) => readonly FilterSelection[],
@@ -58,12 +58,12 @@ export function createFilterTargets(graph: Graph, store: Store): FilterTargets {
     return { table, selectedBy };
   }
 
-  const services = selections("selectedServices", [Service], (key) => selectorsOf("Service", key));
+  const services = createSelectionTable("selectedServices", [Service], (key) => selectorsOf("Service", key));
   const parentKeys = [
     graph.index("selectableGateways", Gateway, (_, key) => [parentKey("Gateway", key)]),
     graph.index("selectableListenerSets", ListenerSet, (_, key) => [parentKey("ListenerSet", key)]),
   ];
-  const parents = selections("selectedParents", parentKeys, (parent) => {
+  const parents = createSelectionTable("selectedParents", parentKeys, (parent) => {
     const { kind, key } = parseParentKey(parent);
     return selectorsOf(kind, key);
   });
@@ -108,7 +108,7 @@ function createRouteTargets(
   filters: Table<HTTPFilter>,
   selectorsOf: ReturnType<typeof createSelectors>,
 ): FilterTargets["atRoute"] {
-  const naming = graph.index("filtersNamingRoute", filters, (filter) =>
+  const filtersNamingRoute = graph.index("filtersNamingRoute", filters, (filter) =>
     routeTargetsOf(filter).map(({ route }) => route),
   );
   const inNamespace = graph.index("filtersOfRoutesIn", filters, (filter, key) =>
@@ -118,19 +118,22 @@ function createRouteTargets(
   );
   // Routes in namespaces without such filters depend only on this entry, which changes only when the first filter is
   // added or the last is removed.
-  const hasAny = graph.join<true>("namespacesWithRouteTargets", { keysOf: [inNamespace], compute: () => true });
+  const hasRouteFilters = graph.join<true>("namespacesWithRouteTargets", {
+    keysOf: [inNamespace],
+    compute: () => true,
+  });
   const specOf = (filter: string) => filters.get(filter)?.spec ?? {};
 
   return (route) => {
     const { kind, key } = parseRouteKey(route);
-    if (hasAny.get(namespaceOf(key)) === undefined) return none;
-    const named = [...(naming.get(route) ?? [])].flatMap((filter) => {
+    if (hasRouteFilters.get(namespaceOf(key)) === undefined) return none;
+    const named = [...(filtersNamingRoute.get(route) ?? [])].flatMap((filter) => {
       const object = filters.get(filter);
       const own = (object ? routeTargetsOf(object) : []).filter((target) => target.route === route);
       return own.map(({ rule, field }) => ({ filter, field, ...(rule !== undefined && { rule }) }));
     });
     return [...named, ...selectorsOf(kind, key)]
-      .filter(({ filter }) => !carriesConnections(kind) || connectionRoleOf(specOf(filter)) !== "none")
+      .filter(({ filter }) => !isL4RouteKind(kind) || connectionRoleOf(specOf(filter)) !== "none")
       .map((each) => ({
         ...each,
         isGuard: failsClosed(specOf(each.filter)),

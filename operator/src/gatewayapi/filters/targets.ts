@@ -10,24 +10,24 @@ import {
 import type { Service } from "@gatewright/crd-types/core/v1";
 import { GroupName } from "@gatewright/crd-types/gateway/v1";
 import { backendKinds, objectKey } from "../../core/store/index.ts";
-import { needsOwnRoute, traitsOfName } from "../../filters/index.ts";
+import { reroutesByRequestData, traitsOfName } from "../../filters/index.ts";
 import { describeKind } from "../backends/index.ts";
 import { type ListenerParentKind, type ParentKey, parentKey } from "../listener-parents.ts";
 import type { Problem } from "../problem.ts";
 import { routeKey } from "../route-objects.ts";
-import { connectionRoleOf, onlyLists } from "./address-lists.ts";
+import { connectionRoleOf, onlyAddressListsMessage } from "./address-lists.ts";
 import {
-  carriesConnections,
   filterNameOf,
   filterScopeOf,
-  isInbound,
+  hasInboundScope,
+  isL4RouteKind,
   routeKindOf,
   targetableRouteKinds,
   targetedBackendOf,
   targetsWithFields,
 } from "./form.ts";
 import { isMeantToGuard, isMeantToRestrict } from "./guard.ts";
-import { absentBackend, describeBackend } from "../backend-objects.ts";
+import { describeBackend, missingBackendCause } from "../backend-objects.ts";
 
 /** A backend that an HTTPFilter names, in its own namespace. */
 export type FilterTarget = {
@@ -96,7 +96,7 @@ export const routeTargetsOf = ({ metadata: { namespace = "" }, spec }: HTTPFilte
 export const hasTargets = ({ spec }: Pick<HTTPFilter, "spec">): boolean => targetsWithFields(spec).length > 0;
 
 /** Extends the problem of a guard's target to say which requests stay unprotected. */
-export function withOpenRequests({ metadata: { namespace = "" }, spec }: HTTPFilter, problem: Problem): Problem {
+export function withUnprotectedNote({ metadata: { namespace = "" }, spec }: HTTPFilter, problem: Problem): Problem {
   if (!isMeantToGuard(spec)) return problem;
   const ref = spec.targetRefs?.find((_, index) => problem.field?.startsWith(`spec.targetRefs[${index}]`));
   const requests =
@@ -137,19 +137,19 @@ export function unenforceableTargets({ spec }: HTTPFilter): readonly Problem[] {
     what: `each ${kind} that it selects`,
   }));
   return [...named, ...selected]
-    .filter(({ kind }) => carriesConnections(kind))
+    .filter(({ kind }) => isL4RouteKind(kind))
     .map(({ field, what }) => ({
       reason: HTTPFilterReasonInvalidTarget,
       field,
-      message: `${onlyLists}, so ${what} ${role === "guard" ? "refuses all clients" : "is served without this filter"}`,
+      message: `${onlyAddressListsMessage}, so ${what} ${role === "guard" ? "refuses all clients" : "is served without this filter"}`,
     }));
 }
 
 /** Why a filter cannot have any effect on its targets, regardless of which Services exist. */
-export function misplacement(filter: HTTPFilter): Problem | undefined {
+export function misplacedFilterProblem(filter: HTTPFilter): Problem | undefined {
   const field = "spec.targetRefs";
   const targets = targetsWithFields(filter.spec);
-  if (isInbound(filter.spec) && (targets.length === 0 || targets.some(({ isBackend }) => !isBackend)))
+  if (hasInboundScope(filter.spec) && (targets.length === 0 || targets.some(({ isBackend }) => !isBackend)))
     return {
       reason: HTTPFilterReasonInvalid,
       field,
@@ -158,18 +158,18 @@ export function misplacement(filter: HTTPFilter): Problem | undefined {
   if (filterScopeOf(filter.spec) === "chain" && !hasTargets(filter))
     return { reason: HTTPFilterReasonInvalid, field, message: "a filter of scope chain needs a target" };
   const name = filterNameOf(filter.spec);
-  return name !== undefined && needsOwnRoute(traitsOfName(name)) && targets.some(({ isBackend }) => isBackend)
+  return name !== undefined && reroutesByRequestData(traitsOfName(name)) && targets.some(({ isBackend }) => isBackend)
     ? { reason: HTTPFilterReasonInvalidTarget, field, message: `Services do not support ${name}` }
     : undefined;
 }
 
 /** Why a filter cannot be attached to a target; undefined: it can. */
-export function missingTarget(
+export function missingTargetProblem(
   { service, port, field }: FilterTarget,
   object: Service | undefined,
 ): Problem | undefined {
   const reason = HTTPFilterReasonTargetNotFound;
-  if (object === undefined) return { reason, field, ...absentBackend(service) };
+  if (object === undefined) return { reason, field, ...missingBackendCause(service) };
   return port === undefined || object.spec?.ports?.some(({ name }) => name === port)
     ? undefined
     : { reason, field: `${field}.sectionName`, message: `${describeBackend(service)} has no port named ${port}` };

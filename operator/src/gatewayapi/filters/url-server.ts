@@ -5,14 +5,14 @@ import { type Graph, hostAndPortOf, type ProxyChoice, type Table } from "../../c
 import { type ServerUrl, serverUrlOf } from "../../filters/index.ts";
 import {
   type BackendReader,
-  clusterNamesIn,
   filterOfUrlBackend,
   hostnameProblem,
+  inClusterDnsNamesOf,
   urlBackend,
   urlBackendKey,
 } from "../backends/index.ts";
 import type { Problem } from "../problem.ts";
-import { currentBundle, deadlineOfBundle } from "../trust/index.ts";
+import { currentCaBundle, deadlineOfBundle } from "../trust/index.ts";
 import type { FilterView } from "../views.ts";
 import type { FilterInputs } from "./fetch-authorities.ts";
 import { providersOf } from "./providers.ts";
@@ -34,13 +34,13 @@ export function translateUrlServer(
   const { hostname, port } = hostAndPortOf(parsed);
   const isTls = parsed.protocol === "https:";
   const isLocal = settings.isOnlyController === true && isLoopback(hostname) && !(isTls && isIP(hostname));
-  if (!isLocal && hostnameProblem(hostname, clusterNamesIn(store, settings.clusterDomain)))
+  if (!isLocal && hostnameProblem(hostname, inClusterDnsNamesOf(store, settings.clusterDomain)))
     return problem("RefNotPermitted", "its host is not a DNS name outside the cluster; name a Service in backendRef");
   if (!isLocal && !isTls) return problem("Invalid", "it does not use TLS; use https, or name a Service in backendRef");
   const proxy = settings.outbound?.proxyOf(parsed) ?? { kind: "direct" };
   if (proxy.kind === "invalid") return problem("Invalid", `the operator's ${proxy.message}`);
-  const current = (bundle: string | undefined) => bundle && currentBundle(bundle, inputs.clock?.get("now"));
-  const trusted = current(operatorTrust(inputs, proxy));
+  const current = (bundle: string | undefined) => bundle && currentCaBundle(bundle, inputs.clock?.get("now"));
+  const trusted = current(operatorCaBundle(inputs, proxy));
   return {
     name: `${backend}|${parsed.host}`,
     origin: originAt("HTTPFilter", key),
@@ -49,11 +49,11 @@ export function translateUrlServer(
     connectTimeoutMs: 5_000,
     // A tunnel begins at a Unix socket, which has no TCP keepalive.
     ...(proxy.kind === "proxy" && { keepaliveMs: 0 }),
-    ...(isTls && { tls: tlsTo(hostname, current(authorities) ?? trusted) }),
+    ...(isTls && { tls: upstreamTlsFor(hostname, current(authorities) ?? trusted) }),
   };
 }
 
-const tlsTo = (hostname: string, pem: string | undefined): UpstreamTls => ({
+const upstreamTlsFor = (hostname: string, pem: string | undefined): UpstreamTls => ({
   serverName: hostname,
   authorities: pem === undefined ? { kind: "system" } : { kind: "bundle", pem },
   subjectAltNames: [{ kind: "dns", value: hostname }],
@@ -63,7 +63,7 @@ const tlsTo = (hostname: string, pem: string | undefined): UpstreamTls => ({
  * The CAs that the operator trusts, if Envoy's image may lack one of them. For example, a TLS-intercepting forward
  * proxy signs all certificates with its own CA.
  */
-function operatorTrust(
+function operatorCaBundle(
   { settings: { outbound }, fetchAuthorities }: FilterInputs,
   proxy: ProxyChoice,
 ): string | undefined {
@@ -105,7 +105,7 @@ export const withUrlBackends =
   };
 
 /** The next time at which the trusted CAs change for the servers that an HTTPFilter calls by URL. */
-export const createUrlDeadlines = (
+export const createUrlCaDeadlines = (
   graph: Graph,
   { clock, settings, fetchAuthorities }: FilterInputs,
   filters: Table<FilterView>,

@@ -6,7 +6,7 @@ import type { Problem } from "../problem.ts";
 import { chainConflicts } from "./chain-conflicts.ts";
 import { translateFilter } from "./filters.ts";
 import { formWarnings, targetsWithFields } from "./form.ts";
-import { misplacement, unenforceableTargets, unsupportedTargets, withOpenRequests } from "./targets.ts";
+import { misplacedFilterProblem, unenforceableTargets, unsupportedTargets, withUnprotectedNote } from "./targets.ts";
 import { isOfFilledField } from "./values-from.ts";
 import type { RecordingValueReader } from "./values.ts";
 
@@ -33,13 +33,13 @@ export function validateFilter(
     externalFields.has(field) || (spec.valuesFrom ?? []).some((value) => isOfFilledField(value, field));
   const configProblems = view.kind === "invalid" ? view.problems.filter(({ field }) => !isOfValue(field)) : [];
   const unsupported = [
-    ...unsupportedTargets(filter).map((problem) => withOpenRequests(filter, problem)),
+    ...unsupportedTargets(filter).map((problem) => withUnprotectedNote(filter, problem)),
     ...unenforceableTargets(filter),
   ];
   const isWithoutTarget = unsupported.length > 0 && unsupported.length === targetsWithFields(spec).length;
   const targetProblems = [...(isWithoutTarget ? unsupported : []), ...chainConflicts(filter, older)];
   return {
-    problems: [...configProblems, ...targetProblems, misplacement(filter) ?? []].flat(),
+    problems: [...configProblems, ...targetProblems, misplacedFilterProblem(filter) ?? []].flat(),
     warnings: [...(isWithoutTarget ? [] : unsupported), ...formWarnings(spec)],
     ...(view.kind === "valid" && isEnvoyFilter(view) && { config: view.config }),
   };

@@ -1,9 +1,9 @@
 // Implements `valuesFrom`, which fills fields of a filter's or an extension's config from Secrets and ConfigMaps.
 import { isUtf8 } from "node:buffer";
 import type { ValueFrom } from "@gatewright/crd-types/config/v1";
-import { configSizeProblem, configText } from "../../core/ir/index.ts";
+import { canonicalConfigJson, configSizeProblem } from "../../core/ir/index.ts";
 import { fillField, stepsOfField } from "../../core/lib/index.ts";
-import { type FormProblem, leadsToBytes, type ValueReader } from "../../filters/index.ts";
+import { type FormProblem, isBytesFieldPath, type ValueReader } from "../../filters/index.ts";
 
 type JsonTree = { [key: string]: unknown };
 
@@ -18,7 +18,7 @@ export function fillValuesFrom(
     const at = `spec.valuesFrom[${index}]`;
     const [steps, text] = [stepsOfField(source.field), values.text(source, at)];
     // JSON encodes bytes as base64. An entry that is in base64 already stays as it is.
-    const isRaw = /[^\w\s+/=-]/.test(text) && leadsToBytes(copy, steps);
+    const isRaw = /[^\w\s+/=-]/.test(text) && isBytesFieldPath(copy, steps);
     const message = fillField(copy, "typedConfig", steps, isRaw ? values.text(source, at, "base64") : text);
     if (message !== undefined) return { field: `${at}.field`, message: `${source.field} ${message}` };
   }
@@ -52,7 +52,7 @@ export function fillValuesForCode(
     const message = fillField(copy, name, stepsOfField(source.field), text);
     if (message !== undefined) return { field: `${at}.field`, message: `${source.field} ${message}` };
   }
-  return configSizeProblem(configText(copy), `spec.${name}`) ?? { config: copy };
+  return configSizeProblem(canonicalConfigJson(copy), `spec.${name}`) ?? { config: copy };
 }
 
 /**
@@ -60,15 +60,15 @@ export function fillValuesForCode(
  * it, or is the message that contains it.
  */
 export function isOfFilledField({ field }: ValueFrom, problemField: string): boolean {
-  const filled = namesOf(`spec.typedConfig.${field}`);
-  const steps = namesOf(problemField);
+  const filled = pathSegmentsOf(`spec.typedConfig.${field}`);
+  const steps = pathSegmentsOf(problemField);
   return steps.length >= filled.length - 1 && filled.every((step, index) => (steps[index] ?? step) === step);
 }
 
-const namesOf = (path: string): readonly string[] => path.match(/[^.[\]"]+/g) ?? [];
+const pathSegmentsOf = (path: string): readonly string[] => path.match(/[^.[\]"]+/g) ?? [];
 
 /** Keeps the values of Secrets out of a problem's message, which ends up in statuses and logs. */
-export function withoutSecrets(valuesFrom: readonly ValueFrom[], field: string, message: string): string {
+export function redactSecretMessage(valuesFrom: readonly ValueFrom[], field: string, message: string): string {
   const source = valuesFrom.find((each) => (each.kind ?? "Secret") === "Secret" && isOfFilledField(each, field));
   return source === undefined
     ? message

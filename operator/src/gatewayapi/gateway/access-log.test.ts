@@ -3,7 +3,7 @@ import type { AccessLog, MeshConfig } from "@gatewright/crd-types/config/v1";
 import { manifest } from "../../../../test/support/manifest.ts";
 import { createGraph } from "../../core/lib/index.ts";
 import type { RejectedConfig } from "../inputs.ts";
-import { effectivePart } from "../mesh-config.ts";
+import { effectiveMeshConfig } from "../mesh-config.ts";
 import { accessLogOf } from "./access-log.ts";
 
 const settings = { controllerName: "c", rootNamespace: "r" };
@@ -58,9 +58,9 @@ describe("accessLogOf()", () => {
     const quarantine = createGraph().source<RejectedConfig>("quarantine");
     const stated = { ...mesh({ path: "/a", format: "x" }), metadata: { name: "mesh", namespace: "r", generation: 1 } };
     quarantine.set("MeshConfig r/mesh", { message: "cannot open", content: "1" });
-    const log = accessLogOf(effectivePart(stated, quarantine), settings);
+    const log = accessLogOf(effectiveMeshConfig(stated, quarantine), settings);
     assert.deepEqual(log, { path: "stdout", format: "x\n", origin });
     quarantine.set("MeshConfig r/mesh", { message: "cannot open", content: "0" });
-    assert.equal(effectivePart(stated, quarantine), stated);
+    assert.equal(effectiveMeshConfig(stated, quarantine), stated);
   });
 });

@@ -9,19 +9,19 @@ import { routePrefixes } from "../route-prefixes.ts";
 const defaultPath = "/dev/stdout";
 
 /** Replaces an invalid format. It has no client details, since that format may have been meant to omit them. */
-const fallback = { format: '[%START_TIME%] %RESPONSE_CODE% %RESPONSE_FLAGS% "%ROUTE_NAME%"', json: undefined };
+const minimalFormat = { format: '[%START_TIME%] %RESPONSE_CODE% %RESPONSE_FLAGS% "%ROUTE_NAME%"', json: undefined };
 
 /** The access log, if any. The path in the settings overrides the class's MeshConfig, which also sets the format. */
 export function accessLogOf(
   mesh: MeshConfig | undefined,
   { accessLogPath }: TranslationSettings,
 ): AccessLog | undefined {
-  const stated = mesh?.spec?.telemetry?.accessLog;
-  if (mesh === undefined || stated === undefined)
+  const declared = mesh?.spec?.telemetry?.accessLog;
+  if (mesh === undefined || declared === undefined)
     return accessLogPath === undefined ? undefined : { path: accessLogPath };
   const { namespace = "", name = "" } = mesh.metadata;
-  const path = accessLogPath ?? stated.path ?? defaultPath;
-  const { format, json } = accessLogProblem(mesh) === undefined ? stated : fallback;
+  const path = accessLogPath ?? declared.path ?? defaultPath;
+  const { format, json } = accessLogProblem(mesh) === undefined ? declared : minimalFormat;
   return {
     path: path === defaultPath ? "stdout" : path,
     ...(format !== undefined && { format: `${format}\n` }),
@@ -33,7 +33,10 @@ export function accessLogOf(
 
 type LogSelection = Pick<AccessLog, "only" | "exceptRoutes" | "logsFailedHandshakes" | "logsEachAttempt">;
 
-/** What gets a line in the access log of a MeshConfig. A stated `false` is kept, since it overrides the class's `true`. */
+/**
+ * What gets a line in the access log of a MeshConfig. An explicit `false` is kept, since it overrides the class's
+ * `true`.
+ */
 export function loggedRequestsOf(mesh: MeshConfig): LogSelection {
   const { only, exceptRoutes, failedHandshakes, attempts } = mesh.spec?.telemetry?.accessLog ?? {};
   const { errors, slowerThan = "", routes, percent } = only ?? {};

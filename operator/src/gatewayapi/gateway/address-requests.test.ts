@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Gateway, GatewaySpecAddress } from "@gatewright/crd-types/gateway/v1";
-import { addressRequest, requestedAddresses, unsupportedAddress } from "./address-requests.ts";
+import { addressRequest, requestedAddresses, unsupportedAddressProblem } from "./address-requests.ts";
 
 const spec = (...addresses: readonly GatewaySpecAddress[]): Gateway["spec"] => ({
   gatewayClassName: "gatewright",
@@ -8,15 +8,17 @@ const spec = (...addresses: readonly GatewaySpecAddress[]): Gateway["spec"] => (
   addresses,
 });
 
-describe("unsupportedAddress()", () => {
+describe("unsupportedAddressProblem()", () => {
   it("accepts supported types with any routability", () => {
     const addresses = [{ value: "192.0.2.1" }, { type: "Hostname", value: "a.io" }, { routability: "example.com/wan" }];
-    assert.equal(unsupportedAddress(spec(...addresses)), undefined);
-    assert.equal(unsupportedAddress({ gatewayClassName: "gatewright", listeners: [] }), undefined);
+    assert.equal(unsupportedAddressProblem(spec(...addresses)), undefined);
+    assert.equal(unsupportedAddressProblem({ gatewayClassName: "gatewright", listeners: [] }), undefined);
   });
 
   it("refuses other types, and names each", () => {
-    const problem = unsupportedAddress(spec({ type: "example.com/pool", value: "blue" }, { type: "NamedAddress" }));
+    const problem = unsupportedAddressProblem(
+      spec({ type: "example.com/pool", value: "blue" }, { type: "NamedAddress" }),
+    );
     assert.equal(problem?.reason, "UnsupportedAddress");
     assert.equal(
       problem?.message,

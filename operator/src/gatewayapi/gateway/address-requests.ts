@@ -17,7 +17,7 @@ import { formatList } from "../messages.ts";
  * A value of `routability` that guarantees nothing, and that the status only echoes. Conformance tests use it to check
  * that routability is reported. https://gateway-api.sigs.k8s.io/geps/gep-5093/#well-known-values
  */
-const sentinel = "testing.x-k8s.io/sentinel";
+const testRoutability = "testing.x-k8s.io/sentinel";
 
 export type AddressRequest =
   | (RequestedAddress & {
@@ -29,9 +29,9 @@ export type AddressRequest =
   | { readonly kind: "unsupported"; readonly why: string };
 
 /** Finds an address of an unsupported type, which rejects the whole Gateway. */
-export function unsupportedAddress({ addresses = [] }: Gateway["spec"]): Problem | undefined {
+export function unsupportedAddressProblem({ addresses = [] }: Gateway["spec"]): Problem | undefined {
   const bad = addresses.flatMap(({ type = IPAddressType, value = "" }) =>
-    isType(type) ? [] : [`type ${type}${value === "" ? "" : ` of ${value}`} is not supported`],
+    isSupportedType(type) ? [] : [`type ${type}${value === "" ? "" : ` of ${value}`} is not supported`],
   );
   return bad.length === 0
     ? undefined
@@ -43,12 +43,12 @@ export function addressRequest({
   value = "",
   routability = "",
 }: GatewaySpecAddress): AddressRequest {
-  if (!isType(type)) return { kind: "unsupported", why: `type ${type} is not supported` };
+  if (!isSupportedType(type)) return { kind: "unsupported", why: `type ${type} is not supported` };
   switch (routability) {
     case GatewayAddressRoutabilityDefault:
       return { kind: "supported", type, value, routability: "" };
-    case sentinel:
-      return { kind: "supported", type, value, routability: "", reported: sentinel };
+    case testRoutability:
+      return { kind: "supported", type, value, routability: "", reported: testRoutability };
     case GatewayAddressRoutabilityCluster:
       return type === HostnameAddressType
         ? { kind: "unsupported", why: "routability Cluster needs type IPAddress" }
@@ -93,5 +93,5 @@ export function assumedAddresses(
   return { addresses, furtherAddresses };
 }
 
-const isType = (type: string): type is RequestedAddress["type"] =>
+const isSupportedType = (type: string): type is RequestedAddress["type"] =>
   type === IPAddressType || type === HostnameAddressType;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Gateway, GatewaySpecAddress } from "@gatewright/crd-types/gateway/v1";
-import { requestKey } from "../../core/ir/index.ts";
+import { requestedAddressKey } from "../../core/ir/index.ts";
 import type { Placement } from "../inputs.ts";
 import { addressOutcome } from "./addresses.ts";
 
@@ -210,7 +210,7 @@ describe("addressOutcome()", () => {
   it("names each that is missing, with the reason where there is one", () => {
     const refused = { ...cluster, value: "203.0.113.9" };
     const wanted = [refused, { type: "Hostname" }, { routability: "example.com/wan" }, { value: "192.0.2.9" }];
-    const unusableAddresses = new Map([[requestKey(refused), "not of the cluster"]]);
+    const unusableAddresses = new Map([[requestedAddressKey(refused), "not of the cluster"]]);
     const { condition } = addressOutcome(spec(...wanted), { ...inside, unusableAddresses });
     assert.equal(
       condition?.message,

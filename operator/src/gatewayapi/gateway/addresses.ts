@@ -20,7 +20,7 @@ import {
   type GatewaySpecAddress,
   IPAddressType,
 } from "@gatewright/crd-types/gateway/v1";
-import { requestKey } from "../../core/ir/index.ts";
+import { requestedAddressKey } from "../../core/ir/index.ts";
 import { falseCondition, trueCondition } from "../conditions.ts";
 import type { Problem } from "../problem.ts";
 import type { PlacedAddress, Placement } from "../inputs.ts";
@@ -48,9 +48,9 @@ export function addressOutcome(
   placement: Placement | undefined,
 ): AddressOutcome {
   if (placement === undefined) return { addresses: [] };
-  if (entries.length === 0) return usualOutcome(placement);
+  if (entries.length === 0) return defaultAddressOutcome(placement);
   const wants = entries.map((entry) => ({ entry, request: addressRequest(entry) }));
-  const assigned = assign(
+  const assigned = assignAddresses(
     wants.map(({ request }) => request),
     placement,
   );
@@ -59,13 +59,13 @@ export function addressOutcome(
     return address === undefined ? [] : [statusAddress(address, request)];
   });
   const missing = wants.filter((_, index) => !assigned.has(index));
-  if (missing.length === 0) return { addresses, condition: allAssigned };
+  if (missing.length === 0) return { addresses, condition: allAssignedCondition };
   const message = `not assigned: ${formatList(
-    missing.map(({ entry, request }) => formatMissing(entry, reasonOf(entry, request, placement))),
+    missing.map(({ entry, request }) => formatMissing(entry, whyUnassigned(entry, request, placement))),
     "; ",
   )}`;
   const isNone = addresses.length === 0;
-  const unusable = missing.flatMap(({ entry, request }) => unusableStatic(entry, request, placement) ?? []);
+  const unusable = missing.flatMap(({ entry, request }) => describeUnusableStatic(entry, request, placement) ?? []);
   return {
     addresses,
     condition: falseCondition(GatewayConditionAddressesAssigned, {
@@ -83,12 +83,12 @@ export function addressOutcome(
   };
 }
 
-const allAssigned = trueCondition(GatewayConditionAddressesAssigned, GatewayReasonAddressesAssigned);
+const allAssignedCondition = trueCondition(GatewayConditionAddressesAssigned, GatewayReasonAddressesAssigned);
 
 /** The outcome for a Gateway that requests no address: it gets all default addresses. */
-const usualOutcome = ({ addresses }: Placement): AddressOutcome => ({
+const defaultAddressOutcome = ({ addresses }: Placement): AddressOutcome => ({
   addresses: addresses.map((address) => statusAddress(address)),
-  ...(addresses.length > 0 && { condition: allAssigned }),
+  ...(addresses.length > 0 && { condition: allAssignedCondition }),
 });
 
 const statusAddress = ({ type, value, routability }: PlacedAddress, request?: AddressRequest): StatusAddress => ({
@@ -101,7 +101,7 @@ const statusAddress = ({ type, value, routability }: PlacedAddress, request?: Ad
  * Assigns addresses to requests, by index. The most specific requests choose first, because a less specific one could
  * otherwise take the only address that fits them.
  */
-function assign(
+function assignAddresses(
   requests: readonly AddressRequest[],
   { addresses, furtherAddresses = [] }: Placement,
 ): ReadonlyMap<number, PlacedAddress> {
@@ -119,11 +119,11 @@ function assign(
         address.type === request.type &&
         (request.value === "" || address.value === request.value) &&
         (!isCluster || address.routability === "Cluster") &&
-        !taken.has(requestKey({ type: address.type, value: address.value })),
+        !taken.has(requestedAddressKey({ type: address.type, value: address.value })),
     );
     if (found === undefined) continue;
     assigned.set(candidate, found);
-    taken.add(requestKey({ type: found.type, value: found.value }));
+    taken.add(requestedAddressKey({ type: found.type, value: found.value }));
   }
   return assigned;
 }
@@ -133,17 +133,21 @@ function priorityOf(request: AddressRequest | undefined): number {
   return request.value !== "" ? 0 : request.routability === "Cluster" ? 1 : 2;
 }
 
-const reasonOf = (entry: GatewaySpecAddress, request: AddressRequest, placement: Placement): string | undefined =>
-  request.kind === "unsupported" ? request.why : placement.unusableAddresses?.get(requestKey(entry));
+const whyUnassigned = (entry: GatewaySpecAddress, request: AddressRequest, placement: Placement): string | undefined =>
+  request.kind === "unsupported" ? request.why : placement.unusableAddresses?.get(requestedAddressKey(entry));
 
 /**
  * Describes a requested static address that is certain to be unusable, with the reason if it is known. While the
  * Gateway has no address at all and no reason is known, returns undefined: the address may still be assigned.
  */
-function unusableStatic(entry: GatewaySpecAddress, request: AddressRequest, placement: Placement): string | undefined {
+function describeUnusableStatic(
+  entry: GatewaySpecAddress,
+  request: AddressRequest,
+  placement: Placement,
+): string | undefined {
   const { value = "" } = entry;
   if (value === "" || request.kind === "unsupported" || request.routability === "Cluster") return undefined;
-  const message = reasonOf(entry, request, placement);
+  const message = whyUnassigned(entry, request, placement);
   if (message !== undefined) return `${value} (${message})`;
   return placement.addresses.length > 0 ? value : undefined;
 }

@@ -19,16 +19,16 @@ export type ListenerSetAdmission = {
 };
 
 /** Whether our Gateways admit each ListenerSet, by ListenerSet key. https://gateway-api.sigs.k8s.io/geps/gep-1713/ */
-export function createAdmissions(
+export function createListenerSetAdmissions(
   graph: Graph,
   { store }: TranslationInputs,
-  own: Table<Gateway>,
+  ownGateways: Table<Gateway>,
   labels: (namespace: string) => Labels,
 ): Table<ListenerSetAdmission> {
   const { ListenerSet } = store.objects;
   // A table of `allowedListeners` alone, so that other edits of a Gateway do not recompute its ListenerSets.
   const allowances = graph.map("allowedListeners", {
-    from: own,
+    from: ownGateways,
     compute: (gateway): AllowedNamespaces => allowedNamespacesOf(gateway.spec.allowedListeners?.namespaces, "None"),
   });
 

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import type { ProxyDeployment } from "../../core/ir/index.ts";
-import { unreachableCpuTarget } from "./parameters.ts";
+import { cpuTargetWarnings } from "./parameters.ts";
 
 const autoscaling = { maxReplicas: 10 };
 const fourCores = { requests: { cpu: "4" } };
-const warningFor = (deployment: ProxyDeployment) => unreachableCpuTarget({ autoscaling, ...deployment })[0]?.message;
+const warningFor = (deployment: ProxyDeployment) => cpuTargetWarnings({ autoscaling, ...deployment })[0]?.message;
 
-describe("unreachableCpuTarget()", () => {
+describe("cpuTargetWarnings()", () => {
   it("warns if the workers cannot reach the target, and its advice ends the warning", () => {
     assert.match(warningFor({ resources: fourCores }) ?? "", /3\.52 cores.*only 2 cores.*concurrency to 4,/);
     assert.equal(warningFor({ resources: fourCores, concurrency: 4 }), undefined);

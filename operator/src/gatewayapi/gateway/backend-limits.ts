@@ -1,10 +1,10 @@
 import { type BackendPolicy, ExternalNamePolicyDeny } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import { type Cluster, formatOrigin, type GatewayKey, gatewayOf, parseUseKey } from "../../core/ir/index.ts";
+import { type Cluster, formatOrigin, type GatewayKey, gatewayOf, parseResourceUseKey } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { type BackendView, isUnverified } from "../backends/index.ts";
+import { type BackendView, isUnverifiedCluster } from "../backends/index.ts";
 import type { Problem } from "../problem.ts";
-import { withUnresolved } from "../conditions.ts";
+import { withUnresolvedRef } from "../conditions.ts";
 import { describeClass } from "../messages.ts";
 import type { ClassView, RulesView } from "../views.ts";
 
@@ -28,63 +28,71 @@ export const backendLimitsOf = (
 
 export const createBackendLimits = (
   graph: Graph,
-  own: Table<Gateway>,
+  ownGateways: Table<Gateway>,
   classes: Table<ClassView>,
 ): Table<BackendLimits, GatewayKey> =>
   graph.map("backendLimits", {
-    from: own,
+    from: ownGateways,
     compute: (gateway): BackendLimits => {
       const className = gateway.spec.gatewayClassName;
       return backendLimitsOf(className, classes.get(className)?.mesh?.spec?.backends);
     },
   });
 
-function denial({ className, deniesNames, deniesUnverified }: BackendLimits, { name, origin, endpoints }: Cluster) {
+function clusterDenialOf(
+  { className, deniesNames, deniesUnverified }: BackendLimits,
+  { name, origin, endpoints }: Cluster,
+) {
   const denied = (what: string) => ({
     reason: "RefNotPermitted" as const,
     message: `${describeClass(className)} does not allow ${what}, such as ${formatOrigin(origin)}`,
   });
   if (deniesNames && endpoints.kind === "dns") return denied("external names as backends");
-  return deniesUnverified && isUnverified(name) ? denied("backends with unverifiedTLS") : undefined;
+  return deniesUnverified && isUnverifiedCluster(name) ? denied("backends with unverifiedTLS") : undefined;
 }
 
 /** Why a Gateway with these limits may not connect to external names; undefined if it may. */
-export const deniedNames = (limits: BackendLimits | undefined): string | undefined =>
+export const externalNameDenialReason = (limits: BackendLimits | undefined): string | undefined =>
   limits?.deniesNames ? `${describeClass(limits.className)} does not allow external names as backends` : undefined;
 
-/** `isByDefault` is set if a class needs no setting for the denial, but one to lift it. */
+/** `isByDefault` is set if the class forbids the backend by default, and needs a setting to allow it. */
 export type BackendDenial = Problem & { readonly isByDefault: boolean };
 
 /** Why a Gateway with these limits may not connect to some backends of a route. */
-export const deniedBackends = ({ clusters }: RulesView, limits: BackendLimits | undefined): readonly BackendDenial[] =>
+export const backendDenialsOf = (
+  { clusters }: RulesView,
+  limits: BackendLimits | undefined,
+): readonly BackendDenial[] =>
   clusters.flatMap((cluster) => {
-    const problem = limits && denial(limits, cluster);
+    const problem = limits && clusterDenialOf(limits, cluster);
     return problem ? { ...problem, isByDefault: !limits.deniesNames || cluster.endpoints.kind !== "dns" } : [];
   });
 
 /** The rules of a route, with a `resolvedRefs` problem added if the Gateway's class forbids one of their backends. */
-export const rulesWithin = (rules: RulesView, limits: BackendLimits | undefined): RulesView =>
-  withUnresolved(rules, () => deniedBackends(rules, limits)[0]);
+export const withBackendDenial = (rules: RulesView, limits: BackendLimits | undefined): RulesView =>
+  withUnresolvedRef(rules, () => backendDenialsOf(rules, limits)[0]);
 
 /** The backends that listeners may use under these limits. */
-export const backendsWithin = (
+export const restrictBackends = (
   backends: Pick<Table<BackendView>, "get">,
   limits: BackendLimits | undefined,
 ): Pick<Table<BackendView>, "get"> => ({
   get: (key) => {
     const backend = backends.get(key);
-    const problem = limits && backend?.kind === "service" ? denial(limits, backend.cluster) : undefined;
+    const problem = limits && backend?.kind === "service" ? clusterDenialOf(limits, backend.cluster) : undefined;
     return problem === undefined ? backend : { kind: "invalid", ...problem };
   },
 });
 
-/** Whether a Gateway's class forbids a cluster, by `useKey`. */
+/** Whether a Gateway's class forbids a cluster, by `resourceUseKey`. */
 export function isDeniedCluster(
   key: string,
   limits: Table<BackendLimits, GatewayKey>,
   clusters: Table<Cluster>,
 ): boolean {
-  const { proxy, name } = parseUseKey(key);
+  const { proxy, name } = parseResourceUseKey(key);
   const { deniesNames = false, deniesUnverified = true } = limits.get(gatewayOf(proxy)) ?? {};
-  return (deniesUnverified && isUnverified(name)) || (deniesNames && clusters.get(name)?.endpoints.kind === "dns");
+  return (
+    (deniesUnverified && isUnverifiedCluster(name)) || (deniesNames && clusters.get(name)?.endpoints.kind === "dns")
+  );
 }

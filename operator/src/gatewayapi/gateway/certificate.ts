@@ -1,7 +1,7 @@
 // Parses and validates a `kubernetes.io/tls` Secret.
 import { createPrivateKey, type KeyObject, type X509Certificate } from "node:crypto";
 import type { Secret } from "@gatewright/crd-types/core/v1";
-import { ed25519Mark } from "../../core/ir/index.ts";
+import { ed25519NameSuffix } from "../../core/ir/index.ts";
 import { derElements, parsePem, Sensitive } from "../../core/lib/index.ts";
 import { storeKeyOf } from "../../core/store/index.ts";
 import { entryText } from "../entry-text.ts";
@@ -9,9 +9,9 @@ import { parseRevision, type UsableCertificate } from "../last-known-good.ts";
 import {
   describeMissingPem,
   keyUsageProblem,
+  normalizePemBlock,
   readCertificates,
   serverCertificateProblem,
-  strictPem,
   subjectTitleOf,
 } from "../trust/index.ts";
 import { firstToExpire, orderChain } from "./chain-order.ts";
@@ -36,23 +36,25 @@ export function parseTlsSecret(secret: Secret): CertificateView {
   if (chain.kind === "unusable") return chain;
   const key = readKey(entryText(secret, keyField));
   if (key.kind === "unusable") return key;
-  const leaf = chain.certificates.find((certificate) => attempt(() => certificate.checkPrivateKey(key.key)) === true);
+  const leaf = chain.certificates.find(
+    (certificate) => tryOrUndefined(() => certificate.checkPrivateKey(key.key)) === true,
+  );
   const weakness = keyProblem(leaf ?? chain.certificates[0]) ?? (leaf && keyUsageProblem(leaf));
   if (weakness !== undefined || leaf === undefined)
     return unusable(weakness ?? `${keyField} does not match the certificate`);
-  const ending = firstToExpire(leaf, chain.certificates);
+  const firstExpiring = firstToExpire(leaf, chain.certificates);
   const { uid, resourceVersion } = secret.metadata;
   const listenerFault = serverCertificateProblem(leaf);
   return {
     kind: "usable",
     certificate: {
-      name: storeKeyOf(secret) + (key.key.asymmetricKeyType === "ed25519" ? ed25519Mark : ""),
+      name: storeKeyOf(secret) + (key.key.asymmetricKeyType === "ed25519" ? ed25519NameSuffix : ""),
       certificateChain: orderChain(leaf, chain.certificates).join(""),
       privateKey: new Sensitive(key.key.export({ type: "pkcs8", format: "pem" }).toString()),
     },
     notBeforeMs: leaf.validFromDate.getTime(),
-    notAfterMs: ending.validToDate.getTime(),
-    ...(ending !== leaf && { endingIssuer: subjectTitleOf(ending) }),
+    notAfterMs: firstExpiring.validToDate.getTime(),
+    ...(firstExpiring !== leaf && { endingIssuer: subjectTitleOf(firstExpiring) }),
     ...(listenerFault !== undefined && { listenerFault }),
     ...(uid !== undefined && { uid }),
     ...parseRevision(resourceVersion),
@@ -73,16 +75,16 @@ function readKey(text: string | undefined): ParsedKey {
   const block = parsePem(text).find(({ label, isCut }) => !isCut && label.endsWith("PRIVATE KEY"));
   if (block === undefined) return unusable(`${keyField} ${describeMissingPem(text, "private key")}`);
   if (block.text.includes("ENCRYPTED")) return unusable(`${keyField} is encrypted`);
-  const key = attempt(() => createPrivateKey(strictPem(block)));
+  const key = tryOrUndefined(() => createPrivateKey(normalizePemBlock(block)));
   if (key === undefined) return unusable(`${keyField} cannot be read`);
-  if (!namesItsCurve(key, key.export({ type: "pkcs8", format: "der" })))
+  if (!hasNamedCurve(key, key.export({ type: "pkcs8", format: "der" })))
     return unusable(`${keyField} has explicit curve parameters instead of a named curve`);
-  if (hasMorePrimes(key)) return unusable(`${keyField} is an RSA key with more than two primes`);
+  if (isMultiPrimeRsa(key)) return unusable(`${keyField} is an RSA key with more than two primes`);
   return { kind: "key", key };
 }
 
 /** A multi-prime RSA key has version 1 in PKCS #1, and Envoy reads only version 0. */
-function hasMorePrimes(key: KeyObject): boolean {
+function isMultiPrimeRsa(key: KeyObject): boolean {
   if (key.asymmetricKeyType !== "rsa") return false;
   const [version] = derElements(derElements(key.export({ type: "pkcs1", format: "der" }))[0]?.content);
   return version?.content[0] !== 0;
@@ -93,28 +95,28 @@ const maxRsaBits = 16_384;
 const maxRsaExponent = 2n ** 33n;
 
 /** The curves that Envoy supports, by OpenSSL's names. Envoy calls them P-256, P-384 and P-521. */
-const curves = new Set(["prime256v1", "secp384r1", "secp521r1"]);
+const supportedCurves = new Set(["prime256v1", "secp384r1", "secp521r1"]);
 
 /**
  * Why Envoy would reject the certificate's key. Each case below was tried with Envoy 1.40.2; its messages are in
  * https://github.com/envoyproxy/envoy/blob/v1.40.2/source/common/tls/context_impl.cc
  */
 function keyProblem(leaf: X509Certificate): string | undefined {
-  const key = attempt(() => leaf.publicKey);
+  const key = tryOrUndefined(() => leaf.publicKey);
   const details = key?.asymmetricKeyDetails ?? {};
   switch (key?.asymmetricKeyType) {
     case "rsa": {
       const bits = details.modulusLength ?? 0;
       if (bits < minRsaBits || bits > maxRsaBits)
         return `the certificate has an RSA key of ${bits} bits; ${minRsaBits} to ${maxRsaBits} are supported`;
-      const isOdd = (details.publicExponent ?? 0n) > maxRsaExponent;
-      return isOdd ? "the certificate has an RSA key with too large an exponent" : undefined;
+      const isExponentTooLarge = (details.publicExponent ?? 0n) > maxRsaExponent;
+      return isExponentTooLarge ? "the certificate has an RSA key with too large an exponent" : undefined;
     }
     case "ec": {
-      if (!namesItsCurve(key, key.export({ type: "spki", format: "der" })))
+      if (!hasNamedCurve(key, key.export({ type: "spki", format: "der" })))
         return "the certificate's key has explicit curve parameters instead of a named curve";
       const curve = details.namedCurve ?? "unknown";
-      return curves.has(curve)
+      return supportedCurves.has(curve)
         ? undefined
         : `the certificate has a key on the curve ${curve}; only P-256, P-384 and P-521 are supported`;
     }
@@ -130,11 +132,11 @@ function keyProblem(leaf: X509Certificate): string | undefined {
 const ecPublicKey = Buffer.from("06072a8648ce3d0201", "hex");
 const objectIdentifierTag = 0x06;
 
-const namesItsCurve = (key: KeyObject, der: Buffer): boolean =>
+const hasNamedCurve = (key: KeyObject, der: Buffer): boolean =>
   key.asymmetricKeyType !== "ec" || der[der.indexOf(ecPublicKey) + ecPublicKey.length] === objectIdentifierTag;
 
 /** Undefined where `read` throws. OpenSSL's messages about ASN.1 do not help users. */
-function attempt<T>(read: () => T): T | undefined {
+function tryOrUndefined<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch {

@@ -38,7 +38,7 @@ export function createCertificates(
 ): Required<CertificateTables> {
   const { store, clock, quarantine } = inputs;
   const { Secret, ListenerSet } = store.objects;
-  const named = graph.index("certificateRefs", gateways, ({ metadata, spec }) =>
+  const gatewayCertificateRefs = graph.index("certificateRefs", gateways, ({ metadata, spec }) =>
     secretKeysOf(
       metadata.namespace ?? "",
       spec.listeners.flatMap(({ tls }) => tls?.certificateRefs ?? []),
@@ -51,7 +51,7 @@ export function createCertificates(
       admission.refusal === undefined ? ListenerSet.get(key) : undefined,
     equal: Object.is,
   });
-  const namedBySets = graph.index("certificateRefsOfSets", sets, ({ metadata, spec }) =>
+  const listenerSetCertificateRefs = graph.index("certificateRefsOfSets", sets, ({ metadata, spec }) =>
     secretKeysOf(
       metadata.namespace ?? "",
       spec.listeners.flatMap(({ tls }) => tls?.certificateRefs ?? []),
@@ -66,14 +66,15 @@ export function createCertificates(
   const backendCopies = backendRefs.map((table) =>
     graph.index(`${table.name} apart`, table, (_, key) => [backendSecretKeyOf(key)]),
   );
-  const isOfListener = (key: string) => (named.get(key) ?? namedBySets.get(key)) !== undefined;
+  const isOfListener = (key: string) =>
+    (gatewayCertificateRefs.get(key) ?? listenerSetCertificateRefs.get(key)) !== undefined;
 
   const rejectionOf = ({ certificate }: UsableCertificate, use: CertificateUse) =>
     describeRejection(quarantine, certQuarantineKey(certificate, use), "the certificate");
   const listenerFaultOf = (view: UsableCertificate) => view.listenerFault ?? rejectionOf(view, "listener");
 
   /** The certificate of the Secret `key`, or else the last one without a fault of those that `entry` remembers. */
-  function viewOf(key: string, entry: string, isForListeners: () => boolean): CertificateView | undefined {
+  function currentOrLastGood(key: string, entry: string, isForListeners: () => boolean): CertificateView | undefined {
     const secret = Secret.get(key);
     if (secret === undefined) return undefined;
     const faultOf = (view: UsableCertificate) => {
@@ -85,23 +86,23 @@ export function createCertificates(
     if (fault === undefined) return view;
     // A Secret that is written in two steps, or wrongly, must not take its hosts down. A recreated Secret does not
     // inherit its predecessor's certificate, since deleting a Secret is how its owner ends the use of a key.
-    const kept = lastGoodCertificates(lastKnownGood(inputs, "Secret", entry), secret.metadata.uid);
-    const last = kept.find((each) => faultOf(each) === undefined);
+    const lastGood = lastGoodCertificates(lastKnownGood(inputs, "Secret", entry), secret.metadata.uid);
+    const last = lastGood.find((each) => faultOf(each) === undefined);
     return last === undefined ? { kind: "unusable", message: fault } : { ...last, fault };
   }
 
   const certificates = graph.join<CertificateView>("certificates", {
-    keysOf: [named, namedBySets, ...backendRefs, ...backendCopies],
+    keysOf: [gatewayCertificateRefs, listenerSetCertificateRefs, ...backendRefs, ...backendCopies],
     compute: (entry) => {
       const key = secretOfCertificate(entry);
-      if (entry === key) return viewOf(key, entry, () => isOfListener(key));
-      const view = isOfListener(key) ? viewOf(key, entry, () => false) : undefined;
+      if (entry === key) return currentOrLastGood(key, entry, () => isOfListener(key));
+      const view = isOfListener(key) ? currentOrLastGood(key, entry, () => false) : undefined;
       if (view?.kind !== "usable" || listenerFaultOf(view) === undefined) return undefined;
       return { ...view, certificate: { ...view.certificate, name: entry } };
     },
   });
   // Only these tables read the time, so that the passing of time recomputes a referrer only if a result changes.
-  const byTime = <T>(name: string, compute: (view: UsableCertificate, nowMs: number) => T | undefined) =>
+  const mapWithClock = <T>(name: string, compute: (view: UsableCertificate, nowMs: number) => T | undefined) =>
     graph.map(name, {
       from: certificates,
       compute: (view) => {
@@ -111,12 +112,12 @@ export function createCertificates(
     });
   return {
     certificates,
-    ages: byTime("certificateAges", expiryWarning),
-    lapsed: byTime(
+    ages: mapWithClock("certificateAges", expiryWarning),
+    lapsed: mapWithClock(
       "lapsedCertificates",
       (view, nowMs) => nowMs < view.notBeforeMs || nowMs > view.notAfterMs || undefined,
     ),
-    deadlines: byTime("certificateDeadlines", (view, nowMs) =>
+    deadlines: mapWithClock("certificateDeadlines", (view, nowMs) =>
       [view.notBeforeMs, warningTimeOf(view), view.notAfterMs + 1].find((ms) => ms > nowMs),
     ),
   };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { createGraph } from "../../core/lib/index.ts";
 import { createListenerClaims } from "./claims.ts";
-import type { StatedListeners } from "./stated-listeners.ts";
+import type { DeclaredListeners } from "./stated-listeners.ts";
 
 type Stated = {
   readonly name: string;
@@ -16,7 +16,7 @@ type Stated = {
 
 function open(parents: Readonly<Record<string, readonly Stated[]>>) {
   const graph = createGraph();
-  const stated = graph.source<StatedListeners>("stated");
+  const stated = graph.source<DeclaredListeners>("stated");
   const conflictsOf = createListenerClaims(graph, stated);
   const put = (parent: string, listeners: readonly Stated[] | undefined, precedence = parent) =>
     stated.set(

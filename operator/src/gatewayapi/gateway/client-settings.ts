@@ -9,7 +9,7 @@ import {
   type TrustedProxies,
 } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import { type ClientSettings, type KeptSlashes, parseRanges, usualWindows } from "../../core/ir/index.ts";
+import { type ClientSettings, defaultHttp2Windows, type KeptSlashes, parseRanges } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
 import { createHostShares, type HostShares } from "../attach/index.ts";
 import { translateBuffers } from "../buffers.ts";
@@ -28,19 +28,19 @@ export type ClientSources = {
 export const createClientSettings = (
   graph: Graph,
   { inEffect }: TranslationInputs,
-  { own, classes, parameters }: ClientSources,
+  { own: ownGateways, classes, parameters }: ClientSources,
 ): Table<ClientSettings> =>
   graph.map("clientSettings", {
-    from: own,
+    from: ownGateways,
     compute: (gateway, key): ClientSettings | undefined => {
       const ofClass = classes.get(gateway.spec.gatewayClassName)?.mesh?.spec;
-      const stated = parameters.get(key);
-      return stated?.kind === "invalid" || (inEffect && stated?.problem)
+      const gatewayParameters = parameters.get(key);
+      return gatewayParameters?.kind === "invalid" || (inEffect && gatewayParameters?.problem)
         ? inEffect?.clients.get(key)
         : clientSettings(
-            { ...ofClass?.clients, ...stated?.clients },
-            { ...ofClass?.paths, ...stated?.paths },
-            { ...ofClass?.routeDefaults, ...stated?.routeDefaults },
+            { ...ofClass?.clients, ...gatewayParameters?.clients },
+            { ...ofClass?.paths, ...gatewayParameters?.paths },
+            { ...ofClass?.routeDefaults, ...gatewayParameters?.routeDefaults },
           );
     },
   });
@@ -56,7 +56,7 @@ export function clientSettings(
   const idleTimeoutMs = milliseconds(policy.idleTimeout);
   const streamIdleTimeoutMs = milliseconds(policy.streamIdleTimeout);
   const tcpIdleTimeoutMs = milliseconds(policy.tcpIdleTimeout);
-  const paths = keptSlashes(pathPolicy);
+  const paths = slashHandlingOf(pathPolicy);
   const settings: ClientSettings = {
     ...(trustedProxies && { trustedProxies: translateProxyTrust(trustedProxies) }),
     ...(proxyProtocol !== ProxyProtocolDisabled && {
@@ -66,12 +66,12 @@ export function clientSettings(
     ...(idleTimeoutMs !== undefined && { idleTimeoutMs }),
     ...(streamIdleTimeoutMs !== undefined && { streamIdleTimeoutMs }),
     ...(tcpIdleTimeoutMs !== undefined && { tcpIdleTimeoutMs }),
-    ...maxAges(policy),
-    ...arrivalSettings(policy),
+    ...maxAgeSettings(policy),
+    ...acceptanceSettings(policy),
     ...bufferSettings(policy),
     ...headerSettings(policy),
     ...protocolSettings(policy),
-    ...diagnostics(policy),
+    ...diagnosticSettings(policy),
     ...(Object.keys(paths).length > 0 && { paths }),
     ...(pathPolicy?.case === "Insensitive" && { ignoresPathCase: true }),
     ...(policy.fastPath && { hasFastPath: true }),
@@ -81,7 +81,7 @@ export function clientSettings(
   return Object.keys(settings).length === 0 ? undefined : settings;
 }
 
-const arrivalSettings = ({
+const acceptanceSettings = ({
   httpsPorts = [],
   maxConnections,
   stripHostPort,
@@ -96,12 +96,12 @@ const arrivalSettings = ({
 function bufferSettings(policy: ClientPolicy): ClientSettings {
   const { buffers } = translateBuffers(policy);
   return {
-    ...(buffers && !deepEqual(buffers, { http2: usualWindows }) && { buffers }),
+    ...(buffers && !deepEqual(buffers, { http2: defaultHttp2Windows }) && { buffers }),
     ...(policy.limitUnsentData && { limitsUnsentData: true }),
   };
 }
 
-function maxAges({ maxConnectionAge, tcpMaxConnectionAge, maxStreamAge }: ClientPolicy): ClientSettings {
+function maxAgeSettings({ maxConnectionAge, tcpMaxConnectionAge, maxStreamAge }: ClientPolicy): ClientSettings {
   const [maxAgeMs = 0, tcpMaxAgeMs = 0, maxStreamAgeMs = 0] = [maxConnectionAge, tcpMaxConnectionAge, maxStreamAge].map(
     milliseconds,
   );
@@ -128,7 +128,7 @@ const headerSettings = ({
   ...(certificate?.enabled && { certificateDetails: certificate.details ?? ["Subject", "URI", "DNS"] }),
 });
 
-const diagnostics = ({ errorPage, errorPageSkipsPrograms, tlsFingerprints }: ClientPolicy): ClientSettings => ({
+const diagnosticSettings = ({ errorPage, errorPageSkipsPrograms, tlsFingerprints }: ClientPolicy): ClientSettings => ({
   ...(errorPage && { errorPage, ...(errorPageSkipsPrograms && { errorPageSkipsPrograms }) }),
   ...(tlsFingerprints !== undefined && { tlsFingerprints }),
 });
@@ -143,7 +143,7 @@ function protocolSettings({ tcpKeepalive, upgrades = [], customMethods, defaultH
   };
 }
 
-export const keptSlashes = ({ escapedSlashes, repeatedSlashes }: PathPolicy = {}): KeptSlashes => ({
+export const slashHandlingOf = ({ escapedSlashes, repeatedSlashes }: PathPolicy = {}): KeptSlashes => ({
   ...(escapedSlashes === "KeepUnchanged" && { keepsEscapedSlashes: true }),
   ...(escapedSlashes === "Reject" && { rejectsEscapedSlashes: true }),
   ...(repeatedSlashes === "KeepUnchanged" && { keepsRepeatedSlashes: true }),
@@ -170,15 +170,22 @@ const hostOwnersOf = (config: MeshConfig | undefined) =>
   config?.spec?.hostOwners?.length ? config.spec.hostOwners : undefined;
 
 /** A Gateway has the `hostOwners` of its class and those of its own MeshConfig. Both must allow the use of a host. */
-export const createSharesOfGateways = (graph: Graph, { own, classes, parameters }: ClientSources): HostShares =>
+export const createGatewayHostShares = (
+  graph: Graph,
+  { own: ownGateways, classes, parameters }: ClientSources,
+): HostShares =>
   createHostShares(graph, {
     // The key of a Gateway has a slash, so it is never the name of a class.
-    uses: graph.index("ownerListUses", own, ({ spec }, key) => [`${key} ${spec.gatewayClassName}`, `${key} ${key}`]),
+    uses: graph.index("ownerListUses", ownGateways, ({ spec }, key) => [
+      `${key} ${spec.gatewayClassName}`,
+      `${key} ${key}`,
+    ]),
     lists: [
       graph.map("ownersOfClass", { from: classes, compute: ({ mesh }) => hostOwnersOf(mesh) }),
       graph.map("ownersOfGateway", {
         from: parameters,
-        compute: (stated) => (stated.kind === "valid" ? hostOwnersOf(stated.config) : undefined),
+        compute: (gatewayParameters) =>
+          gatewayParameters.kind === "valid" ? hostOwnersOf(gatewayParameters.config) : undefined,
       }),
     ],
   });

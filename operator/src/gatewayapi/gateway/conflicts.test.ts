@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { type ContendingListener, findConflicts } from "./conflicts.ts";
+import { type ContendingListener, findListenerConflicts } from "./conflicts.ts";
 
 const contender = (name: string, port: number, protocol = "HTTP", hostname = "*"): ContendingListener => ({
   name,
@@ -9,9 +9,9 @@ const contender = (name: string, port: number, protocol = "HTTP", hostname = "*"
 });
 
 const conflictsOf = (...contenders: readonly ContendingListener[]) =>
-  Object.fromEntries([...findConflicts(contenders)].map(([name, { reason }]) => [name, reason]));
+  Object.fromEntries([...findListenerConflicts(contenders)].map(([name, { reason }]) => [name, reason]));
 
-describe("findConflicts()", () => {
+describe("findListenerConflicts()", () => {
   it("lets listeners with different hostnames share a port", () => {
     const listeners = ["*", "*.example.com", "a.example.com"].map((host) => contender(host, 80, "HTTP", host));
     assert.deepEqual(conflictsOf(...listeners), {});
@@ -45,7 +45,11 @@ describe("findConflicts()", () => {
   });
 
   it("names the rivals", () => {
-    const conflicts = findConflicts([contender("a", 80), contender("b", 80, "HTTPS"), contender("c", 80, "TLS", "x")]);
+    const conflicts = findListenerConflicts([
+      contender("a", 80),
+      contender("b", 80, "HTTPS"),
+      contender("c", 80, "TLS", "x"),
+    ]);
     assert.equal(conflicts.get("a")?.message, "port 80 conflicts with b (HTTPS), c (TLS)");
   });
 });

@@ -11,7 +11,7 @@ export type ContendingListener = {
 };
 
 /** The protocol that a connection starts with. Listeners can share a port only if it is the same. */
-export const transportOf = (protocol: string): string =>
+export const initialProtocolOf = (protocol: string): string =>
   protocol === "HTTPS" || protocol === "TLS" ? "TLS" : protocol;
 
 /** The socket that a listener needs. UDP and TCP can use the same port number. */
@@ -22,14 +22,16 @@ export const socketOf = ({ protocol, port }: ContendingListener): string =>
  * Finds indistinguishable listeners of one Gateway or ListenerSet. All of them lose, because the API forbids picking a winner. Omit broken
  * listeners from `contenders`: they must not take a port or host from others.
  */
-export function findConflicts(contenders: readonly ContendingListener[]): ReadonlyMap<string, Problem> {
+export function findListenerConflicts(contenders: readonly ContendingListener[]): ReadonlyMap<string, Problem> {
   const conflicts = new Map<string, Problem>();
   for (const sharing of Map.groupBy(contenders, socketOf).values()) {
     const port = sharing[0]?.port ?? 0;
-    const transports = new Set(sharing.map(({ protocol }) => transportOf(protocol)));
+    const transports = new Set(sharing.map(({ protocol }) => initialProtocolOf(protocol)));
     if (transports.size > 1) {
       for (const { name, protocol } of sharing) {
-        const conflicting = sharing.filter((other) => transportOf(other.protocol) !== transportOf(protocol));
+        const conflicting = sharing.filter(
+          (other) => initialProtocolOf(other.protocol) !== initialProtocolOf(protocol),
+        );
         const message = `port ${port} conflicts with ${formatList(conflicting.map((other) => `${other.name} (${other.protocol})`))}`;
         conflicts.set(name, { reason: ListenerReasonProtocolConflict, message });
       }

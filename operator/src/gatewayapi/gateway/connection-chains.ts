@@ -8,13 +8,16 @@ import { type RequiredGuards, targetWithCertificate } from "../routes/index.ts";
 import type { GatewaySide, ListenerView, RulesView } from "../views.ts";
 import { downstreamTlsOf } from "./listener-view.ts";
 
-/** Returns a list only for a route that exceeds its namespace's quota of configuration. */
-export type StandInsAt = (routeKey: string, gateway: string, isCopy: boolean) => readonly unknown[] | undefined;
+/**
+ * Returns the stub routes that replace a route which exceeds its namespace's quota of configuration. Undefined for any
+ * other route.
+ */
+export type StubRouteLookup = (routeKey: string, gateway: string, isCopy: boolean) => readonly unknown[] | undefined;
 
 type ConnectionChainSources = Pick<GatewaySide, "attachments" | "clientCertificates"> & {
   readonly rules: Table<RulesView>;
   readonly guards?: Pick<RequiredGuards, "closedAt">;
-  readonly standInsAt?: StandInsAt;
+  readonly standInsAt?: StubRouteLookup;
   readonly borders?: HostBorders;
 };
 
@@ -37,7 +40,7 @@ type ConnectionCandidate = {
 const noBackends: TcpProxy = { backends: [], failingWeight: 0 };
 
 /** A route that lacks a required filter or exceeds its quota keeps its hosts, so no other gets its connections. */
-const closed = { tcp: noBackends, reencrypted: noBackends, udp: {} };
+const refusingProxies = { tcp: noBackends, reencrypted: noBackends, udp: {} };
 
 export function createConnectionChains(
   graph: Graph,
@@ -49,10 +52,10 @@ export function createConnectionChains(
     return parents.flatMap(({ listeners }) => listeners.map(({ routeTable }) => routeTable));
   });
 
-  function closing(route: string, table: string, host: string) {
+  function refusalFor(route: string, table: string, host: string) {
     if (standInsAt?.(route, gatewayOf(parseRouteTableKey(table).proxy), false))
-      return { ...closed, isOverBudget: true as const };
-    return guards?.closedAt(route, table, host).length ? closed : undefined;
+      return { ...refusingProxies, isOverBudget: true as const };
+    return guards?.closedAt(route, table, host).length ? refusingProxies : undefined;
   }
 
   /** The routes that are attached to each host of a listener. */
@@ -73,7 +76,7 @@ export function createConnectionChains(
               tcp,
               reencrypted,
               ...(udp && { udp }),
-              ...closing(routeKey, routeTable, host),
+              ...refusalFor(routeKey, routeTable, host),
             };
             if (candidates.get(host)?.push(candidate) === undefined) candidates.set(host, [candidate]);
           }
@@ -83,22 +86,22 @@ export function createConnectionChains(
   }
 
   /** The route that serves each host of a listener: the most specific hostname wins, then the oldest route. */
-  function winnersOf(routeTable: string): ReadonlyMap<string, ConnectionCandidate | undefined> {
+  function servingRoutesByHost(routeTable: string): ReadonlyMap<string, ConnectionCandidate | undefined> {
     const candidates = candidatesOf(routeTable);
-    const winnerAt = (host: string) =>
+    const servingRouteOf = (host: string) =>
       [host, ...widerHostnames(host)]
         .flatMap((hostname) => candidates.get(hostname) ?? [])
         .filter(({ key }) => (borders?.shareOf(key, routeTable, host) ?? "all") === "all")
-        .toSorted(compareCandidates)[0];
+        .toSorted(compareL4Routes)[0];
     return new Map(
-      [...candidates.keys(), ...(borders?.hostsIn(routeTable) ?? [])].map((host) => [host, winnerAt(host)]),
+      [...candidates.keys(), ...(borders?.hostsIn(routeTable) ?? [])].map((host) => [host, servingRouteOf(host)]),
     );
   }
 
   function chainsOf(listener: ListenerView): readonly FilterChain[] {
     const { protocol, id, routeTable, hostname = anyHost } = listener;
     if (routeTable === undefined || isHttp(protocol) || protocol === UDPProtocolType) return [];
-    const winners = winnersOf(routeTable);
+    const winners = servingRoutesByHost(routeTable);
     // Connections for this listener's host must not fall through to a wider listener, even without a route.
     const hosts = new Set([hostname, ...winners.keys()]);
     return [...hosts].toSorted().map((host): FilterChain => {
@@ -126,7 +129,7 @@ export function createConnectionChains(
     chainsOf,
     datagramsOf: (listener) =>
       listener.protocol === UDPProtocolType && listener.routeTable !== undefined
-        ? withAddressLists(listener, winnersOf(listener.routeTable).get(anyHost)?.udp ?? {})
+        ? withAddressLists(listener, servingRoutesByHost(listener.routeTable).get(anyHost)?.udp ?? {})
         : undefined,
   };
 }
@@ -144,7 +147,7 @@ const tcpWithClientCertificate = ({ backends, ...rest }: TcpProxy, certificate: 
 
 type CandidateRank = Pick<ConnectionCandidate, "stated" | "createdAt" | "key">;
 
-export const compareCandidates = (left: CandidateRank, right: CandidateRank): number =>
+export const compareL4Routes = (left: CandidateRank, right: CandidateRank): number =>
   compareSpecificity(left.stated, right.stated) ||
   compareText(left.createdAt, right.createdAt) ||
   compareText(left.key, right.key);

@@ -10,7 +10,7 @@ const type = "DefaultGateway";
  * The condition `DefaultGateway`, for a Gateway that wants to be a default Gateway. It needs the class's permission,
  * since it would get the routes of other namespaces, and the secrets of their filters.
  */
-export function defaultConditions(
+export function defaultGatewayConditions(
   { metadata: { namespace = "" }, spec }: Gateway,
   { mesh }: ClassView,
 ): readonly DesiredCondition[] {

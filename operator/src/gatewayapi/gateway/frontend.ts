@@ -18,7 +18,7 @@ import type { ClientValidation } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { storeKeyOf } from "../../core/store/index.ts";
 import { trueCondition } from "../conditions.ts";
-import { authorityRefsIn } from "../policies/index.ts";
+import { validationCaRefs } from "../policies/index.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";
 import { type Authorities, authorityKey, type AuthorityProblem, type AuthorityRef } from "../trust/index.ts";
@@ -42,7 +42,7 @@ export type Frontend = {
 };
 
 /** An entry in `perPort` replaces the default, even if it is empty. Undefined if clients need no certificate. */
-export const frontendAt = ({ fallback, perPort }: Frontend, port: number): FrontendView | undefined =>
+export const frontendTlsAtPort = ({ fallback, perPort }: Frontend, port: number): FrontendView | undefined =>
   perPort.has(port) ? perPort.get(port) : fallback;
 
 /** The CA objects that Gateways refer to for client validation, by `authorityKey`. */
@@ -57,7 +57,7 @@ export function resolveFrontend(gateway: Gateway, grants: Grants, authorities: A
   const { namespace = "" } = gateway.metadata;
   const owner = { kind: "Gateway", namespace, gateway: storeKeyOf(gateway), grants, authorities };
   const view = (config: TLSConfig | undefined, field: string) =>
-    config?.validation && viewOf(config.validation, `spec.tls.frontend.${field}`, owner);
+    config?.validation && translateFrontendValidation(config.validation, `spec.tls.frontend.${field}`, owner);
   return {
     fallback: view(fallback, "default"),
     perPort: new Map(perPort.map(({ port, tls }, index) => [port, view(tls, `perPort[${index}].tls`)])),
@@ -72,10 +72,14 @@ const withGatewayField = ({ field = "", message, ...problem }: Problem): Problem
   message: `${field} of the Gateway: ${message}`,
 });
 
-function viewOf(validation: FrontendTLSValidation, field: string, owner: ClientsOwner): FrontendView {
+function translateFrontendValidation(
+  validation: FrontendTLSValidation,
+  field: string,
+  owner: ClientCaReferrer,
+): FrontendView {
   const refs = refsOf(validation, owner.namespace, `${field}.validation`);
   const accept = validation.mode === AllowInsecureFallback ? "any" : "valid";
-  const { clients, problems, warnings } = resolveClients(refs, accept, owner);
+  const { clients, problems, warnings } = resolveClientValidation(refs, accept, owner);
   const problem = joinProblems(problems.map(withGatewayField));
   const unresolved = problem && { unresolved: problem };
   if (clients === undefined)
@@ -92,7 +96,7 @@ function viewOf(validation: FrontendTLSValidation, field: string, owner: Clients
 }
 
 /** The Gateway or ListenerSet that refers to the CAs of clients. */
-export type ClientsOwner = {
+export type ClientCaReferrer = {
   readonly kind: string;
   readonly namespace: string;
   /** The key of the Gateway that serves the clients. */
@@ -102,10 +106,10 @@ export type ClientsOwner = {
 };
 
 /** Resolves the CAs of clients. Without a usable one, `clients` is undefined. */
-export function resolveClients(
+export function resolveClientValidation(
   refs: readonly AuthorityRef[],
   accept: ClientValidation["accept"],
-  { kind, namespace, gateway, grants, authorities }: ClientsOwner,
+  { kind, namespace, gateway, grants, authorities }: ClientCaReferrer,
 ) {
   const permits = (ref: AuthorityRef) => grants.permits({ group: GroupName, kind, namespace }, ref);
   const { bundle, revocation, problems, warnings } = authorities.resolve(refs, permits, "clients", gateway);
@@ -138,7 +142,7 @@ function validationsOf({ spec }: Gateway): readonly FrontendTLSValidation[] {
 
 /** The references to CAs. Unlike those of a policy, they may name another namespace. */
 const refsOf = (validation: OverlaidValidation, namespace: string, field: string): readonly AuthorityRef[] =>
-  authorityRefsIn(validation, namespace, field, true);
+  validationCaRefs(validation, namespace, field, true);
 
 const authorityReasons: Readonly<Record<AuthorityProblem["kind"], string>> = {
   "unknown-kind": ListenerReasonInvalidCACertificateKind,

@@ -42,10 +42,10 @@ export type GatewayTlsSources = {
 
 export function createGatewayTls(
   graph: Graph,
-  { own, grants, certificates, authorities }: GatewayTlsSources,
+  { own: ownGateways, grants, certificates, authorities }: GatewayTlsSources,
 ): GatewayTls {
   const gatewayTls = graph.map("gatewayTls", {
-    from: own,
+    from: ownGateways,
     compute: (gateway, key): GatewayTlsView | undefined => {
       const unread = unreadFieldsOf(gateway, ["listeners", -1]).map((each) => ({
         ...each,

@@ -12,22 +12,28 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import { configurationOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { conditionFor, falseCondition, reasonsOf, summaryCondition, trueCondition } from "../conditions.ts";
+import {
+  conditionFor,
+  falseCondition,
+  falseConditionMessages,
+  summaryCondition,
+  trueCondition,
+} from "../conditions.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import { parentKey } from "../listener-parents.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { lastGoodGateway } from "../last-known-good.ts";
 import { formatList } from "../messages.ts";
 import type { ClassView, DesiredCondition, GatewayView, ListenerView } from "../views.ts";
-import { unsupportedAddress } from "./address-requests.ts";
-import type { ConflictsOf } from "./claims.ts";
-import { defaultConditions } from "./default-gateways.ts";
+import { unsupportedAddressProblem } from "./address-requests.ts";
+import type { ListenerConflictLookup } from "./claims.ts";
+import { defaultGatewayConditions } from "./default-gateways.ts";
 import type { GatewayTlsView } from "./gateway-tls.ts";
 import { listenerPortsOf } from "./listener-ports.ts";
 import type { HasGuardedRoute } from "./guarded-routes.ts";
-import { isServing, viewListener } from "./listener-view.ts";
+import { buildListenerView, isListenerServing } from "./listener-view.ts";
 import { type GatewayParameters, parameterWarnings } from "./parameters.ts";
-import type { StatedListeners } from "./stated-listeners.ts";
+import type { DeclaredListeners } from "./stated-listeners.ts";
 
 /**
  * The Gateways whose class is ours, by Gateway key. If a served Gateway is edited to name a class that does not exist,
@@ -48,7 +54,7 @@ export const createOwnGateways = (graph: Graph, inputs: TranslationInputs, class
   });
 
 /** Gateways whose class does not exist, by key. We cannot know which controller such a class would name. */
-export const createUnclaimedGateways = (graph: Graph, { store }: TranslationInputs): Table<true> =>
+export const createClasslessGateways = (graph: Graph, { store }: TranslationInputs): Table<true> =>
   graph.map("unclaimedGateways", {
     from: store.objects.Gateway,
     compute: (gateway): true | undefined =>
@@ -65,8 +71,8 @@ export const createWaitingGateways = (graph: Graph, gateways: Table<GatewayView>
 export type GatewaySources = {
   readonly own: Table<Gateway>;
   readonly classes: Table<ClassView>;
-  readonly stated: Table<StatedListeners>;
-  readonly conflictsOf: ConflictsOf;
+  readonly stated: Table<DeclaredListeners>;
+  readonly conflictsOf: ListenerConflictLookup;
   readonly hasGuardedRoute?: HasGuardedRoute;
   readonly gatewayTls: Table<GatewayTlsView>;
   /** Keyed by Gateway key. */
@@ -74,7 +80,7 @@ export type GatewaySources = {
 };
 
 export function createGateways(graph: Graph, inputs: TranslationInputs, sources: GatewaySources): Table<GatewayView> {
-  const { own, classes, stated, conflictsOf, gatewayTls, parameters } = sources;
+  const { own, classes, stated: declared, conflictsOf, gatewayTls, parameters } = sources;
   return graph.map("gateways", {
     from: own,
     compute: (gateway, key): GatewayView | undefined => {
@@ -87,13 +93,13 @@ export function createGateways(graph: Graph, inputs: TranslationInputs, sources:
         hasClass: inputs.store.objects.GatewayClass.get(gateway.spec.gatewayClassName) !== undefined,
         statedClass: inputs.store.objects.Gateway.get(key)?.spec.gatewayClassName,
       });
-      const checked = stated.get(parentKey("Gateway", key))?.listeners ?? [];
+      const checked = declared.get(parentKey("Gateway", key))?.listeners ?? [];
       const conflicts = conflictsOf(parentKey("Gateway", key));
       const tls = gatewayTls.get(key);
       const proxy = configurationOf(key);
       const placement = inputs.placements.get(key);
       const listeners = checked.map((each) =>
-        viewListener(each, {
+        buildListenerView(each, {
           proxy,
           id: each.name,
           conflict: conflicts.get(each.name),
@@ -117,7 +123,7 @@ export function createGateways(graph: Graph, inputs: TranslationInputs, sources:
           acceptedCondition(problem, listeners, ({ accepted }) => accepted, note),
           resolvedRefsCondition(listeners, tls?.problem, tls?.warnings),
           ...(tls?.conditions ?? []),
-          ...defaultConditions(gateway, gatewayClass),
+          ...defaultGatewayConditions(gateway, gatewayClass),
         ],
       };
     },
@@ -150,7 +156,7 @@ function validateGateway(
   { spec }: Gateway,
   { gatewayClass, parameters, wasServed, hasClass, statedClass }: GatewaySettings,
 ): GatewayValidation {
-  const message = `GatewayClass ${spec.gatewayClassName} is not accepted: ${reasonsOf(gatewayClass.conditions)}`;
+  const message = `GatewayClass ${spec.gatewayClassName} is not accepted: ${falseConditionMessages(gatewayClass.conditions)}`;
   if (!gatewayClass.accepted && (!gatewayClass.isInEffect || !wasServed()))
     return {
       serves: false,
@@ -160,9 +166,10 @@ function validateGateway(
     };
   // The API server rejects duplicate names, but files may contain them.
   const duplicate = duplicateListenerName(spec.listeners);
-  const own = duplicate === undefined ? unsupportedAddress(spec) : { reason: GatewayReasonInvalid, message: duplicate };
+  const own =
+    duplicate === undefined ? unsupportedAddressProblem(spec) : { reason: GatewayReasonInvalid, message: duplicate };
   const ofClass =
-    statedClass === spec.gatewayClassName ? undefined : missingClass(statedClass ?? "", spec.gatewayClassName);
+    statedClass === spec.gatewayClassName ? undefined : missingClassProblem(statedClass ?? "", spec.gatewayClassName);
   if (parameters?.problem !== undefined) {
     const serves = parameters.kind === "valid" && own === undefined;
     const { problem } = parameters;
@@ -181,11 +188,11 @@ function validateGateway(
   return { serves: true, ...(note !== undefined && { note }) };
 }
 
-const missingClass = (stated: string, former: string): Problem => ({
+const missingClassProblem = (declared: string, former: string): Problem => ({
   reason: "GatewayClassNotFound",
   field: "spec.gatewayClassName",
-  subject: { kind: "GatewayClass", key: stated, trouble: "missing" },
-  message: `GatewayClass ${stated} does not exist; the Gateway is still served by GatewayClass ${former}`,
+  subject: { kind: "GatewayClass", key: declared, trouble: "missing" },
+  message: `GatewayClass ${declared} does not exist; the Gateway is still served by GatewayClass ${former}`,
 });
 
 /** Reports a duplicate listener name, which would make the status ambiguous. */
@@ -197,21 +204,21 @@ export function duplicateListenerName(listeners: readonly { readonly name: strin
 
 /**
  * The condition `Accepted` of a Gateway or ListenerSet. If some listeners are not served, it is still true as long as
- * another one `counts`.
+ * another one `countsAsValid`.
  */
 export function acceptedCondition(
   problem: Problem | undefined,
   listeners: readonly ListenerView[],
-  counts: (listener: ListenerView) => boolean,
+  countsAsValid: (listener: ListenerView) => boolean,
   note?: GatewayValidation["note"],
 ): DesiredCondition {
-  const idle = listeners.filter((listener) => !isServing(listener));
-  if (problem !== undefined || idle.length === 0) return conditionFor(GatewayConditionAccepted, problem, note);
+  const notServing = listeners.filter((listener) => !isListenerServing(listener));
+  if (problem !== undefined || notServing.length === 0) return conditionFor(GatewayConditionAccepted, problem, note);
   const message = formatList(
-    idle.map(({ name, conditions }) => `listener ${name}: ${reasonsOf(conditions)}`),
+    notServing.map(({ name, conditions }) => `listener ${name}: ${falseConditionMessages(conditions)}`),
     "; ",
   );
-  return (listeners.some(counts) ? trueCondition : summaryCondition)(
+  return (listeners.some(countsAsValid) ? trueCondition : summaryCondition)(
     GatewayConditionAccepted,
     GatewayReasonListenersNotValid,
     message,

@@ -9,15 +9,15 @@ import type { ClientSources } from "./client-settings.ts";
  */
 export const createGuardRequirements = (
   graph: Graph,
-  { own, classes, parameters }: ClientSources,
+  { own: ownGateways, classes, parameters }: ClientSources,
 ): Table<GuardRequirement> =>
   graph.map("guardRequirements", {
-    from: own,
+    from: ownGateways,
     compute: ({ metadata, spec: { gatewayClassName: className } }, key): GuardRequirement | undefined => {
       // This Gateway is a placeholder, and we cannot know which guards the real one has.
       if (metadata.uid === placeholderUid) return undefined;
-      const stated = parameters.get(key);
-      const isOwn = stated?.kind === "valid" && stated.requireGuards === true;
+      const gatewayParameters = parameters.get(key);
+      const isOwn = gatewayParameters?.kind === "valid" && gatewayParameters.requireGuards === true;
       if (classes.get(className)?.mesh?.spec?.requireGuards === true) return { className, isOwn };
       return isOwn ? { isOwn } : undefined;
     },

@@ -12,11 +12,11 @@ import {
   normalizeHostname,
   widerHostnames,
 } from "../attach/index.ts";
-import { type FilterTargets, isMeantToKeepOut, targetedBackendOf } from "../filters/index.ts";
+import { type FilterTargets, isMeantToRefuseClients, targetedBackendOf } from "../filters/index.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
 import { publicLabel, routeKey } from "../route-objects.ts";
 import type { CheckedListener } from "./listener.ts";
-import type { StatedListeners } from "./stated-listeners.ts";
+import type { DeclaredListeners } from "./stated-listeners.ts";
 
 /** `parent` is a `parentKey`. */
 export type HasGuardedRoute = (parent: string, listener: CheckedListener, gateway: string) => boolean;
@@ -45,13 +45,13 @@ const sectionsOf = ({ spec: { parentRefs = [] } }: StoredRoute, key: string): re
       : [],
   );
 
-export function createGuardedRoutes(
+export function createGuardedRouteCheck(
   graph: Graph,
   { objects }: Store,
   { atRoute, atBackend }: FilterTargets,
   labels: (namespace: string) => Labels,
   requirements: Table<unknown>,
-  stated: Table<StatedListeners>,
+  declaredListeners: Table<DeclaredListeners>,
 ): HasGuardedRoute {
   const indexes = (["HTTPRoute", "GRPCRoute", "TLSRoute"] as const).map((kind) => ({
     kind,
@@ -59,33 +59,33 @@ export function createGuardedRoutes(
   }));
 
   /** A filter that is missing may have been a guard. */
-  function mayBlock(filter: string): boolean {
+  function mayBeGuard(filter: string): boolean {
     const spec = objects.HTTPFilter.get(filter)?.spec;
-    return spec === undefined || isMeantToKeepOut(spec);
+    return spec === undefined || isMeantToRefuseClients(spec);
   }
 
   const listsGuard = ({ spec: { rules = [] } }: StoredRoute, namespace: string): boolean =>
     rules
       .flatMap((rule) => [rule, ...(rule.backendRefs ?? [])].flatMap(({ filters = [] }) => filters))
       .some(({ type, extensionRef: ref }) =>
-        ref ? mayBlock(objectKey(namespace, ref.name)) : type === "ExternalAuth",
+        ref ? mayBeGuard(objectKey(namespace, ref.name)) : type === "ExternalAuth",
       );
 
-  const atBackends = ({ spec: { rules = [] } }: StoredRoute, namespace: string) =>
+  const backendFiltersOf = ({ spec: { rules = [] } }: StoredRoute, namespace: string) =>
     rules
       .flatMap(({ backendRefs = [] }) => backendRefs)
       .flatMap((ref) => targetedBackendOf({ group: "", kind: "Service", ...ref }, ref.namespace ?? namespace) ?? [])
       .flatMap((backend) => atBackend.get(backend) ?? []);
 
-  const wildcards = graph.index("parentsWithWildcard", stated, ({ gateway, listeners }) =>
+  const wildcards = graph.index("parentsWithWildcard", declaredListeners, ({ gateway, listeners }) =>
     listeners.flatMap(({ port, hostname }) => (hostname.startsWith("*") ? `${gateway} ${port} ${hostname}` : [])),
   );
 
   /** The listeners that would receive this listener's host if this listener did not reserve it. */
-  const widerThan = ({ port, hostname }: CheckedListener, gateway: string) =>
+  const widerListenersOf = ({ port, hostname }: CheckedListener, gateway: string) =>
     widerHostnames(hostname).flatMap((host) =>
       [...(wildcards.get(`${gateway} ${port} ${host}`) ?? [])].flatMap((parent) =>
-        (stated.get(parent)?.listeners ?? [])
+        (declaredListeners.get(parent)?.listeners ?? [])
           .filter((listener) => listener.port === port && listener.hostname === host)
           .map((listener) => ({ parent, listener })),
       ),
@@ -96,8 +96,8 @@ export function createGuardedRoutes(
 
   return (parent, broken, gateway) =>
     indexes.some(({ kind, bySection }) => {
-      const wider = widerThan(broken, gateway);
-      const isOnWider = (key: string) =>
+      const wider = widerListenersOf(broken, gateway);
+      const isAttachedToAllWider = (key: string) =>
         wider.length > 0 &&
         wider.every(
           ({ parent: widerParent, listener }) =>
@@ -112,15 +112,17 @@ export function createGuardedRoutes(
           const [route, namespace] = [objects[kind].get(key), namespaceOf(key)];
           if (
             route === undefined ||
-            !wantsHost(route, broken.hostname) ||
+            !routeMatchesHost(route, broken.hostname) ||
             !admits(parent, broken, key) ||
-            isOnWider(key)
+            isAttachedToAllWider(key)
           )
             return false;
           return (
             (requirements.get(gateway) !== undefined && route.metadata.labels?.[publicLabel] !== "true") ||
             listsGuard(route, namespace) ||
-            [...atRoute(routeKey(kind, key)), ...atBackends(route, namespace)].some(({ filter }) => mayBlock(filter))
+            [...atRoute(routeKey(kind, key)), ...backendFiltersOf(route, namespace)].some(({ filter }) =>
+              mayBeGuard(filter),
+            )
           );
         });
     });
@@ -132,5 +134,5 @@ const sectionsAt = (parent: string, { name, port }: CheckedListener): readonly s
   sectionKey(parent),
 ];
 
-const wantsHost = ({ spec: { hostnames = [] } }: StoredRoute, host: string): boolean =>
+const routeMatchesHost = ({ spec: { hostnames = [] } }: StoredRoute, host: string): boolean =>
   hostnames.length === 0 || hostnames.some((each) => intersectHostnames(normalizeHostname(each), host) !== undefined);

@@ -2,7 +2,7 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { ProxyDeployment } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
-import { classFieldsOfProxy } from "../mesh-config.ts";
+import { classOnlyProxyFields } from "../mesh-config.ts";
 import { grantsPrivileges } from "../proxy-patches.ts";
 
 /**
@@ -18,13 +18,13 @@ export function fieldsNeedingHostAccess(
   classConfig: MeshConfig | undefined,
 ): readonly string[] {
   const { hostAccess, proxy = {} } = classConfig?.spec ?? {};
-  const isOnNodes = (deployment.network ?? "Pod") !== "Pod";
-  const hasRights = classFieldsOfProxy.some((field) =>
+  const usesNodeNetwork = (deployment.network ?? "Pod") !== "Pod";
+  const hasPrivileges = classOnlyProxyFields.some((field) =>
     field === "patches" ? proxy.patches?.some(grantsPrivileges) : proxy[field] !== undefined,
   );
-  if (!(isOnNodes || hasRights) || hostAccess?.namespaces.includes(namespace) === true) return [];
+  if (!(usesNodeNetwork || hasPrivileges) || hostAccess?.namespaces.includes(namespace) === true) return [];
   const fields = privilegedFields.filter(
-    (field) => (isOnNodes || field !== "network") && !deepEqual(deployment[field], proxy[field]),
+    (field) => (usesNodeNetwork || field !== "network") && !deepEqual(deployment[field], proxy[field]),
   );
   return (fields.includes("network") ? ["network"] : fields).map((field) => `spec.proxy.${field}`);
 }
@@ -33,31 +33,32 @@ export function fieldsNeedingHostAccess(
  * Replaces the `fieldsNeedingHostAccess` by those of the class, so that a Gateway's last valid settings do not keep a
  * right that the class has withdrawn.
  */
-export function withinGrant(
-  stated: ProxyDeployment,
+export function restrictToHostAccess(
+  requested: ProxyDeployment,
   namespace: string,
   classConfig: MeshConfig | undefined,
 ): ProxyDeployment {
-  const deployment = withRightsOf(classConfig, stated);
+  const deployment = withClassPrivileges(classConfig, requested);
   if (fieldsNeedingHostAccess(deployment, namespace, classConfig).length === 0) return deployment;
   const { network, image, env, scheduling } = classConfig?.spec?.proxy ?? {};
-  const isOnNodes = (deployment.network ?? "Pod") !== "Pod";
-  if (isOnNodes && (network ?? "Pod") === "Pod")
-    return withinGrant({ ...deployment, network: "Pod" }, namespace, classConfig);
+  const usesNodeNetwork = (deployment.network ?? "Pod") !== "Pod";
+  if (usesNodeNetwork && (network ?? "Pod") === "Pod")
+    return restrictToHostAccess({ ...deployment, network: "Pod" }, namespace, classConfig);
   const { image: _image, env: _env, scheduling: _scheduling, ...rest } = deployment;
   return {
     ...rest,
-    ...(isOnNodes && network && { network }),
+    ...(usesNodeNetwork && network && { network }),
     ...(image !== undefined && { image }),
     ...(env && { env }),
     ...(scheduling && { scheduling }),
   };
 }
 
-function withRightsOf(classConfig: MeshConfig | undefined, deployment: ProxyDeployment): ProxyDeployment {
-  const isRight = ([name]: readonly [string, unknown]) => classFieldsOfProxy.some((field) => field === name);
+function withClassPrivileges(classConfig: MeshConfig | undefined, deployment: ProxyDeployment): ProxyDeployment {
+  const isPrivilegedField = ([name]: readonly [string, unknown]) =>
+    classOnlyProxyFields.some((field) => field === name);
   return Object.fromEntries([
-    ...Object.entries(deployment).filter((entry) => !isRight(entry)),
-    ...Object.entries(classConfig?.spec?.proxy ?? {}).filter(isRight),
+    ...Object.entries(deployment).filter((entry) => !isPrivilegedField(entry)),
+    ...Object.entries(classConfig?.spec?.proxy ?? {}).filter(isPrivilegedField),
   ]);
 }

@@ -10,7 +10,7 @@
 // its Secret, so such certificates are sent under a name of their own.
 import { ListenerReasonPortUnavailable, ListenerReasonProtocolConflict } from "@gatewright/crd-types/gateway/v1";
 import {
-  ed25519Mark,
+  ed25519NameSuffix,
   type FilterChain,
   gatewayOf,
   hasNetworkExtensions,
@@ -46,13 +46,13 @@ const refused = (reason: string, message: string): Http3View => ({
 const isHttps = ({ http, tls }: FilterChain): boolean => http !== undefined && tls !== undefined;
 
 /**
- * Adds a QUIC listener beside each listener of `tcp` that has HTTPS chains, unless QUIC would bypass something that
- * guards them.
+ * Adds a QUIC listener beside each listener of `tcpListeners` that has HTTPS chains, unless QUIC would bypass something
+ * that guards them.
  */
 export function createHttp3(
   graph: Graph,
   { placements, refusedListeners }: TranslationInputs,
-  tcp: Table<Listener>,
+  tcpListeners: Table<Listener>,
   proxies: Table<Proxy>,
 ): Http3 {
   function portRefusal(listener: Listener): Http3View | undefined {
@@ -67,7 +67,7 @@ export function createHttp3(
   }
 
   function chainRefusal({ tls }: FilterChain, { clients }: Listener): Http3View | undefined {
-    if (tls?.certificates.some((name) => name.endsWith(ed25519Mark)))
+    if (tls?.certificates.some((name) => name.endsWith(ed25519NameSuffix)))
       return refused("Unsupported", "a certificate has an Ed25519 key, and Envoy's QUIC needs RSA or ECDSA");
     const { minVersion, maxVersion = minVersion === "1.3" ? "1.3" : clients?.tls?.maxVersion } = tls?.parameters ?? {};
     return maxVersion === undefined || maxVersion === "1.3"
@@ -89,32 +89,36 @@ export function createHttp3(
     return { kind: "served", authority };
   }
 
-  const wanted = graph.index("http3Ports", tcp, ({ proxy, port, clients, filterChains }) =>
+  const desiredQuicPorts = graph.index("http3Ports", tcpListeners, ({ proxy, port, clients, filterChains }) =>
     clients?.http3 && filterChains.some(isHttps) ? [listenerKey(proxy, port, "quic")] : [],
   );
-  const tcpListenerOf = (key: string) => tcp.get([...(wanted.get(key) ?? [])][0] ?? "");
+  const tcpListenerOf = (key: string) => tcpListeners.get([...(desiredQuicPorts.get(key) ?? [])][0] ?? "");
 
   const listeners = graph.join<Listener>("quicListeners", {
-    keysOf: [wanted],
+    keysOf: [desiredQuicPorts],
     compute: (key) => {
-      const beside = tcpListenerOf(key);
-      if (beside === undefined || portRefusal(beside) !== undefined) return undefined;
-      const { extensions: _extensions, awaits: _awaits, ...shared } = beside;
-      const filterChains = beside.filterChains.filter((chain) => isHttps(chain) && !chainRefusal(chain, beside));
+      const tcpListener = tcpListenerOf(key);
+      if (tcpListener === undefined || portRefusal(tcpListener) !== undefined) return undefined;
+      const { extensions: _extensions, awaits: _awaits, ...shared } = tcpListener;
+      const filterChains = tcpListener.filterChains.filter(
+        (chain) => isHttps(chain) && !chainRefusal(chain, tcpListener),
+      );
       return filterChains.length === 0
         ? undefined
-        : { ...shared, name: `quic-${beside.port}`, filterChains, quic: { beside: beside.name } };
+        : { ...shared, name: `quic-${tcpListener.port}`, filterChains, quic: { beside: tcpListener.name } };
     },
   });
 
   const viewsByPort = graph.join<ReadonlyMap<string, Http3View>>("http3ViewsByPort", {
-    keysOf: [wanted],
+    keysOf: [desiredQuicPorts],
     compute: (key) => {
-      const beside = tcpListenerOf(key);
-      if (beside === undefined) return undefined;
-      const portView = portRefusal(beside) ?? viewOfPort(beside);
-      const chains = beside.filterChains.filter(isHttps);
-      return new Map(chains.map((chain) => [chain.http?.routeTable ?? "", chainRefusal(chain, beside) ?? portView]));
+      const tcpListener = tcpListenerOf(key);
+      if (tcpListener === undefined) return undefined;
+      const portView = portRefusal(tcpListener) ?? viewOfPort(tcpListener);
+      const chains = tcpListener.filterChains.filter(isHttps);
+      return new Map(
+        chains.map((chain) => [chain.http?.routeTable ?? "", chainRefusal(chain, tcpListener) ?? portView]),
+      );
     },
     equal: Object.is,
   });

@@ -1,10 +1,10 @@
 // Enforces each namespace's budget, a quota of concurrent requests and their buffers, by circuit breakers:
 // docs/reference/budgets.md
 //
-// Envoy counts requests only by cluster, and bytes not at all. So a namespace's budget is divided among its clusters,
-// whose circuit breakers cost a request nothing, and a request counts as the largest buffer that it can fill. Rules
-// whose filters have large buffers use clusters of their own (`routes/forwarding/defaults.ts`), so other requests do
-// not count against the buffer budget.
+// Envoy has one circuit breaker per cluster, which counts requests and not bytes. So a namespace's budget is divided
+// among its clusters, whose circuit breakers cost a request nothing, and a request counts as the largest buffer that it
+// can fill. Rules whose filters have large buffers use clusters of their own (`routes/forwarding/defaults.ts`), so
+// other requests do not count against the buffer budget.
 import {
   type Cluster,
   type ClusterBounds,
@@ -13,21 +13,21 @@ import {
   gatewayOf,
   type Ir,
   keyOfOrigin,
-  parseUseKey,
+  parseResourceUseKey,
   type Proxy,
+  resourceUseKey,
   type Route,
-  useKey,
 } from "../../core/ir/index.ts";
 import { formatMebibytes, type Graph, type Table } from "../../core/lib/index.ts";
 import { traitsOf } from "../../filters/index.ts";
-import { isLargeBuffer, ownBufferBytes, parseVariant } from "../backends/index.ts";
+import { clusterBufferBytes, isLargeBuffer, parseClusterVariant } from "../backends/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
-import { initialBudget } from "../namespace-budget.ts";
+import { defaultBudgetBytes } from "../namespace-budget.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { createLoopFinder } from "./loops.ts";
 
 export type InFlightLimits = {
-  /** By `useKey`. */
+  /** By `resourceUseKey`. */
   readonly bounds: Table<ClusterBounds>;
   /** Warnings about the large buffers of an HTTPFilter or a backend. The argument has the form `Service shop/cart`. */
   readonly warningsOf: (owner: string) => readonly Problem[];
@@ -35,14 +35,14 @@ export type InFlightLimits = {
 
 const mebibyte = 2 ** 20;
 /** Without a budget, buffers beyond `bytes` get a warning if they can exceed `budget`. */
-const warningLevels = { bytes: 8 * mebibyte, budget: initialBudget("bufferedBytes") };
+const warningLevels = { bytes: 8 * mebibyte, budget: defaultBudgetBytes("bufferedBytes") };
 const maxLoopingConnections = 1_000;
 
 type RequestBuffer = { readonly owner: string; readonly bytes: number };
 
 /** What one proxy's use of a cluster needs. */
 type ClusterDemand = {
-  /** The `useKey` of the namespace that is charged. */
+  /** The `resourceUseKey` of the namespace that is charged. */
   readonly account: string;
   readonly isCounted: boolean;
   /** The buffers that are larger than usual. */
@@ -69,21 +69,21 @@ export function createInFlightLimits(
   proxies: InFlightSettings,
   ir: Pick<Ir, "listeners" | "clusters" | "endpoints" | "virtualHosts" | "clusterUses">,
 ): InFlightLimits {
-  const budgetAt = (use: string) => proxies.get(gatewayOf(parseUseKey(use).proxy))?.namespaceBudget ?? {};
+  const budgetAt = (use: string) => proxies.get(gatewayOf(parseResourceUseKey(use).proxy))?.namespaceBudget ?? {};
   const mayLoop = createLoopFinder(inputs, { ...ir, proxies });
 
   // The keys contain everything that matters, so another host for the same backend changes no demand.
   const ruleBuffers = graph.index("ruleBuffers", ir.virtualHosts, ({ proxy, routes }) =>
     routes
-      .flatMap(forwardsOf)
+      .flatMap(forwardedClustersOf)
       .flatMap(({ cluster, buffers }) =>
-        buffers.map(({ owner, bytes }) => [useKey(proxy, cluster), owner, bytes].join("\n")),
+        buffers.map(({ owner, bytes }) => [resourceUseKey(proxy, cluster), owner, bytes].join("\n")),
       ),
   );
   const ruleBuffersAt = graph.index("ruleBuffersAt", ruleBuffers, (_, key) => key.split("\n", 1));
   /** A rule's buffer must not limit a cluster that other rules share. Without a budget, it only gets a warning. */
-  function buffersOfRules(use: string, isApart: boolean): readonly RequestBuffer[] {
-    if (!isApart && budgetAt(use).bufferedBytes !== undefined) return [];
+  function buffersOfRules(use: string, hasOwnCluster: boolean): readonly RequestBuffer[] {
+    if (!hasOwnCluster && budgetAt(use).bufferedBytes !== undefined) return [];
     return [...(ruleBuffersAt.get(use) ?? [])].toSorted().map((key) => {
       const [, owner = "", bytes] = key.split("\n");
       return { owner, bytes: Number(bytes) };
@@ -94,29 +94,29 @@ export function createInFlightLimits(
     hosts.values().some((key) =>
       ir.virtualHosts
         .get(key)
-        ?.routes.flatMap(forwardsOf)
+        ?.routes.flatMap(forwardedClustersOf)
         .some(({ cluster }) => cluster === name),
     );
 
   const demands = graph.map("inFlightDemands", {
     from: ir.clusterUses,
     compute: (users, use): ClusterDemand | undefined => {
-      const { proxy, name } = parseUseKey(use);
+      const { proxy, name } = parseResourceUseKey(use);
       const cluster = ir.clusters.get(name);
       if (cluster === undefined || cluster.protocol === "udp") return undefined;
       const isTcp = cluster.protocol === "tcp";
-      const { buffer, namespace = cluster.origin.namespace } = parseVariant(name);
+      const { buffer, namespace = cluster.origin.namespace } = parseClusterVariant(name);
       const connects = cluster.endpoints.kind === "eds" || cluster.endpoints.kind === "dns";
       const buffers = connects ? [bufferOf(cluster), ...buffersOfRules(use, buffer !== undefined)].filter(isLarge) : [];
       const isCounted = connects && budgetAt(use).requests !== undefined && (isTcp || isBackend(name, users));
       const loops = mayLoop(gatewayOf(proxy), cluster, users) && (isTcp || isBackend(name, users));
       if (!isCounted && !loops && buffers.length === 0) return undefined;
-      const account = useKey(proxy, buffer?.namespace ?? namespace);
+      const account = resourceUseKey(proxy, buffer?.namespace ?? namespace);
       return {
         account,
         isCounted,
         buffers,
-        ...breakerOf(cluster, account),
+        ...circuitBreakerOf(cluster, account),
         ...(loops && { loop: isTcp ? { maxInFlight: maxLoopingConnections } : { countsRounds: true } }),
       };
     },
@@ -126,13 +126,13 @@ export function createInFlightLimits(
    * The number of shares into which each namespace's budget is divided. It is rounded, so that a new backend does not
    * change all the others.
    */
-  const sharesOf = (name: string, takes: (demand: ClusterDemand) => boolean) =>
+  const createShareCounts = (name: string, takesShare: (demand: ClusterDemand) => boolean) =>
     graph.map(`${name}Shares`, {
-      from: graph.index(`${name}Takers`, demands, (demand) => (takes(demand) ? [demand.account] : [])),
+      from: graph.index(`${name}Takers`, demands, (demand) => (takesShare(demand) ? [demand.account] : [])),
       compute: ({ size }) => (size <= 8 ? size : 2 ** Math.ceil(Math.log2(size))),
     });
-  const requestShares = sharesOf("request", ({ isCounted }) => isCounted);
-  const bufferShares = sharesOf("buffer", ({ buffers }) => buffers.length > 0);
+  const requestShares = createShareCounts("request", ({ isCounted }) => isCounted);
+  const bufferShares = createShareCounts("buffer", ({ buffers }) => buffers.length > 0);
 
   // Using several buffer sizes must not give a namespace more requests than the backend's owner allows.
   const sizes = graph.index("bufferSizes", demands, ({ breaker }) =>
@@ -143,7 +143,7 @@ export function createInFlightLimits(
     breaker ? atLeastOne(breaker.limit / (sizesOf.get(breaker.group)?.size ?? 1)) : Infinity;
 
   const bufferLimit = (budget: number, { account, buffers }: ClusterDemand) =>
-    atLeastOne(budget / (bufferShares.get(account) ?? 1) / largestOf(buffers));
+    atLeastOne(budget / (bufferShares.get(account) ?? 1) / largestBufferBytes(buffers));
 
   const bounds = graph.map("clusterBounds", {
     from: demands,
@@ -160,16 +160,19 @@ export function createInFlightLimits(
     },
   });
 
-  function warningAt(use: string): readonly string[] {
-    const { proxy, name } = parseUseKey(use);
+  function bufferWarningsAt(use: string): readonly string[] {
+    const { proxy, name } = parseResourceUseKey(use);
     const [demand, cluster, { bufferedBytes }] = [demands.get(use), ir.clusters.get(name), budgetAt(use)];
     if (demand === undefined || cluster === undefined) return [];
-    const [bytes, budget] = [largestOf(demand.buffers), bufferedBytes ?? warningLevels.budget];
-    const most = bufferLimit(budget, demand);
+    const [bytes, budget] = [largestBufferBytes(demand.buffers), bufferedBytes ?? warningLevels.budget];
+    const maxConcurrent = bufferLimit(budget, demand);
     const field = cluster.protocol === "tcp" ? "maxConnections" : "maxRequests";
-    if ((cluster.traffic?.limits?.[field] ?? Infinity) <= most || (!bufferedBytes && bytes <= warningLevels.bytes))
+    if (
+      (cluster.traffic?.limits?.[field] ?? Infinity) <= maxConcurrent ||
+      (!bufferedBytes && bytes <= warningLevels.bytes)
+    )
       return [];
-    const { buffer } = parseVariant(name);
+    const { buffer } = parseClusterVariant(name);
     const which = buffer ? ` with this buffer from a rule of ${buffer.namespace}` : "";
     const cost = `at ${proxy}, each request${which} to ${bufferOf(cluster).owner} can buffer ${formatMebibytes(bytes)}`;
     const effect = bufferedBytes
@@ -177,35 +180,38 @@ export function createInFlightLimits(
       : "the class sets no budget, so further requests can overload Envoy for all namespaces";
     const remedy = `use a smaller buffer, set circuitBreaker.${field} in a ServicePolicy, or change spec.namespaceBudget.bufferedBytes of the class`;
     return [
-      `${cost}, so ${most} at a time fit into a namespace's budget of ${formatMebibytes(budget)}; ${effect}; ${remedy}`,
+      `${cost}, so ${maxConcurrent} at a time fit into a namespace's budget of ${formatMebibytes(budget)}; ${effect}; ${remedy}`,
     ];
   }
 
   const usesOf = graph.index("usesOfBuffer", demands, ({ buffers }) => buffers.map(({ owner }) => owner));
   const warningsOf = (owner: string) =>
-    [...new Set([...(usesOf.get(owner) ?? [])].flatMap(warningAt))]
+    [...new Set([...(usesOf.get(owner) ?? [])].flatMap(bufferWarningsAt))]
       .toSorted()
       .map((message) => warningOf("large-buffer", message));
   return { bounds, warningsOf };
 }
 
-function breakerOf({ name, protocol, traffic }: Cluster, account: string): Pick<ClusterDemand, "breaker"> {
-  const { base, buffer } = parseVariant(name);
+function circuitBreakerOf({ name, protocol, traffic }: Cluster, account: string): Pick<ClusterDemand, "breaker"> {
+  const { base, buffer } = parseClusterVariant(name);
   const { maxRequests = Infinity, maxConnections = Infinity } = traffic?.limits ?? {};
   const limit = Math.min(maxRequests, protocol === "http2" ? Infinity : maxConnections);
   return buffer && limit < Infinity ? { breaker: { group: `${account} ${base}`, bytes: buffer.bytes, limit } } : {};
 }
 
 const isLarge = ({ bytes }: RequestBuffer): boolean => isLargeBuffer(bytes);
-const largestOf = (buffers: readonly RequestBuffer[]): number => Math.max(0, ...buffers.map(({ bytes }) => bytes));
+const largestBufferBytes = (buffers: readonly RequestBuffer[]): number =>
+  Math.max(0, ...buffers.map(({ bytes }) => bytes));
 const atLeastOne = (count: number): number => Math.max(1, Math.floor(count));
 const bufferOf = (cluster: Cluster): RequestBuffer => ({
   owner: `${cluster.origin.kind} ${keyOfOrigin(cluster.origin)}`,
-  bytes: ownBufferBytes(cluster),
+  bytes: clusterBufferBytes(cluster),
 });
 
 /** The clusters that get a route's requests, each with the large buffers of the filters that they pass. */
-function forwardsOf(route: Route): readonly { readonly cluster: string; readonly buffers: readonly RequestBuffer[] }[] {
+function forwardedClustersOf(
+  route: Route,
+): readonly { readonly cluster: string; readonly buffers: readonly RequestBuffer[] }[] {
   if (route.action.kind !== "forward") return [];
   const { backends, mirrors } = route.action;
   const ofBackends = backends.flatMap(({ cluster, members = [], upgradeClusters = [], filters }) => {

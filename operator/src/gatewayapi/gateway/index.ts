@@ -1,44 +1,44 @@
 export { accessLogOf, loggedRequestsOf } from "./access-log.ts";
 export { addressRequest, assumedAddresses } from "./address-requests.ts";
 export { type AddressOutcome, addressOutcome } from "./addresses.ts";
-export { createAdmissions } from "./admissions.ts";
+export { createListenerSetAdmissions } from "./admissions.ts";
 export { type CertificateTables, createCertificates } from "./certificates.ts";
-export { authorityDataOf } from "./authority-data.ts";
+export { caSourceObjectsOf } from "./authority-data.ts";
 export { indexFrontendAuthorities } from "./frontend.ts";
 export { createGatewayTls } from "./gateway-tls.ts";
-export { createGateways, createOwnGateways, createUnclaimedGateways, createWaitingGateways } from "./gateways.ts";
+export { createClasslessGateways, createGateways, createOwnGateways, createWaitingGateways } from "./gateways.ts";
 export { createHttp3, type Http3View, withHttp3 } from "./http3.ts";
 export { createListeners, listenerKeyOf } from "./listeners.ts";
 export { whyNoCgroupWatch } from "./cgroup.ts";
-export { createClientSettings, createSharesOfGateways, keptSlashes } from "./client-settings.ts";
+export { createClientSettings, createGatewayHostShares, slashHandlingOf } from "./client-settings.ts";
 export { createParameters, type GatewayParameters } from "./parameters.ts";
-export { createBackendSecretUses, createClusterUses, createListenerNeeds, translateProxies } from "./proxies.ts";
+export { createBackendSecretUses, createClusterUses, createSecretTables, translateProxies } from "./proxies.ts";
 export {
   type BackendDenial,
+  backendDenialsOf,
   type BackendLimits,
   backendLimitsOf,
-  backendsWithin,
   createBackendLimits,
-  deniedBackends,
-  deniedNames,
+  externalNameDenialReason,
   isDeniedCluster,
-  rulesWithin,
+  restrictBackends,
+  withBackendDenial,
 } from "./backend-limits.ts";
 export { createListenerClaims } from "./claims.ts";
-export { createPorts, createPortsWithHttp3 } from "./listener-ports.ts";
+export { createGatewayPorts, createPortsWithHttp3 } from "./listener-ports.ts";
 export { createListenerGroups, createListenerSets } from "./listener-sets.ts";
 export { createOverlaps, type OverlapsOf } from "./overlaps.ts";
 export { createListenerBackends, createListenerClusters } from "./listener-backends.ts";
-export { createStatedListeners } from "./stated-listeners.ts";
+export { createDeclaredListeners } from "./stated-listeners.ts";
 export { indexListenerAuthorities } from "./listener-tls.ts";
 export { createAttachedFilters } from "./attached-filters.ts";
-export { isServing } from "./listener-view.ts";
+export { isListenerServing } from "./listener-view.ts";
 export { firstToExpire } from "./chain-order.ts";
 export { clientCertificateOf, clientCertificateWarnings } from "./client-certificate.ts";
 export { indexDefaultGateways } from "./default-gateways.ts";
 export { type CertificateView, parseTlsSecret } from "./certificate.ts";
 export { createGuardRequirements } from "./guard-requirements.ts";
-export { createGuardedRoutes } from "./guarded-routes.ts";
+export { createGuardedRouteCheck } from "./guarded-routes.ts";
 export { createInFlightLimits, createInFlightSettings, type InFlightLimits } from "./in-flight.ts";
-export { compareCandidates } from "./connection-chains.ts";
+export { compareL4Routes } from "./connection-chains.ts";
 export { lostProtections } from "./overrides.ts";

@@ -6,13 +6,13 @@ import {
   backendKeyOf,
   type BackendReader,
   type BackendView,
+  clientCertClusterName,
   createBackends,
-  withClientCertificate,
 } from "../backends/index.ts";
 import { createFilterServers } from "../filters/index.ts";
-import { backendsCalledBy, serversCalledBy } from "../routes/index.ts";
+import { backendsCalledBy, clustersCalledBy } from "../routes/index.ts";
 import type { GatewaySide, ListenerGroup } from "../views.ts";
-import { statedFiltersOf } from "./listener-filters.ts";
+import { declaredListenerFilters } from "./listener-filters.ts";
 
 export type ListenerBackends = {
   /** The backends of listener filters, by `formatBackendKey`. */
@@ -24,18 +24,20 @@ export type ListenerBackends = {
 export function createListenerBackends(
   graph: Graph,
   { objects }: Store,
-  own: Table<Gateway>,
+  ownGateways: Table<Gateway>,
   read: BackendReader,
   /** Further tables, whose keys are the backend keys of other servers that filters call. */
-  others: readonly Table<unknown>[] = [],
+  otherServerKeys: readonly Table<unknown>[] = [],
   filterServers = createFilterServers(graph, objects.HTTPFilter),
 ): ListenerBackends {
   const listenerBackendKeys = [
-    ...others,
+    ...otherServerKeys,
     graph.index("backendsOfFilter", filterServers, (keys) => keys),
-    graph.index("backendsOfGateway", own, ({ metadata, spec }) => keysIn(spec.listeners, metadata.namespace)),
+    graph.index("backendsOfGateway", ownGateways, ({ metadata, spec }) =>
+      backendKeysOfListeners(spec.listeners, metadata.namespace),
+    ),
     graph.index("backendsOfListenerSet", objects.ListenerSet, ({ metadata, spec }) =>
-      keysIn(spec.listeners, metadata.namespace),
+      backendKeysOfListeners(spec.listeners, metadata.namespace),
     ),
   ];
   return {
@@ -44,9 +46,9 @@ export function createListenerBackends(
   };
 }
 
-const keysIn = (listeners: readonly (Listener | ListenerEntry)[], namespace = ""): readonly string[] =>
+const backendKeysOfListeners = (listeners: readonly (Listener | ListenerEntry)[], namespace = ""): readonly string[] =>
   listeners
-    .flatMap(statedFiltersOf)
+    .flatMap(declaredListenerFilters)
     .flatMap(backendsCalledBy)
     .flatMap(({ ref, transport }) => backendKeyOf(ref, namespace, transport) ?? []);
 
@@ -66,10 +68,10 @@ export function createListenerClusters(
     compute: (parent) => {
       const group = listenerGroups.get(parent);
       const certificate = group && clientCertificates.get(group.gateway);
-      return group && clustersCalled(group).map((name) => withClientCertificate(name, certificate));
+      return group && clustersCalled(group).map((name) => clientCertClusterName(name, certificate));
     },
   });
 }
 
 const clustersCalled = ({ listeners }: ListenerGroup): readonly string[] =>
-  listeners.flatMap(({ filters = [] }) => serversCalledBy(filters));
+  listeners.flatMap(({ filters = [] }) => clustersCalledBy(filters));

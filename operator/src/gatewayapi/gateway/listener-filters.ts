@@ -18,17 +18,24 @@ import { objectKey } from "../../core/store/index.ts";
 import { refuseAll, traitsOf } from "../../filters/index.ts";
 import { isHttp } from "../attach/index.ts";
 import type { BackendView } from "../backends/index.ts";
-import { flattenProblem, joinProblems, type Problem, unusableFilter } from "../problem.ts";
-import { type ClassFilters, guardConnections, whyNotAllowed, withCounterOf } from "../filters/index.ts";
+import { flattenProblem, joinProblems, type Problem, unusableFilterProblem } from "../problem.ts";
+import { classDenialProblem, type ClassFilters, connectionGuardOf, withRateLimitCounter } from "../filters/index.ts";
 import { type ListenerParentKind, parentKey } from "../listener-parents.ts";
-import { lacksClaims, limitsLast, orderFilters, orderProblemsIn, swapsIn, writtenAs } from "../order/index.ts";
+import {
+  filterSwapWarnings,
+  isMissingClaimsStub,
+  moveGlobalLimitsLast,
+  orderFilters,
+  orderProblemsIn,
+  toWrittenFilter,
+} from "../order/index.ts";
 import type { Grants } from "../refs/index.ts";
 import {
   createReferences,
-  type FoundFilter,
   type References,
+  type ResolvedFilterRef,
   translateExternalAuth,
-  type Unresolved,
+  type UnresolvedBackendRef,
 } from "../routes/index.ts";
 import type { FilterView, ListenerView, WrittenFilter } from "../views.ts";
 import type { AttachedFilter, AttachedFilters } from "./attached-filters.ts";
@@ -64,9 +71,9 @@ export type FilterTables = {
 };
 
 // The API documents these reasons, but its Go types lack them.
-const invalidFilter = "InvalidListenerFilter";
-const invalidFilterRef = "InvalidListenerFilterRef";
-const invalidOrder = "InvalidListenerFilterOrder";
+const invalidFilterReason = "InvalidListenerFilter";
+const invalidFilterRefReason = "InvalidListenerFilterRef";
+const invalidOrderReason = "InvalidListenerFilterOrder";
 
 /** The Gateway or ListenerSet that has a listener. */
 export type ParentOfListener = {
@@ -78,8 +85,9 @@ export type ParentOfListener = {
   readonly set?: string;
 };
 
-export const statedFiltersOf = ({ filters }: Pick<Listener | ListenerEntry, "filters">): readonly ListenerFilter[] =>
-  filters?.requests ?? [];
+export const declaredListenerFilters = ({
+  filters,
+}: Pick<Listener | ListenerEntry, "filters">): readonly ListenerFilter[] => filters?.requests ?? [];
 
 export function checkListenerFilters(
   listener: Pick<Listener | ListenerEntry, "filters" | "hostname"> & Partial<Pick<Listener, "name" | "protocol">>,
@@ -91,8 +99,8 @@ export function checkListenerFilters(
   const parent = parentKey(owner.kind, owner.set ?? owner.gateway);
   const lists = attachedFilters?.(owner.gateway, parent, name) ?? [];
   if (!isHttp(protocol)) return checkConnectionGuards(lists.flat(), owner, filters);
-  const stated = statedFiltersOf(listener);
-  if (stated.length === 0 && lists.every((list) => list.length === 0)) return none;
+  const declared = declaredListenerFilters(listener);
+  if (declared.length === 0 && lists.every((list) => list.length === 0)) return none;
   const references = createReferences(owner.namespace, { grants, filters, backends: listenerBackends }, owner.kind);
   const context = { references, allowed: () => classFilters.get(owner.gateway), hostname };
   const attached = lists.map((list) => list.map((filter) => checkAttached(filter, context)));
@@ -100,15 +108,15 @@ export function checkListenerFilters(
     attached
       .flat()
       .find(({ key }) => extensionRef?.kind === "HTTPFilter" && key === objectKey(owner.namespace, extensionRef.name));
-  const [inherited = [], targeting = []] = attached.map((list) => list.flatMap(runningFor));
+  const [inherited = [], targeting = []] = attached.map((list) => list.flatMap(effectiveFilterOf));
   const entries: WrittenFilter[] = [];
-  const listed = stated.flatMap((filter, index): readonly CheckedFilter[] => {
+  const listed = declared.flatMap((filter, index): readonly CheckedFilter[] => {
     const field = `filters.requests[${index}]`;
     const own = checkFilter(filter, field, context);
     if (own.kind !== "filter") return [own];
     // A filter that the listener names, and that also targets it by `targetRefs`, runs only once.
     const duplicate = attachedAs(filter);
-    entries.push(writtenAs(duplicate?.filter ?? own.filter, field));
+    entries.push(toWrittenFilter(duplicate?.filter ?? own.filter, field));
     return duplicate ? [] : [own];
   });
   const outcomes = attached.flat().map(({ key, problem }) => ({ key, ...(problem && { problem }) }));
@@ -120,10 +128,10 @@ export function checkListenerFilters(
   const problemsOf = (kind: "refused" | "unresolved") =>
     listed.flatMap((each) => (each.kind === kind ? each.problem : []));
   const refusal = joinProblems([...problemsOf("refused"), ...obstacles]);
-  const unresolved = joinProblems([...attached.flat().flatMap(unusableGuard), ...problemsOf("unresolved")]);
+  const unresolved = joinProblems([...attached.flat().flatMap(unusableGuardProblem), ...problemsOf("unresolved")]);
   const isBlocked = (refusal ?? unresolved) !== undefined;
   return {
-    requests: isBlocked ? refuseAllFor(refusal, unresolved) : requests,
+    requests: isBlocked ? refusingFiltersFor(refusal, unresolved) : requests,
     ...(isBlocked && { blocked: true }),
     ...(hasOwnGuard(lists.flat(), owner) && { hasOwnGuard: true }),
     ...(outcomes.length > 0 && { attached: outcomes }),
@@ -134,7 +142,7 @@ export function checkListenerFilters(
   };
 }
 
-const refuseAllFor = (...problems: readonly (Problem | undefined)[]): readonly RequestFilter[] => [
+const refusingFiltersFor = (...problems: readonly (Problem | undefined)[]): readonly RequestFilter[] => [
   { ...refuseAll, causes: problems.flatMap((problem) => (problem ? flattenProblem(problem) : [])) },
 ];
 
@@ -152,7 +160,7 @@ function checkConnectionGuards(
 ): CheckedFilters {
   const attached = all.filter(({ role, namesListener }) => role === "list" || (role === "guard" && namesListener));
   if (attached.length === 0) return none;
-  const guards = attached.map(({ key }) => guardConnections(key, filters.get(key)));
+  const guards = attached.map(({ key }) => connectionGuardOf(key, filters.get(key)));
   const unresolved = joinProblems(guards.flatMap(({ problem }) => problem ?? []));
   return {
     requests: [],
@@ -170,11 +178,11 @@ function problemsOfOrder(
 ) {
   if (settings?.isAsWritten)
     return {
-      obstacles: orderProblemsIn(entries, running, true).map((note) => ({ reason: invalidOrder, ...note })),
+      obstacles: orderProblemsIn(entries, running, true).map((note) => ({ reason: invalidOrderReason, ...note })),
       swaps: [],
     };
-  const always = swapsIn(entries, running);
-  const onSomeHosts = swapsIn(entries, limitsLast(running))
+  const always = filterSwapWarnings(entries, running);
+  const onSomeHosts = filterSwapWarnings(entries, moveGlobalLimitsLast(running))
     .filter(({ message }) => !always.some((swap) => swap.message === message))
     .map((swap) => ({ ...swap, message: `where a filter can change the route, ${swap.message}` }));
   return { obstacles: [], swaps: [...always, ...onSomeHosts].map((swap) => ({ reason: "filter-order", ...swap })) };
@@ -185,13 +193,13 @@ function problemsOfOrder(
  * replacement stays in the list of filters, so that the guard's own status can report the problem.
  */
 function blockIfNoClaims(requests: readonly RequestFilter[]): Pick<CheckedFilters, "blocked" | "unresolved"> {
-  const [cause] = requests.find(lacksClaims)?.causes ?? [];
+  const [cause] = requests.find(isMissingClaimsStub)?.causes ?? [];
   return cause ? { blocked: true, unresolved: { ...cause, message: `${cause.message}; requests get 500` } } : {};
 }
 
 /** If there is a problem, replaces a listener's filters by one that refuses all requests. */
-export const blockedBy = (refusal: Problem | undefined, filters: CheckedFilters): CheckedFilters =>
-  refusal === undefined ? filters : { ...filters, requests: refuseAllFor(refusal), blocked: true, refusal };
+export const refuseAllIfProblem = (refusal: Problem | undefined, filters: CheckedFilters): CheckedFilters =>
+  refusal === undefined ? filters : { ...filters, requests: refusingFiltersFor(refusal), blocked: true, refusal };
 
 const none: CheckedFilters = { requests: [] };
 
@@ -205,7 +213,7 @@ type FilterCheckContext = {
   readonly allowed: () => ClassFilters | undefined;
 };
 
-const refused = (field: string, problem: string | Problem, reason: string = invalidFilter): CheckedFilter => ({
+const refused = (field: string, problem: string | Problem, reason: string = invalidFilterReason): CheckedFilter => ({
   kind: "refused",
   problem: typeof problem === "string" ? { reason, field, message: problem } : { ...problem, reason, field },
 });
@@ -236,19 +244,19 @@ function checkExtension(ref: LocalObjectReference, at: string, context: FilterCh
  * counter.
  */
 function filterOrProblem(
-  target: FoundFilter,
+  target: ResolvedFilterRef,
   counter: string,
   { allowed }: FilterCheckContext,
 ): RequestFilter | Problem {
   if (target.kind === "setting")
-    return { reason: invalidFilter, message: `${target.form} is supported on rules, not on listeners` };
+    return { reason: invalidFilterReason, message: `${target.form} is supported on rules, not on listeners` };
   if (traitsOf(target.extension).rewritesPath)
     return {
-      reason: invalidFilter,
+      reason: invalidFilterReason,
       message: "a filter that may change the path is supported on rules, not on listeners",
     };
-  const problem = target.need && whyNotAllowed(target.need, allowed());
-  return problem ?? withCounterOf(counter, target.extension);
+  const problem = target.need && classDenialProblem(target.need, allowed());
+  return problem ?? withRateLimitCounter(counter, target.extension);
 }
 
 type CheckedAttached = AttachedFilter & { readonly filter?: RequestFilter; readonly problem?: Problem };
@@ -265,26 +273,26 @@ function checkAttached(attached: AttachedFilter, context: FilterCheckContext): C
     : { ...attached, filter: { ...filter, isTargeting: true } };
 }
 
-const runningFor = ({ filter, standIn }: CheckedAttached): RequestFilter | [] =>
+const effectiveFilterOf = ({ filter, standIn }: CheckedAttached): RequestFilter | [] =>
   filter ?? (standIn ? { ...standIn, isTargeting: true } : []);
 
 /** If a guard is unusable, the listener fails closed. The guard's own status has the details. */
-const unusableGuard = ({ key, isGuard, filter }: CheckedAttached): Problem | [] =>
+const unusableGuardProblem = ({ key, isGuard, filter }: CheckedAttached): Problem | [] =>
   isGuard && filter === undefined
-    ? unusableFilter(key, `HTTPFilter ${key}, which guards the listener, cannot be used; requests get 500`)
+    ? unusableFilterProblem(key, `HTTPFilter ${key}, which guards the listener, cannot be used; requests get 500`)
     : [];
 
 /**
  * Reports a reference that cannot be followed. A filter that exists but is invalid makes the listener not `Accepted`;
  * any other cause counts against `ResolvedRefs`.
  */
-function unresolvedRef({ reason, subject, message }: Unresolved, at: string): CheckedFilter {
+function unresolvedRef({ reason, subject, message }: UnresolvedBackendRef, at: string): CheckedFilter {
   const problem = { reason, ...(subject && { subject }), message };
   if (reason === "InvalidFilter") return refused(at, problem);
   const isForbidden = reason === ListenerReasonRefNotPermitted;
   return {
     kind: "unresolved",
-    problem: { ...problem, field: at, reason: isForbidden ? reason : invalidFilterRef },
+    problem: { ...problem, field: at, reason: isForbidden ? reason : invalidFilterRefReason },
   };
 }
 

@@ -14,25 +14,27 @@ export function listenerPortsOf(
   const ports = listeners
     .filter(({ serves, name }) => serves && !conflicts.has(name))
     .map(({ port, protocol }): ProxyPort => ({ port, protocol: protocol === UDPProtocolType ? "UDP" : "TCP" }));
-  return ports.filter((one, index) => ports.findIndex((other) => deepEqual(one, other)) === index).toSorted(inOrder);
+  return ports
+    .filter((one, index) => ports.findIndex((other) => deepEqual(one, other)) === index)
+    .toSorted(comparePorts);
 }
 
-const inOrder = (left: ProxyPort, right: ProxyPort): number =>
+const comparePorts = (left: ProxyPort, right: ProxyPort): number =>
   left.port - right.port || compareText(left.protocol, right.protocol);
 
 /** All ports of a Gateway and its ListenerSets, by Gateway key. Changes only when a port gets its first listener or loses its last. */
-export function createPorts(graph: Graph, groups: Table<ListenerGroup>): Table<readonly ProxyPort[]> {
+export function createGatewayPorts(graph: Graph, groups: Table<ListenerGroup>): Table<readonly ProxyPort[]> {
   const claimed = graph.index("claimedPorts", groups, ({ gateway, ports }) =>
     ports.map(({ protocol, port }) => `${gateway} ${protocol} ${port}`),
   );
   const byGateway = graph.index("portsOfGateway", claimed, (_, key) => key.split(" ").slice(0, 1));
   return graph.map("ports", {
     from: byGateway,
-    compute: (keys): readonly ProxyPort[] => [...keys].map(parsePort).toSorted(inOrder),
+    compute: (keys): readonly ProxyPort[] => [...keys].map(parsePort).toSorted(comparePorts),
   });
 }
 
-/** The ports of `createPorts`, together with the UDP ports that HTTP/3 needs. */
+/** The ports of `createGatewayPorts`, together with the UDP ports that HTTP/3 needs. */
 export function createPortsWithHttp3(
   graph: Graph,
   ports: Table<readonly ProxyPort[]>,
@@ -44,14 +46,17 @@ export function createPortsWithHttp3(
   );
   return graph.map("portsWithHttp3", {
     from: ports,
-    compute: (own, gateway): readonly ProxyPort[] => {
+    compute: (listenerPorts, gateway): readonly ProxyPort[] => {
       const { http3, proxyProtocol } = clientSettings.get(gateway) ?? {};
-      if (http3 === undefined || proxyProtocol === "required") return own;
-      const free = own.filter(({ port }) => !own.some((each) => each.port === port && each.protocol === "UDP"));
-      const added = free.filter(({ port }) => https.get(`${gateway} ${port}`));
-      return [...own, ...added.map(({ port }) => ({ port, protocol: "UDP", isForHttp3: true }) as const)].toSorted(
-        inOrder,
+      if (http3 === undefined || proxyProtocol === "required") return listenerPorts;
+      const free = listenerPorts.filter(
+        ({ port }) => !listenerPorts.some((each) => each.port === port && each.protocol === "UDP"),
       );
+      const added = free.filter(({ port }) => https.get(`${gateway} ${port}`));
+      return [
+        ...listenerPorts,
+        ...added.map(({ port }) => ({ port, protocol: "UDP", isForHttp3: true }) as const),
+      ].toSorted(comparePorts);
     },
   });
 }

@@ -15,18 +15,18 @@ import type { TranslationInputs } from "../inputs.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
 import type { DesiredCondition, GatewayView, ListenerGroup, ListenerSetView } from "../views.ts";
 import type { ListenerSetAdmission } from "./admissions.ts";
-import type { ConflictsOf } from "./claims.ts";
+import type { ListenerConflictLookup } from "./claims.ts";
 import { acceptedCondition, duplicateListenerName } from "./gateways.ts";
 import { listenerPortsOf } from "./listener-ports.ts";
 import type { HasGuardedRoute } from "./guarded-routes.ts";
-import { isServing, viewListener } from "./listener-view.ts";
-import { createPassedHosts } from "./passed-hosts.ts";
-import type { StatedListeners } from "./stated-listeners.ts";
+import { buildListenerView, isListenerServing } from "./listener-view.ts";
+import { createListenerCopies } from "./passed-hosts.ts";
+import type { DeclaredListeners } from "./stated-listeners.ts";
 
 export type ListenerSetSources = {
   readonly admissions: Table<ListenerSetAdmission>;
-  readonly stated: Table<StatedListeners>;
-  readonly conflictsOf: ConflictsOf;
+  readonly stated: Table<DeclaredListeners>;
+  readonly conflictsOf: ListenerConflictLookup;
   readonly hasGuardedRoute?: HasGuardedRoute;
   readonly gateways: Table<GatewayView>;
 };
@@ -35,7 +35,7 @@ export type ListenerSetSources = {
 export function createListenerSets(
   graph: Graph,
   { store, placements }: TranslationInputs,
-  { admissions, stated, conflictsOf, gateways, hasGuardedRoute }: ListenerSetSources,
+  { admissions, stated: declaredListeners, conflictsOf, gateways, hasGuardedRoute }: ListenerSetSources,
 ): Table<ListenerSetView> {
   const { ListenerSet } = store.objects;
   // Invalid listeners of the Gateway do not affect its ListenerSets; only a problem with the whole Gateway does.
@@ -45,7 +45,11 @@ export function createListenerSets(
       gateway.served ? undefined : gateway.conditions.find(({ type }) => type === GatewayConditionAccepted),
   });
 
-  function view(key: string, set: ListenerSet, { gateway, refusal }: ListenerSetAdmission): ListenerSetView {
+  function translateListenerSet(
+    key: string,
+    set: ListenerSet,
+    { gateway, refusal }: ListenerSetAdmission,
+  ): ListenerSetView {
     const { namespace = "", generation = 0 } = set.metadata;
     const common = { gateway, namespace, generation };
     if (refusal !== undefined) {
@@ -59,11 +63,11 @@ export function createListenerSets(
       };
     }
     const parent = parentKey("ListenerSet", key);
-    const checked = stated.get(parent)?.listeners ?? [];
+    const checked = declaredListeners.get(parent)?.listeners ?? [];
     const conflicts = conflictsOf(parent);
     const problem = problemOf(set, gateway, refused.get(gateway));
     const listeners = checked.map((listener) =>
-      viewListener(listener, {
+      buildListenerView(listener, {
         proxy: configurationOf(gateway),
         id: `${key}/${listener.name}`,
         conflict: conflicts.get(listener.name),
@@ -74,14 +78,14 @@ export function createListenerSets(
     );
     const ports = problem === undefined ? listenerPortsOf(checked, conflicts) : [];
     // A set without a listener that can be served is not accepted, whatever the reason.
-    return { ...common, listeners, ports, accepted: acceptedCondition(problem, listeners, isServing) };
+    return { ...common, listeners, ports, accepted: acceptedCondition(problem, listeners, isListenerServing) };
   }
 
   return graph.map("listenerSets", {
     from: admissions,
     compute: (admission, key): ListenerSetView | undefined => {
       const set = ListenerSet.get(key);
-      return set && view(key, set, admission);
+      return set && translateListenerSet(key, set, admission);
     },
   });
 }
@@ -105,7 +109,7 @@ export function createListenerGroups(
   sets: Table<ListenerSetView>,
   shares?: HostShares,
 ): Table<ListenerGroup> {
-  const copiesOf = shares && createPassedHosts(graph, gateways, sets, shares);
+  const copiesOf = shares && createListenerCopies(graph, gateways, sets, shares);
   const gatewayKeys = graph.index("gatewayParents", gateways, (_, key) => [parentKey("Gateway", key)]);
   const setKeys = graph.index("listenerSetParents", sets, (_, key) => [parentKey("ListenerSet", key)]);
 
@@ -114,12 +118,13 @@ export function createListenerGroups(
     compute: (parent) => {
       const { kind, key } = parseParentKey(parent);
       const set = kind === "ListenerSet" ? sets.get(key) : undefined;
-      const view = kind === "Gateway" ? gateways.get(key) : set;
-      if (view === undefined) return undefined;
+      const translateListenerSet = kind === "Gateway" ? gateways.get(key) : set;
+      if (translateListenerSet === undefined) return undefined;
       const { gateway = key, closed } = set ?? {};
-      const { namespace, ports } = view;
+      const { namespace, ports } = translateListenerSet;
       const copies = copiesOf?.(parent) ?? [];
-      const listeners = copies.length === 0 ? view.listeners : [...view.listeners, ...copies];
+      const listeners =
+        copies.length === 0 ? translateListenerSet.listeners : [...translateListenerSet.listeners, ...copies];
       const group = { gateway, proxy: configurationOf(gateway), namespace, listeners, ports };
       return closed === undefined ? group : { ...group, closed };
     },

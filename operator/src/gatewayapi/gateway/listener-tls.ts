@@ -9,7 +9,7 @@ import type { TlsParameters } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 import { authorityKey, type AuthorityRef } from "../trust/index.ts";
-import { type ClientsOwner, type FrontendView, resolveClients } from "./frontend.ts";
+import { type ClientCaReferrer, type FrontendView, resolveClientValidation } from "./frontend.ts";
 import { optionProblem, parseTlsOptions } from "./tls-options.ts";
 
 export type ListenerTls = FrontendView & {
@@ -34,7 +34,7 @@ export const listenerAuthorityRefs = ({ metadata, spec }: Gateway | ListenerSet)
 export function resolveListenerTls(
   listener: Pick<Listener, "tls" | "protocol">,
   portTls: FrontendView | undefined,
-  owner: ClientsOwner,
+  owner: ClientCaReferrer,
 ): ListenerTls {
   const options = parseTlsOptions(listener, owner.namespace);
   if (options === undefined) return portTls ?? {};
@@ -49,7 +49,7 @@ export function resolveListenerTls(
   const parameters = options.parameters && { parameters: options.parameters };
   if (!hasOwnCa) return { ...portTls, ...parameters };
   const accept = options.isCertificateOptional ? "valid-or-none" : "valid";
-  const { clients, problems, warnings } = resolveClients(options.authorities, accept, owner);
+  const { clients, problems, warnings } = resolveClientValidation(options.authorities, accept, owner);
   const unresolved = joinProblems(problems);
   return {
     ...parameters,

@@ -31,7 +31,7 @@ export type ListenerContext = {
   readonly hasGuardedRoute?: () => boolean | undefined;
 };
 
-export function viewListener(checked: CheckedListener, context: ListenerContext): ListenerView {
+export function buildListenerView(checked: CheckedListener, context: ListenerContext): ListenerView {
   const { name, port, protocol, hostname, certificates, clients, filters, supportedKinds, allowedNamespaces } = checked;
   const unserved = checked.refusal ?? context.conflict ?? unavailablePortProblem(port, context.placement);
   const refusal = unserved ?? filters.refusal;
@@ -78,14 +78,20 @@ const closesHost = (
   (isGuarded || hasGuardedRoute?.() === true);
 
 /** Whether the listener serves its routes, rather than only reserving its hosts. */
-export const isServing = ({ programmable, blocked }: ListenerView): boolean => programmable && blocked === undefined;
+export const isListenerServing = ({ programmable, blocked }: ListenerView): boolean =>
+  programmable && blocked === undefined;
 
 /** Listeners of these protocols each have their own route table, selected by SNI or port. */
-const ownTable: ReadonlySet<string> = new Set([HTTPSProtocolType, TLSProtocolType, TCPProtocolType, UDPProtocolType]);
+const protocolsWithOwnTable: ReadonlySet<string> = new Set([
+  HTTPSProtocolType,
+  TLSProtocolType,
+  TCPProtocolType,
+  UDPProtocolType,
+]);
 
 function routeTableOf({ proxy, id }: ListenerContext, { port, protocol }: CheckedListener): string | undefined {
   if (protocol === HTTPProtocolType) return routeTableKey(proxy, port);
-  return ownTable.has(protocol) ? routeTableKey(proxy, port, id) : undefined;
+  return protocolsWithOwnTable.has(protocol) ? routeTableKey(proxy, port, id) : undefined;
 }
 
 function conditionsOf(
@@ -105,9 +111,9 @@ function conditionsOf(
 /** The TLS that a listener terminates. */
 export function downstreamTlsOf(
   { certificates, clients, tlsParameters = {} }: ListenerView,
-  usualProtocols: readonly string[],
+  defaultAlpnProtocols: readonly string[],
 ): DownstreamTls {
-  const { alpnProtocols = usualProtocols, ...parameters } = tlsParameters;
+  const { alpnProtocols = defaultAlpnProtocols, ...parameters } = tlsParameters;
   return {
     certificates,
     alpnProtocols,

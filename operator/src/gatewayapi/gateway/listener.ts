@@ -17,7 +17,7 @@ import {
 import type { ClientValidation, TlsParameters } from "../../core/ir/index.ts";
 import {
   allowedNamespacesOf,
-  foreignHost,
+  foreignHostMessage,
   type GroupKind,
   type HostShares,
   isHttp,
@@ -31,18 +31,18 @@ import type { Authorities } from "../trust/index.ts";
 import type { ListenerView } from "../views.ts";
 import { type ListenerCertificates, resolveCertificates } from "./certificate-refs.ts";
 import type { CertificateTables } from "./certificates.ts";
-import { frontendAt, type FrontendView } from "./frontend.ts";
+import { frontendTlsAtPort, type FrontendView } from "./frontend.ts";
 import type { GatewayTlsView } from "./gateway-tls.ts";
 import {
-  blockedBy,
   type CheckedFilters,
   checkListenerFilters,
+  declaredListenerFilters,
   type FilterTables,
   type ParentOfListener,
-  statedFiltersOf,
+  refuseAllIfProblem,
 } from "./listener-filters.ts";
 import { type ListenerTls, resolveListenerTls } from "./listener-tls.ts";
-import { foreignOptions } from "./tls-options.ts";
+import { foreignOptionWarnings } from "./tls-options.ts";
 import { asProblems } from "../unread.ts";
 import type { UnreadField } from "../../core/store/index.ts";
 
@@ -92,20 +92,20 @@ export function checkListener(
 ): CheckedListener {
   const { name, port, protocol } = listener;
   const terminates = terminatesTls(listener);
-  const stated = resolveListenerTls(listener, frontendOf(listener, owner), {
+  const declared = resolveListenerTls(listener, frontendOf(listener, owner), {
     ...owner,
     grants,
     authorities: tables.authorities,
   });
-  const frontend = invalidIfUnread(unread, stated);
+  const frontend = invalidIfUnread(unread, declared);
   const specProblem = listenerProblem(listener, owner);
   const refusal = specProblem ?? tlsProblem(frontend, protocol) ?? rejectedByEnvoy(name, owner);
-  const kinds = kindsOf(listener);
+  const kinds = supportedKindsOf(listener);
   const needsCertificate = terminates && refusal === undefined;
   const certificates: ListenerCertificates = needsCertificate
     ? resolveCertificates(owner, listener.tls?.certificateRefs ?? [], grants, tables)
     : { names: [], warnings: [] };
-  const filters = blockedBy(frontend.invalid, checkListenerFilters(listener, owner, grants, tables));
+  const filters = refuseAllIfProblem(frontend.invalid, checkListenerFilters(listener, owner, grants, tables));
   const unresolved = certificates.problem ?? frontend.unresolved ?? filters.unresolved ?? kinds.problem;
   return {
     name,
@@ -115,7 +115,7 @@ export function checkListener(
     supportedKinds: kinds.supported,
     allowedNamespaces: allowedNamespacesOf(listener.allowedRoutes?.namespaces, "Same"),
     certificates: certificates.names,
-    ...handshakeOf(frontend),
+    ...handshakeSettingsOf(frontend),
     ...(isPassthrough(listener) && { passthrough: true }),
     filters,
     ...(refusal && { refusal }),
@@ -123,8 +123,8 @@ export function checkListener(
     warnings: [
       ...certificates.warnings,
       ...(frontend.warnings ?? []),
-      ...foreignOptions(listener),
-      ...unprotectedHeaders(listener),
+      ...foreignOptionWarnings(listener),
+      ...unprotectedHeaderWarnings(listener),
     ],
     isGuarded: filters.hasOwnGuard ?? isGuarded(listener, frontend, owner),
     claims: specProblem === undefined,
@@ -136,8 +136,8 @@ const overwriteWarning =
   "the headers that a gRPC authorization server sets are not known in advance, so routes in other namespaces can overwrite them; " +
   "if backends trust these headers, use the protocol HTTP with allowedResponseHeaders";
 
-const unprotectedHeaders = (listener: Listener | ListenerEntry): readonly Problem[] =>
-  statedFiltersOf(listener).flatMap(({ externalAuth }, index) =>
+const unprotectedHeaderWarnings = (listener: Listener | ListenerEntry): readonly Problem[] =>
+  declaredListenerFilters(listener).flatMap(({ externalAuth }, index) =>
     externalAuth?.protocol === "GRPC" && (listener.allowedRoutes?.namespaces?.from ?? "Same") !== "Same"
       ? warningOf("unprotected-header", overwriteWarning, `filters.requests[${index}].externalAuth.protocol`)
       : [],
@@ -160,7 +160,9 @@ const isGuarded = (
   { clients, invalid }: ListenerTls,
   owner: ListenerOwner,
 ): boolean =>
-  statedFiltersOf(listener).length > 0 || invalid !== undefined || clients !== frontendOf(listener, owner)?.clients;
+  declaredListenerFilters(listener).length > 0 ||
+  invalid !== undefined ||
+  clients !== frontendOf(listener, owner)?.clients;
 
 /**
  * The TLS problem that keeps a listener from being served. Invalid `tls.options` do not count for HTTPS: that listener
@@ -174,7 +176,7 @@ function rejectedByEnvoy(listener: string, { rejectionOf }: ListenerOwner): Prob
   return message === undefined ? undefined : { reason: ListenerReasonUnsupportedValue, message };
 }
 
-const handshakeOf = ({ clients, hasOwnAuthority, parameters }: ListenerTls) => ({
+const handshakeSettingsOf = ({ clients, hasOwnAuthority, parameters }: ListenerTls) => ({
   ...(hasOwnAuthority && { hasOwnAuthority }),
   ...(clients && { clients }),
   ...(parameters && { tlsParameters: parameters }),
@@ -184,8 +186,8 @@ const handshakeOf = ({ clients, hasOwnAuthority, parameters }: ListenerTls) => (
 function listenerProblem(listener: Listener | ListenerEntry, owner: ListenerOwner): Problem | undefined {
   const { protocol, tls } = listener;
   const unsupported = (message: string): Problem => ({ reason: ListenerReasonUnsupportedValue, message });
-  if (!protocols.has(protocol)) {
-    const hint = protocols.has(protocol.toUpperCase()) ? `; write ${protocol.toUpperCase()}` : "";
+  if (!supportedProtocols.has(protocol)) {
+    const hint = supportedProtocols.has(protocol.toUpperCase()) ? `; write ${protocol.toUpperCase()}` : "";
     return { reason: ListenerReasonUnsupportedProtocol, message: `protocol ${protocol} is not supported${hint}` };
   }
   const hasTls = protocol === HTTPSProtocolType || protocol === TLSProtocolType;
@@ -193,7 +195,7 @@ function listenerProblem(listener: Listener | ListenerEntry, owner: ListenerOwne
   const mode = tls?.mode ?? TLSModeTerminate;
   if (mode !== TLSModeTerminate && !(mode === TLSModePassthrough && protocol === TLSProtocolType))
     return unsupported(`tls.mode ${mode} is not supported for protocol ${protocol}`);
-  if (statedFiltersOf(listener).length > 0 && !isHttp(protocol))
+  if (declaredListenerFilters(listener).length > 0 && !isHttp(protocol))
     return unsupported(`filters are not supported for protocol ${protocol}`);
   return hostnameProblem(listener, owner);
 }
@@ -207,12 +209,12 @@ function hostnameProblem(
   const host = normalizeHostname(hostname);
   return (shares?.shareOf(gateway, namespace, host) ?? "all") === "all"
     ? undefined
-    : { reason: "HostnameNotAllowed", field: "hostname", message: foreignHost(gateway, namespace, host) };
+    : { reason: "HostnameNotAllowed", field: "hostname", message: foreignHostMessage(gateway, namespace, host) };
 }
 
 const hasHostnames = (protocol: string): boolean => protocol !== TCPProtocolType && protocol !== UDPProtocolType;
 
-const protocols: ReadonlySet<string> = new Set([
+const supportedProtocols: ReadonlySet<string> = new Set([
   HTTPProtocolType,
   HTTPSProtocolType,
   TLSProtocolType,
@@ -228,18 +230,18 @@ const terminatesTls = (listener: Pick<Listener, "protocol" | "tls">): boolean =>
 
 /** Client certificate validation, which applies wherever TLS is terminated. */
 const frontendOf = (listener: Listener | ListenerEntry, { gatewayTls }: ListenerOwner): FrontendView | undefined =>
-  gatewayTls && terminatesTls(listener) ? frontendAt(gatewayTls.frontend, listener.port) : undefined;
+  gatewayTls && terminatesTls(listener) ? frontendTlsAtPort(gatewayTls.frontend, listener.port) : undefined;
 
 type SupportedKinds = { readonly supported: readonly GroupKind[]; readonly problem?: Problem };
 
-function kindsOf({ protocol, allowedRoutes }: Listener | ListenerEntry): SupportedKinds {
+function supportedKindsOf({ protocol, allowedRoutes }: Listener | ListenerEntry): SupportedKinds {
   const possible = kindsOfProtocol(protocol);
-  const stated = (allowedRoutes?.kinds ?? []).map(({ group = GroupName, kind }): GroupKind => ({ group, kind }));
-  if (stated.length === 0) return { supported: possible };
+  const declared = (allowedRoutes?.kinds ?? []).map(({ group = GroupName, kind }): GroupKind => ({ group, kind }));
+  if (declared.length === 0) return { supported: possible };
   const among = (kinds: readonly GroupKind[], { group, kind }: GroupKind) =>
     kinds.some((known) => known.group === group && known.kind === kind);
-  const supported = possible.filter((kind) => among(stated, kind));
-  const invalid = stated.filter((kind) => !among(possible, kind));
+  const supported = possible.filter((kind) => among(declared, kind));
+  const invalid = declared.filter((kind) => !among(possible, kind));
   if (invalid.length === 0) return { supported };
   const names = invalid.map(({ group, kind }) => formatKind({ group: group === GroupName ? "" : group, kind }));
   const message = `unsupported route kinds for protocol ${protocol}: ${formatList(names)}`;

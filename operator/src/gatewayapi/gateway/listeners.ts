@@ -17,8 +17,8 @@ import { type HostBorders, isHttp } from "../attach/index.ts";
 import { chainQuarantineKey } from "../rejections.ts";
 import type { RequiredGuards } from "../routes/index.ts";
 import type { AttachmentView, GatewayView, ListenerGroup, ListenerView, RulesView } from "../views.ts";
-import { transportOf } from "./conflicts.ts";
-import { createConnectionChains, type StandInsAt } from "./connection-chains.ts";
+import { initialProtocolOf } from "./conflicts.ts";
+import { createConnectionChains, type StubRouteLookup } from "./connection-chains.ts";
 import { downstreamTlsOf } from "./listener-view.ts";
 
 export type ListenerSources = {
@@ -32,7 +32,7 @@ export type ListenerSources = {
   readonly attachments: Table<AttachmentView>;
   readonly rules: Table<RulesView>;
   readonly guards?: Pick<RequiredGuards, "closedAt">;
-  readonly standInsAt?: StandInsAt;
+  readonly standInsAt?: StubRouteLookup;
   readonly borders?: HostBorders;
   /** Keyed by Gateway key. */
   readonly telemetry: Table<Telemetry>;
@@ -94,14 +94,14 @@ export function createListeners(graph: Graph, inputs: TranslationInputs, sources
         proxy: view.proxy,
         // The name is the same for HTTPS and TLS, because Envoy closes all connections of a listener that changes its
         // name.
-        name: listenerName(transportOf(protocol).toLowerCase(), port),
+        name: listenerName(initialProtocolOf(protocol).toLowerCase(), port),
         port,
         bind: placement.bind(port),
         filterChains: [
           ...chainsOf(sharing, clients?.paths).filter(
             ({ name, tcp }) => tcp === undefined || !inputs.quarantine.get(chainQuarantineKey(view.proxy, name)),
           ),
-          ...(transportOf(protocol) === "TLS" ? closingChains(onPort) : []),
+          ...(initialProtocolOf(protocol) === "TLS" ? closingChains(onPort) : []),
         ],
         ...(udp && { udp }),
         ...(clients && { clients }),

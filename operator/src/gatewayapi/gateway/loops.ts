@@ -1,6 +1,6 @@
 // Finds the backends that may lead back to their own Gateway. Only their requests get the loop counter, which has a
 // cost. Such a backend is not a mistake in itself: a rule may rewrite the host, and pass the Gateway a second time.
-import { type Cluster, type Ir, keyOfOrigin, membersOf, type Proxy } from "../../core/ir/index.ts";
+import { type Cluster, failoverMemberClusters, type Ir, keyOfOrigin, type Proxy } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 
@@ -17,10 +17,10 @@ export function createLoopFinder(
     cluster: Cluster | undefined,
   ): readonly { readonly address: string; readonly port: number; readonly isEnvoy?: true }[] {
     if (cluster === undefined) return [];
-    const { name, origin, endpoints: stated } = cluster;
-    if (stated.kind === "dns") return [{ address: stated.hostname, port: stated.port }];
-    if (stated.kind !== "eds")
-      return (stated.kind === "attempts" ? stated.clusters : membersOf(cluster)).flatMap((each) =>
+    const { name, origin, endpoints: source } = cluster;
+    if (source.kind === "dns") return [{ address: source.hostname, port: source.port }];
+    if (source.kind !== "eds")
+      return (source.kind === "attempts" ? source.clusters : failoverMemberClusters(cluster)).flatMap((each) =>
         destinationsOf(clusters.get(each)),
       );
     const service = origin.kind === "Service" ? store.objects.Service.get(keyOfOrigin(origin)) : undefined;
@@ -35,15 +35,15 @@ export function createLoopFinder(
     const destinations = destinationsOf(cluster);
     const placement = destinations.length > 0 ? placements.get(gateway) : undefined;
     if (placement === undefined) return false;
-    const at = (ports: readonly { readonly port: number }[] = []) =>
+    const destinationsAtPorts = (ports: readonly { readonly port: number }[] = []) =>
       destinations.filter((each) =>
         ports.some(({ port }) => each.port === port || each.port === placement.bind(port).port),
       );
     // A name or an address may belong to a load balancer in front of the Gateway, so the port decides.
-    if (cluster.protocol !== "tcp") return at(proxies.get(gateway)?.ports).length > 0;
+    if (cluster.protocol !== "tcp") return destinationsAtPorts(proxies.get(gateway)?.ports).length > 0;
     // A TCP connection cannot carry a loop counter, so we can only limit the number of connections. We do that only if
     // they lead back to the same listener.
-    return at([...users].flatMap((key) => listeners.get(key) ?? [])).some(
+    return destinationsAtPorts([...users].flatMap((key) => listeners.get(key) ?? [])).some(
       ({ address, isEnvoy }) => isEnvoy ?? placement.addresses.some(({ value }) => value === address),
     );
   };

@@ -25,21 +25,21 @@ export function createOverlaps(groups: Table<ListenerGroup>, served: ServedHosts
   return (gateway, parent, listener) => {
     if (!listener.programmable || listener.protocol !== HTTPSProtocolType) return [];
     const { port, hostname = anyHost } = listener;
-    const own: string[] = [];
-    let others = 0;
+    const visibleNames: string[] = [];
+    let otherSetCount = 0;
     for (const host of [...widerHostnames(hostname), ...served.within(gateway, port, hostname)])
       for (const at of served.at(gateway, port, host))
         for (const overlapping of groups.get(at)?.listeners ?? []) {
           if (!serves(overlapping, port, host)) continue;
           // The owner of a ListenerSet may learn the names of the Gateway's listeners, but not those of other sets.
-          if (at === parent) own.push(overlapping.name);
-          else if (parseParentKey(at).kind === "Gateway") own.push(`${overlapping.name} of the Gateway`);
-          else others++;
+          if (at === parent) visibleNames.push(overlapping.name);
+          else if (parseParentKey(at).kind === "Gateway") visibleNames.push(`${overlapping.name} of the Gateway`);
+          else otherSetCount++;
         }
-    const names = own.toSorted();
+    const names = visibleNames.toSorted();
     const isOfSet = parseParentKey(parent).kind !== "Gateway";
-    if (others === 1) names.push(`a listener of ${isOfSet ? "another" : "a"} ListenerSet`);
-    if (others > 1) names.push(`${others} listeners of ${isOfSet ? "other " : ""}ListenerSets`);
+    if (otherSetCount === 1) names.push(`a listener of ${isOfSet ? "another" : "a"} ListenerSet`);
+    if (otherSetCount > 1) names.push(`${otherSetCount} listeners of ${isOfSet ? "other " : ""}ListenerSets`);
     return names;
   };
 }

@@ -10,11 +10,11 @@ import { type Gateway, GatewayReasonInvalidParameters } from "@gatewright/crd-ty
 import { concurrencyOf, defaultTargetCPUPercent, type ProxyDeployment } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, parseQuantity, type Table } from "../../core/lib/index.ts";
 import { objectKey, storedKinds, storeKeyOf } from "../../core/store/index.ts";
-import { statedConfigOf } from "../classes.ts";
+import { meshConfigWithoutDefaults } from "../classes.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { lastGoodGateway } from "../last-known-good.ts";
 import { mergeSettings } from "../merge-settings.ts";
-import { classFieldsOf, gatewaysTelemetry, meshConfigProblem } from "../mesh-config.ts";
+import { classOnlyFieldsOf, meshConfigProblem, withOnlyGatewayTelemetry } from "../mesh-config.ts";
 import { formatKind, formatList } from "../messages.ts";
 import { withLastValidOwners } from "../owner-list.ts";
 import { type CauseSubject, describeProblem, type Problem, warningOf } from "../problem.ts";
@@ -63,13 +63,13 @@ export function createParameters(
         const config = MeshConfig.get(key);
         return config && withLastValidOwners(config, () => lastGoodGateway(inputs, gateway)?.config);
       };
-      const stated = resolveParameters(gateway, inputs.settings.rootNamespace, usable, classes);
-      if (stated?.kind !== "invalid") return stated;
+      const declared = resolveParameters(gateway, inputs.settings.rootNamespace, usable, classes);
+      if (declared?.kind !== "invalid") return declared;
       const { config, stated: last = config?.spec } = lastGoodGateway(inputs, gateway) ?? {};
-      if (config === undefined) return stated;
+      if (config === undefined) return declared;
       // The Gateway inherits from its class's current settings, unless the two contradict each other.
-      const { spec, contradiction } = mergedWith(classes.get(gateway.spec.gatewayClassName), last);
-      return { ...parametersOf(contradiction ? config : { ...config, spec }, last), problem: stated.problem };
+      const { spec, contradiction } = mergeWithClass(classes.get(gateway.spec.gatewayClassName), last);
+      return { ...parametersOf(contradiction ? config : { ...config, spec }, last), problem: declared.problem };
     },
   });
 }
@@ -105,30 +105,30 @@ function resolveParameters(
   return gatewayParametersOf(mesh, spec.gatewayClassName, classes.get(spec.gatewayClassName));
 }
 
-const mergedWith = (view: ClassView | undefined, ofGateway: MeshConfigSpec = {}) =>
-  mergeSettings({ defaults: view?.defaults, ofClass: statedConfigOf(view)?.spec, ofGateway });
+const mergeWithClass = (view: ClassView | undefined, ofGateway: MeshConfigSpec = {}) =>
+  mergeSettings({ defaults: view?.defaults, ofClass: meshConfigWithoutDefaults(view)?.spec, ofGateway });
 
 /** The parameters that a valid MeshConfig gives a Gateway of this class. */
-function gatewayParametersOf(stated: MeshConfig, className: string, view: ClassView | undefined): GatewayParameters {
-  const { metadata, spec: own = {} } = stated;
-  const key = storeKeyOf(stated);
+function gatewayParametersOf(declared: MeshConfig, className: string, view: ClassView | undefined): GatewayParameters {
+  const { metadata, spec: own = {} } = declared;
+  const key = storeKeyOf(declared);
   const ofClass = view?.mesh;
-  const { spec, contradiction } = mergedWith(view, own);
+  const { spec, contradiction } = mergeWithClass(view, own);
   if (contradiction !== undefined)
     return invalid(`MeshConfig ${key}: with the settings of GatewayClass ${className}, ${contradiction}; set both`);
-  const parameters = parametersOf({ ...stated, spec }, own);
+  const parameters = parametersOf({ ...declared, spec }, own);
   const merged = mergeDeployments(deploymentOf(ofClass), parameters.deployment);
-  const ungranted = fieldsNeedingHostAccess(merged, metadata.namespace ?? "", ofClass);
+  const forbiddenFields = fieldsNeedingHostAccess(merged, metadata.namespace ?? "", ofClass);
   const cause =
     (merged.network ?? "Pod") === "Pod"
       ? "the volumes, containers, patches or serviceAccount of the class"
       : `the network ${merged.network}`;
-  if (ungranted.length > 0)
+  if (forbiddenFields.length > 0)
     return invalid(
-      `MeshConfig ${key}: with ${cause}, ${formatList(ungranted)} can only be set if the MeshConfig of GatewayClass ${className} has ${metadata.namespace} in spec.hostAccess.namespaces`,
+      `MeshConfig ${key}: with ${cause}, ${formatList(forbiddenFields)} can only be set if the MeshConfig of GatewayClass ${className} has ${metadata.namespace} in spec.hostAccess.namespaces`,
       { kind: "MeshConfig", key, trouble: "invalid" },
     );
-  const fields = classFieldsOf(stated);
+  const fields = classOnlyFieldsOf(declared);
   const warnings = droppedProtections(key, own, ofClass?.spec);
   return {
     ...parameters,
@@ -137,18 +137,21 @@ function gatewayParametersOf(stated: MeshConfig, className: string, view: ClassV
   };
 }
 
-function parametersOf(config: MeshConfig, stated: MeshConfigSpec = {}): GatewayParameters & { readonly kind: "valid" } {
+function parametersOf(
+  config: MeshConfig,
+  declared: MeshConfigSpec = {},
+): GatewayParameters & { readonly kind: "valid" } {
   const { clients, paths, routeDefaults, requireGuards, telemetry } = config.spec ?? {};
   return {
     kind: "valid",
     config,
-    ...(!deepEqual(stated, config.spec ?? {}) && { stated }),
+    ...(!deepEqual(declared, config.spec ?? {}) && { stated: declared }),
     deployment: deploymentOf(config),
     ...(clients && { clients }),
     ...(paths && { paths }),
     ...(routeDefaults && { routeDefaults }),
     requireGuards,
-    ...(telemetry && { telemetry: gatewaysTelemetry(config) }),
+    ...(telemetry && { telemetry: withOnlyGatewayTelemetry(config) }),
   };
 }
 
@@ -159,8 +162,8 @@ export function parameterWarnings(
 ): readonly Problem[] | undefined {
   const own = parameters?.kind === "valid" ? parameters.deployment : undefined;
   const warnings = [
-    ...(ignoredParameters(parameters, view) ?? []),
-    ...unreachableCpuTarget(mergeDeployments(deploymentOf(view.mesh), own)),
+    ...(ignoredParameterWarnings(parameters, view) ?? []),
+    ...cpuTargetWarnings(mergeDeployments(deploymentOf(view.mesh), own)),
   ];
   return warnings.length > 0 ? warnings : undefined;
 }
@@ -169,7 +172,7 @@ export function parameterWarnings(
  * Warns of the class's protections that a Gateway's MeshConfig drops, and of its fields that only a class can use,
  * unless the class has the same MeshConfig.
  */
-function ignoredParameters(
+function ignoredParameterWarnings(
   parameters: GatewayParameters | undefined,
   { mesh }: ClassView,
 ): readonly Problem[] | undefined {
@@ -194,17 +197,19 @@ function ignoredParameters(
  */
 export function mergeDeployments(ofClass: ProxyDeployment, own: ProxyDeployment = {}): ProxyDeployment {
   const { autoscaling: _, ...fixed } = ofClass;
-  const isCounted = ofClass.kind === "DaemonSet" && (own.replicas ?? own.autoscaling) !== undefined;
-  return { ...(own.replicas === undefined ? ofClass : fixed), ...(isCounted && { kind: "Deployment" }), ...own };
+  const needsDeployment = ofClass.kind === "DaemonSet" && (own.replicas ?? own.autoscaling) !== undefined;
+  return { ...(own.replicas === undefined ? ofClass : fixed), ...(needsDeployment && { kind: "Deployment" }), ...own };
 }
 
 /** A MeshConfig's settings for the deployment of proxies. */
 export function deploymentOf(mesh: MeshConfig | undefined): ProxyDeployment {
   const { resources, ...rest } = mesh?.spec?.proxy ?? {};
   if (resources === undefined) return rest;
-  const requests = resources.requests && quantities(resources.requests);
+  const requests = resources.requests && quantitiesAsStrings(resources.requests);
   // A limit of 0 only removes an inherited one.
-  const limits = Object.entries(quantities(resources.limits ?? {})).filter(([, each]) => parseQuantity(each) !== 0);
+  const limits = Object.entries(quantitiesAsStrings(resources.limits ?? {})).filter(
+    ([, each]) => parseQuantity(each) !== 0,
+  );
   return {
     ...rest,
     resources: { ...(requests && { requests }), ...(limits.length > 0 && { limits: Object.fromEntries(limits) }) },
@@ -212,16 +217,16 @@ export function deploymentOf(mesh: MeshConfig | undefined): ProxyDeployment {
 }
 
 /** Quantities may be written as numbers: `cpu: 2`. */
-const quantities = (amounts: Readonly<Record<string, string | number>>): Readonly<Record<string, string>> =>
+const quantitiesAsStrings = (amounts: Readonly<Record<string, string | number>>): Readonly<Record<string, string>> =>
   Object.fromEntries(Object.entries(amounts).map(([name, amount]) => [name, String(amount)]));
 
 /** Kubernetes does not scale while a metric is within a tenth of its target. */
-const tolerance = 1.1;
+const autoscalerTolerance = 1.1;
 
 const formatCores = (cores: number): string => `${Number(cores.toFixed(2))} ${cores === 1 ? "core" : "cores"}`;
 
 /** Warns if Envoy cannot use the CPU at which its autoscaler would add a pod. */
-export function unreachableCpuTarget(deployment: ProxyDeployment): readonly Problem[] {
+export function cpuTargetWarnings(deployment: ProxyDeployment): readonly Problem[] {
   const { kind, autoscaling, resources, patches = [] } = deployment;
   if (autoscaling === undefined || kind === "DaemonSet") return [];
   // A patch may replace the metrics.
@@ -229,7 +234,7 @@ export function unreachableCpuTarget(deployment: ProxyDeployment): readonly Prob
   const limit = parseQuantity(resources?.limits?.["cpu"] ?? "");
   const request = parseQuantity(resources?.requests?.["cpu"] ?? "") ?? limit ?? 0;
   const { targetCPUPercent = defaultTargetCPUPercent } = autoscaling;
-  const needed = (tolerance * request * targetCPUPercent) / 100;
+  const needed = (autoscalerTolerance * request * targetCPUPercent) / 100;
   const workers = concurrencyOf(deployment);
   if (needed < Math.min(workers, limit ?? workers)) return [];
   const [cause, remedy] =

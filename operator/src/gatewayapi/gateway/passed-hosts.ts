@@ -1,6 +1,6 @@
 // Enforces `hostOwners` on wildcard listeners: a team's `*.example.com` must not get another team's `shop.example.com`.
-// The listener that would get the host otherwise keeps it, through a copy of itself with that hostname. Later steps
-// treat a copy like any listener with a more specific hostname, and no status shows it.
+// The closest listener whose namespace may use the host gets it instead, through a copy of itself with that hostname.
+// Later steps treat a copy like any listener with a more specific hostname, and no status shows it.
 import { HTTPProtocolType, UDPProtocolType } from "@gatewright/crd-types/gateway/v1";
 import { configurationOf, routeTableKey } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
@@ -10,18 +10,20 @@ import type { GatewayView, ListenerSetView, ListenerView } from "../views.ts";
 
 type ParentListener = { readonly parent: string; readonly namespace: string; readonly listener: ListenerView };
 
-const takesHosts = ({ programmable, closesHost, protocol }: ListenerView): boolean =>
+const claimsHostnames = ({ programmable, closesHost, protocol }: ListenerView): boolean =>
   (programmable || closesHost === true) && protocol !== UDPProtocolType;
 
 /** Returns the copies of listeners that belong to a `parentKey`. */
-export function createPassedHosts(
+export function createListenerCopies(
   graph: Graph,
   gateways: Table<GatewayView>,
   sets: Table<ListenerSetView>,
   shares: HostShares,
 ): (parent: string) => readonly ListenerView[] {
   const portsOf = (isWanted: (listener: ListenerView, set: ListenerSetView) => boolean) => (set: ListenerSetView) =>
-    set.listeners.filter((each) => takesHosts(each) && isWanted(each, set)).map(({ port }) => `${set.gateway} ${port}`);
+    set.listeners
+      .filter((each) => claimsHostnames(each) && isWanted(each, set))
+      .map(({ port }) => `${set.gateway} ${port}`);
   const onPort = graph.index(
     "listenerSetsOfPort",
     sets,
@@ -40,7 +42,7 @@ export function createPassedHosts(
       ...ofSets.map((key) => ({ parent: parentKey("ListenerSet", key), view: sets.get(key) })),
     ].flatMap(({ parent, view }) =>
       (view?.listeners ?? [])
-        .filter((listener) => listener.port === port && takesHosts(listener))
+        .filter((listener) => listener.port === port && claimsHostnames(listener))
         .map((listener) => ({ parent, namespace: view?.namespace ?? "", listener })),
     );
   }
@@ -57,7 +59,7 @@ export function createPassedHosts(
           .toSorted((left, right) => Number(left.listener.programmable) - Number(right.listener.programmable))
           .map((each) => [each.listener.hostname ?? anyHost, each]),
       );
-      return copiesAmong(byHostname, gateway, shares);
+      return listenerCopiesFor(byHostname, gateway, shares);
     },
   });
   const portsOfParent = graph.index("passedHostsOfParent", copies, (all) => all.map(({ parent }) => parent));
@@ -70,7 +72,7 @@ export function createPassedHosts(
 }
 
 /** `byHostname` has the listeners of a port by hostname. */
-function copiesAmong(
+function listenerCopiesFor(
   byHostname: ReadonlyMap<string, ParentListener>,
   gateway: string,
   shares: HostShares,

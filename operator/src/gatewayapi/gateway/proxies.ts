@@ -2,27 +2,27 @@
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import {
-  collectorsOf,
   type ClientSettings,
+  type Cluster,
+  collectorsOf,
   configurationOf,
+  ed25519NameSuffix,
   type Listener,
+  parseResourceUseKey,
   type Proxy,
   type ProxyPort,
-  ed25519Mark,
+  resourceUseKey,
   type TlsCertificate,
-  parseUseKey,
-  type Cluster,
-  useKey,
 } from "../../core/ir/index.ts";
 import { type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
-import { namesDatabases } from "../databases.ts";
+import { hasGeoIpDatabases } from "../databases.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { deliveryOf } from "../module-policy.ts";
 import type { ClassView, GatewayView } from "../views.ts";
 import { requestedAddresses } from "./address-requests.ts";
 import type { CertificateView } from "./certificate.ts";
 import { canWatchCgroup } from "./cgroup.ts";
-import { withinGrant } from "./host-access.ts";
+import { restrictToHostAccess } from "./host-access.ts";
 import { deploymentOf, type GatewayParameters, mergeDeployments } from "./parameters.ts";
 import { inFlightBudgetOf } from "../namespace-budget.ts";
 import { tlsUseOf } from "../backends/index.ts";
@@ -40,19 +40,22 @@ export type ProxySources = {
 export function translateProxies(
   graph: Graph,
   _inputs: TranslationInputs,
-  { own, classes, parameters, clientSettings, gateways, ports }: ProxySources,
+  { own: ownGateways, classes, parameters, clientSettings, gateways, ports }: ProxySources,
 ): Table<Proxy> {
   return graph.map("proxies", {
     from: gateways,
     compute: (view, key): Proxy | undefined => {
-      const gateway = own.get(key);
+      const gateway = ownGateways.get(key);
       if (!view.served || gateway === undefined) return undefined;
       const { infrastructure } = gateway.spec;
       const addresses = requestedAddresses(gateway.spec);
-      const stated = parameters.get(key);
+      const gatewayParameters = parameters.get(key);
       const mesh = classes.get(view.className)?.mesh;
       const clients = clientSettings.get(key);
-      const deployment = mergeDeployments(deploymentOf(mesh), stated?.kind === "valid" ? stated.deployment : undefined);
+      const deployment = mergeDeployments(
+        deploymentOf(mesh),
+        gatewayParameters?.kind === "valid" ? gatewayParameters.deployment : undefined,
+      );
       return {
         namespace: view.namespace,
         name: view.name,
@@ -63,7 +66,7 @@ export function translateProxies(
         labels: infrastructure?.labels ?? {},
         annotations: infrastructure?.annotations ?? {},
         ...(addresses && { addresses }),
-        deployment: withinGrant(deployment, view.namespace, mesh),
+        deployment: restrictToHostAccess(deployment, view.namespace, mesh),
         ...(needsAgent(mesh) && { hasAgent: true }),
         ...(deployment.watchContainerMemory && canWatchCgroup(deployment, mesh) && { watchesCgroup: true }),
         ...(clients && { clients }),
@@ -75,43 +78,43 @@ export function translateProxies(
 }
 
 /** An agent runs beside Envoy. It delivers modules, and only it can give Envoy a GeoIP database as a file. */
-const needsAgent = (mesh: MeshConfig | undefined): boolean => deliveryOf(mesh) === "Agent" || namesDatabases(mesh);
+const needsAgent = (mesh: MeshConfig | undefined): boolean => deliveryOf(mesh) === "Agent" || hasGeoIpDatabases(mesh);
 
 function backendIdleTimeout(mesh: MeshConfig | undefined): Pick<Proxy, "backendIdleTimeoutMs"> {
   const backendIdleTimeoutMs = parseDurationMs(mesh?.spec?.backends?.idleTimeout ?? "");
   return backendIdleTimeoutMs === undefined ? {} : { backendIdleTimeoutMs };
 }
 
-export type ListenerNeeds = {
+export type SecretTables = {
   readonly secrets: Table<TlsCertificate>;
   readonly secretUses: Table<ReadonlySet<string>>;
 };
 
 /** The certificates that listeners and backend clusters refer to by name, and the configurations that need each. */
-export function createListenerNeeds(
+export function createSecretTables(
   graph: Graph,
   listeners: Table<Listener>,
   certificates: Table<CertificateView>,
   clientCertificates: Table<string>,
   /** The table from `createBackendSecretUses`. */
   ofBackends: Table<string> = graph.source("noBackendSecretUses"),
-): ListenerNeeds {
+): SecretTables {
   const certificatesOf = ({ filterChains }: Listener) => filterChains.flatMap(({ tls }) => tls?.certificates ?? []);
   const needed = graph.index("neededSecrets", listeners, certificatesOf);
   const clientSecrets = graph.index("shownSecrets", clientCertificates, (name) => [name]);
   const usesOfListeners = graph.index("listenerSecretUses", listeners, (listener) =>
-    certificatesOf(listener).map((name) => useKey(listener.proxy, name)),
+    certificatesOf(listener).map((name) => resourceUseKey(listener.proxy, name)),
   );
   const usesOfGateways = graph.index("gatewaySecretUses", clientCertificates, (name, gateway) => [
-    useKey(configurationOf(gateway), name),
+    resourceUseKey(configurationOf(gateway), name),
   ]);
-  const backendSecrets = graph.index("backendSecrets", ofBackends, (use) => [parseUseKey(use).name]);
+  const backendSecrets = graph.index("backendSecrets", ofBackends, (use) => [parseResourceUseKey(use).name]);
   const usesOfBackends = graph.index("backendSecretUses", ofBackends, (use) => [use]);
   return {
     secrets: graph.join<TlsCertificate>("secrets", {
       keysOf: [needed, clientSecrets, backendSecrets],
       compute: (name) => {
-        const view = certificates.get(name.replace(ed25519Mark, ""));
+        const view = certificates.get(name.replace(ed25519NameSuffix, ""));
         return view?.kind === "usable" ? view.certificate : undefined;
       },
     }),
@@ -130,18 +133,20 @@ export function createListenerNeeds(
 export const createBackendSecretUses = (graph: Graph, uses: Table<unknown>, clusters: Table<Cluster>): Table<string> =>
   graph.join<string>("secretsOfClusterUses", {
     keysOf: [
-      graph.index("mutualClusterUses", uses, (_, use) => (tlsUseOf(parseUseKey(use).name) === "mutual" ? [use] : [])),
+      graph.index("mutualClusterUses", uses, (_, use) =>
+        tlsUseOf(parseResourceUseKey(use).name) === "mutual" ? [use] : [],
+      ),
     ],
     compute: (use) => {
-      const { proxy, name } = parseUseKey(use);
+      const { proxy, name } = parseResourceUseKey(use);
       const certificate = clusters.get(name)?.tls?.clientCertificate;
-      return certificate === undefined ? undefined : useKey(proxy, certificate);
+      return certificate === undefined ? undefined : resourceUseKey(proxy, certificate);
     },
   });
 
 /**
- * Which proxies need which cluster, by `useKey`: for virtual hosts (`byHosts`), or for listeners' TCP and UDP proxies,
- * collectors and extensions. Uses that `isDenied` are left out.
+ * Which proxies need which cluster, by `resourceUseKey`: for virtual hosts (`byHosts`), or for listeners' TCP and UDP
+ * proxies, collectors and extensions. Uses that `isDenied` are left out.
  */
 export function createClusterUses(
   graph: Graph,
@@ -155,12 +160,12 @@ export function createClusterUses(
     ({ proxy, filterChains, udp, accessLog, extensions = [] }) => [
       ...[{ ...(accessLog && { accessLog }) }, ...filterChains.flatMap(({ http }) => http ?? [])]
         .flatMap(collectorsOf)
-        .map((cluster) => useKey(proxy, cluster)),
-      ...extensions.flatMap(({ callouts }) => callouts.map((cluster) => useKey(proxy, cluster))),
+        .map((cluster) => resourceUseKey(proxy, cluster)),
+      ...extensions.flatMap(({ callouts }) => callouts.map((cluster) => resourceUseKey(proxy, cluster))),
       ...filterChains
         .flatMap(({ tcp }) => tcp?.backends ?? [])
-        .flatMap(({ cluster, members = [] }) => [cluster, ...members].map((name) => useKey(proxy, name))),
-      ...(udp?.cluster === undefined ? [] : [useKey(proxy, udp.cluster)]),
+        .flatMap(({ cluster, members = [] }) => [cluster, ...members].map((name) => resourceUseKey(proxy, name))),
+      ...(udp?.cluster === undefined ? [] : [resourceUseKey(proxy, udp.cluster)]),
     ],
   );
   return graph.join<ReadonlySet<string>>("clusterUses", {

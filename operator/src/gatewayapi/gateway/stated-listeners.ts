@@ -9,14 +9,14 @@ import { describeRejection, listenerQuarantineKey } from "../rejections.ts";
 import type { Authorities } from "../trust/index.ts";
 import type { ListenerSetAdmission } from "./admissions.ts";
 import type { CertificateTables } from "./certificates.ts";
-import { type BackendLimits, backendsWithin } from "./backend-limits.ts";
+import { type BackendLimits, restrictBackends } from "./backend-limits.ts";
 import type { GatewayTlsView } from "./gateway-tls.ts";
 import { type CheckedListener, checkListener } from "./listener.ts";
 import type { FilterTables } from "./listener-filters.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
 
 /** The listeners in the spec of one Gateway or ListenerSet, validated before conflict detection. By `parentKey`. */
-export type StatedListeners = {
+export type DeclaredListeners = {
   /** The key of the Gateway that serves the listeners. */
   readonly gateway: string;
   /**
@@ -28,7 +28,7 @@ export type StatedListeners = {
   readonly listeners: readonly CheckedListener[];
 };
 
-export type StatedSources = {
+export type DeclaredListenerSources = {
   readonly own: Table<Gateway>;
   readonly admissions: Table<ListenerSetAdmission>;
   readonly grants: Grants;
@@ -41,11 +41,11 @@ export type StatedSources = {
 };
 
 /** The listeners of our Gateways, and of the ListenerSets that they admit. */
-export function createStatedListeners(
+export function createDeclaredListeners(
   graph: Graph,
   { store, quarantine }: TranslationInputs,
   {
-    own,
+    own: ownGateways,
     admissions,
     grants,
     certificates,
@@ -54,20 +54,20 @@ export function createStatedListeners(
     gatewayTls,
     backendLimits,
     shares,
-  }: StatedSources,
-): Table<StatedListeners> {
+  }: DeclaredListenerSources,
+): Table<DeclaredListeners> {
   const { ListenerSet } = store.objects;
-  const gateways = graph.index("ownGatewayParents", own, (_, key) => [parentKey("Gateway", key)]);
+  const gateways = graph.index("ownGatewayParents", ownGateways, (_, key) => [parentKey("Gateway", key)]);
   const admitted = graph.index("admittedListenerSets", admissions, ({ refusal }, key) =>
     refusal === undefined ? [parentKey("ListenerSet", key)] : [],
   );
 
-  return graph.join<StatedListeners>("statedListeners", {
+  return graph.join<DeclaredListeners>("statedListeners", {
     keysOf: [gateways, admitted],
     compute: (parent) => {
       const { kind, key } = parseParentKey(parent);
       const isSet = kind === "ListenerSet";
-      const object = isSet ? ListenerSet.get(key) : own.get(key);
+      const object = isSet ? ListenerSet.get(key) : ownGateways.get(key);
       const gateway = isSet ? admissions.get(key)?.gateway : key;
       if (object === undefined || gateway === undefined) return undefined;
       const { namespace = "" } = object.metadata;
@@ -81,7 +81,7 @@ export function createStatedListeners(
         rejectionOf: (listener: string) =>
           describeRejection(quarantine, listenerQuarantineKey(parent, listener), "the listener"),
       };
-      const listenerBackends = backendsWithin(filterTables.listenerBackends, backendLimits.get(gateway));
+      const listenerBackends = restrictBackends(filterTables.listenerBackends, backendLimits.get(gateway));
       const tables = { ...certificates, ...filterTables, authorities, listenerBackends };
       const inherited = isSet ? (owner.gatewayTls?.unread ?? []) : [];
       const listeners = object.spec.listeners.map((listener, index) =>

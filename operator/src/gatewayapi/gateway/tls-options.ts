@@ -13,7 +13,7 @@ export type TlsOptions = {
   readonly problems: readonly Problem[];
 };
 
-const prefix = "gatewright.dev/";
+const optionPrefix = "gatewright.dev/";
 
 const oneOf = (values: readonly string[]) => (value: string) =>
   values.includes(value) ? undefined : `${JSON.stringify(value)} is not one of ${values.join(", ")}`;
@@ -33,7 +33,7 @@ const referenceProblem = (text: string) =>
 const protocolProblem = (text: string) =>
   /^[!-~]{1,255}$/.test(text) ? undefined : `${JSON.stringify(text)} is not a valid protocol name`;
 
-const checks = new Map([
+const optionValidators = new Map([
   ["alpn", eachOf(protocolProblem)],
   ["ciphers", eachOf(oneOf(tlsCiphers))],
   ["client-ca", eachOf(referenceProblem)],
@@ -43,9 +43,9 @@ const checks = new Map([
 ]);
 
 /** A misspelled option must not be ignored: it may be the one that asks for client certificates. */
-const unknown = () => `is not a known option; the options are ${[...checks.keys()].join(", ")}`;
+const unknownOptionMessage = () => `is not a known option; the options are ${[...optionValidators.keys()].join(", ")}`;
 
-const fieldOf = (name: string): string => `tls.options["${prefix}${name}"]`;
+const fieldOf = (name: string): string => `tls.options["${optionPrefix}${name}"]`;
 
 export const optionProblem = (name: string, message: string): Problem => ({
   reason: ListenerReasonUnsupportedValue,
@@ -60,23 +60,25 @@ export function parseTlsOptions(
 ): TlsOptions | undefined {
   const options = new Map(
     Object.entries(tls?.options ?? {}).flatMap(([name, value]) =>
-      name.startsWith(prefix) ? [[name.slice(prefix.length), value] as const] : [],
+      name.startsWith(optionPrefix) ? [[name.slice(optionPrefix.length), value] as const] : [],
     ),
   );
   if (options.size === 0) return undefined;
   const problems = [...options].flatMap(([name, value]) => {
-    const check = name === "alpn" && protocol === "HTTPS" ? eachOf(oneOf(["h2", "http/1.1"])) : checks.get(name);
-    const message = tls?.mode === "Passthrough" ? "is not supported with mode Passthrough" : (check ?? unknown)(value);
+    const check =
+      name === "alpn" && protocol === "HTTPS" ? eachOf(oneOf(["h2", "http/1.1"])) : optionValidators.get(name);
+    const message =
+      tls?.mode === "Passthrough" ? "is not supported with mode Passthrough" : (check ?? unknownOptionMessage)(value);
     return message === undefined ? [] : [optionProblem(name, message)];
   });
   const parameters = parametersOf(options);
   if ((parameters.minVersion ?? "1.0") > (parameters.maxVersion ?? "1.3"))
     problems.push(optionProblem("min-version", "must not be above max-version"));
   if (options.has("client-certificate") && !options.has("client-ca"))
-    problems.push(optionProblem("client-certificate", `needs ${prefix}client-ca`));
+    problems.push(optionProblem("client-certificate", `needs ${optionPrefix}client-ca`));
   return {
     ...(Object.keys(parameters).length > 0 && { parameters }),
-    authorities: itemsOf(options.get("client-ca")).map((text) => authorityOf(text, namespace)),
+    authorities: itemsOf(options.get("client-ca")).map((text) => parseCaReference(text, namespace)),
     isCertificateOptional: options.get("client-certificate") === "Optional",
     problems,
   };
@@ -96,7 +98,7 @@ function parametersOf(options: ReadonlyMap<string, string>): TlsParameters {
   };
 }
 
-function authorityOf(text: string, ownNamespace: string): AuthorityRef {
+function parseCaReference(text: string, ownNamespace: string): AuthorityRef {
   const [kind = "", ...rest] = text.split("/");
   const [name = "", namespace = ownNamespace] = rest.toReversed();
   const field = fieldOf("client-ca");
@@ -106,8 +108,8 @@ function authorityOf(text: string, ownNamespace: string): AuthorityRef {
 }
 
 /** Warns of the options of other implementations. */
-export function foreignOptions({ tls }: Pick<Listener, "tls">): readonly Problem[] {
-  const names = Object.keys(tls?.options ?? {}).filter((name) => !name.startsWith(prefix));
+export function foreignOptionWarnings({ tls }: Pick<Listener, "tls">): readonly Problem[] {
+  const names = Object.keys(tls?.options ?? {}).filter((name) => !name.startsWith(optionPrefix));
   return names.length === 0
     ? []
     : [{ reason: "no-effect", field: "tls.options", message: `ignored options: ${formatList(names.toSorted())}` }];

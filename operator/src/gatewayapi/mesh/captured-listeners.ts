@@ -3,25 +3,25 @@
 import {
   type CapturedConnections,
   capturedListenerKey,
-  capturedRouteTable,
+  capturedRouteTableKey,
   type ClientSettings,
-  consumerChain,
+  consumerChainName,
   type FilterChain,
   type Listener,
   nodesConfiguration,
-  originalDestination,
-  passedOnChain,
+  originalDstClusterName,
+  passthroughChainName,
   type Telemetry,
   withTelemetry,
 } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
-import { keptSlashes } from "../gateway/index.ts";
+import { slashHandlingOf } from "../gateway/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { parseRouteKey, type RouteObject, type RouteObjects } from "../route-objects.ts";
 import type { AttachmentView, RulesView } from "../views.ts";
 import type { FilteredPorts } from "./mesh-routes.ts";
 import { meshSettingsOf, type MeshView } from "./mesh.ts";
-import { clusterIPsOf, isForConnections } from "./service-ports.ts";
+import { clusterIPsOf, isTcpOrTlsRouteKind } from "./service-ports.ts";
 
 export type CaptureSources = {
   readonly mesh: Table<MeshView>;
@@ -34,12 +34,12 @@ export type CaptureSources = {
 
 const clients: ClientSettings = { trustedProxies: { kind: "pods" } };
 
-const everyone = "everyone";
+const allClientsChainName = "everyone";
 
 const passthrough: FilterChain = {
-  name: passedOnChain,
+  name: passthroughChainName,
   serverNames: [],
-  tcp: { backends: [{ cluster: originalDestination, weight: 1 }], failingWeight: 0 },
+  tcp: { backends: [{ cluster: originalDstClusterName, weight: 1 }], failingWeight: 0 },
 };
 
 /**
@@ -71,28 +71,28 @@ export function createCapturedListeners(
       const object = store.objects.Service.get(service);
       const [address, ...furtherAddresses] = object === undefined ? [] : clusterIPsOf(object);
       if (view === undefined || address === undefined) return undefined;
-      const own = namespaceOf(service);
+      const serviceNamespace = namespaceOf(service);
       const namespaces = new Set([...routeKeys].map(namespaceOfRoute));
-      const isForAll = namespaces.delete(own);
+      const hasProducerRoute = namespaces.delete(serviceNamespace);
       const chain = (name: string, client?: string): FilterChain => {
-        const route = routesIn(key, client ?? own).find(isTcpRoute);
+        const route = routesIn(key, client ?? serviceNamespace).find(isTcpRoute);
         const tcp = route === undefined ? undefined : rules.get(route)?.tcp;
         // These chains are not selected by address range, so a route with a guard fails closed. The guard's status says
         // so.
         if (tcp !== undefined)
           return { name, serverNames: [], tcp: tcp.addressLists ? { backends: [], failingWeight: 0 } : tcp };
-        const routeTable = capturedRouteTable({ service, port }, client);
-        return { name, serverNames: [], http: { routeTable, ...keptSlashes(view.config?.spec?.paths) } };
+        const routeTable = capturedRouteTableKey({ service, port }, client);
+        return { name, serverNames: [], http: { routeTable, ...slashHandlingOf(view.config?.spec?.paths) } };
       };
       const consumers = [...namespaces].toSorted();
       const isFiltered =
         filteredPorts.get(service)?.some((each) => each.port === port) === true ||
-        routesIn(key, own).some((route) => canReject(routeObjects.get(route), rules.get(route)));
+        routesIn(key, serviceNamespace).some((route) => canRejectRequests(routeObjects.get(route), rules.get(route)));
       const captures: CapturedConnections = {
         furtherAddresses,
         consumers,
         ...(isFiltered && { isFiltered }),
-        ...(isForAll && { others: everyone }),
+        ...(hasProducerRoute && { others: allClientsChainName }),
         failureMode: view.failureMode,
       };
       return withTelemetry(telemetry.get(nodesConfiguration), {
@@ -101,8 +101,8 @@ export function createCapturedListeners(
         port,
         bind: { address, port },
         filterChains: [
-          ...consumers.map((namespace) => chain(consumerChain(namespace), namespace)),
-          isForAll ? chain(everyone) : passthrough,
+          ...consumers.map((namespace) => chain(consumerChainName(namespace), namespace)),
+          hasProducerRoute ? chain(allClientsChainName) : passthrough,
         ],
         clients,
         captures,
@@ -119,7 +119,7 @@ export const indexCapturedTables = (graph: Graph, attachments: Table<AttachmentV
     ),
   );
 
-const isTcpRoute = (key: string): boolean => isForConnections(parseRouteKey(key).kind);
+const isTcpRoute = (key: string): boolean => isTcpOrTlsRouteKind(parseRouteKey(key).kind);
 
 type PartWithFilters = {
   readonly filters?: readonly { readonly type: string }[];
@@ -127,7 +127,7 @@ type PartWithFilters = {
 };
 
 /** Whether a route lists filters that may reject requests, or is the target of such filters. */
-function canReject(route: RouteObject | undefined, view: RulesView | undefined): boolean {
+function canRejectRequests(route: RouteObject | undefined, view: RulesView | undefined): boolean {
   if (route?.kind !== "HTTPRoute" && route?.kind !== "GRPCRoute") return view?.tcp?.addressLists !== undefined;
   if (view?.targetedBy !== undefined) return true;
   const rules: readonly PartWithFilters[] = route.object.spec.rules ?? [];

@@ -8,8 +8,8 @@ import { targetedServices } from "../refs/index.ts";
 import type { FilterTargets } from "../filters/index.ts";
 import { routeKey, type RouteObject, type RouteObjects } from "../route-objects.ts";
 import { meshSettingsOf, type MeshView } from "./mesh.ts";
-import { carriesRequests, isNamedHttp2 } from "./port-protocol.ts";
-import { isForConnections, type PortClaims, tcpPortsOf } from "./service-ports.ts";
+import { isNamedHttp2, portCarriesHttp } from "./port-protocol.ts";
+import { isTcpOrTlsRouteKind, type PortClaims, tcpPortsOf } from "./service-ports.ts";
 
 /** The HTTP ports that HTTPFilters or TrafficExtensions target while the mesh is enabled, by Service key. */
 export function createFilteredPorts(
@@ -26,9 +26,9 @@ export function createFilteredPorts(
       const targets = atBackend.get(service) ?? [];
       return tcpPortsOf(objects.Service.get(service)).filter(
         (port) =>
-          (extended.get(service) !== undefined && carriesRequests(port) === true) ||
+          (extended.get(service) !== undefined && portCarriesHttp(port) === true) ||
           targets.some(({ port: name }) =>
-            name === undefined ? carriesRequests(port) === true : name === port.name && carriesRequests(port) !== false,
+            name === undefined ? portCarriesHttp(port) === true : name === port.name && portCarriesHttp(port) !== false,
           ),
       );
     },
@@ -54,7 +54,7 @@ export function withDefaultRoutes(
     const carries = isFiltered ? "requests" : enrolled.get(service)?.find((each) => each.port === port)?.carries;
     if (carries === undefined) return undefined;
     const claim = claims(service, port, namespaceOf(service));
-    const isRouted = claim !== undefined && (carries === "connections" || !isForConnections(claim.kind));
+    const isRouted = claim !== undefined && (carries === "connections" || !isTcpOrTlsRouteKind(claim.kind));
     return isRouted ? undefined : defaultRoute(service, servicePort, carries);
   }
 

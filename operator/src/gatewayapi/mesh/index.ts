@@ -3,5 +3,5 @@ export { createMeshGrants } from "./grants.ts";
 export { createMesh, meshSettingsOf, type MeshView, withMeshEntry } from "./mesh.ts";
 export { createMeshRoutes, type FilteredPorts } from "./mesh-routes.ts";
 export { createXMeshes, type XMeshView } from "./xmeshes.ts";
-export { carriesRequests } from "./port-protocol.ts";
+export { portCarriesHttp } from "./port-protocol.ts";
 export { isHeadless, tcpPortsOf } from "./service-ports.ts";

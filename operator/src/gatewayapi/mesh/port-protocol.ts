@@ -8,18 +8,18 @@ const httpNames: ReadonlySet<string> = new Set(["http", "http2", "h2c", "grpc", 
  * The prefixes of port names that mean another protocol. In some of these the server speaks first, so a proxy cannot
  * detect the protocol from the client's first bytes.
  */
-const otherNames: ReadonlySet<string> = new Set(
+const nonHttpNames: ReadonlySet<string> = new Set(
   "amqp amqps dns https kafka ldap ldaps memcached mongo mongodb mqtt mysql nats postgres postgresql redis sctp smtp ssh tcp tls udp wss".split(
     " ",
   ),
 );
 
 /** Whether a port accepts HTTP requests in plain text. Undefined if the Service does not say. */
-export function carriesRequests({ appProtocol = "", name = "", port }: ServicePort): boolean | undefined {
+export function portCarriesHttp({ appProtocol = "", name = "", port }: ServicePort): boolean | undefined {
   if (appProtocol !== "") return parseAppProtocol(appProtocol) !== undefined;
   const first = prefixOf(name);
   if (httpNames.has(first)) return true;
-  if (otherNames.has(first)) return false;
+  if (nonHttpNames.has(first)) return false;
   return port === 80 || port === 8080 ? true : undefined;
 }
 

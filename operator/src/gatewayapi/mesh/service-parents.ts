@@ -8,10 +8,10 @@ import {
   RouteReasonNotAllowedByListeners,
   RouteReasonUnsupportedValue,
 } from "@gatewright/crd-types/gateway/v1";
-import { capturedRouteTable, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
+import { capturedRouteTableKey, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
 import { namespaceOf, type Table } from "../../core/lib/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
-import { whyUnwatched } from "../unwatched.ts";
+import { unwatchedNamespaceReason } from "../unwatched.ts";
 import { anyHost, type RouteName, type ServiceParents } from "../attach/index.ts";
 import { falseCondition, trueCondition } from "../conditions.ts";
 import type { EnrolledPort } from "../enrolment.ts";
@@ -21,10 +21,10 @@ import type { RouteKindName } from "../route-objects.ts";
 import type { AttachedListener, DesiredCondition, ParentView } from "../views.ts";
 import { meshSettingsOf, type MeshView } from "./mesh.ts";
 import {
-  fittingPorts,
   isHeadless,
   parentServiceOf,
   type PortClaims,
+  portsCompatibleWithKind,
   selectedPorts,
   tcpPortsOf,
 } from "./service-ports.ts";
@@ -93,7 +93,9 @@ export function createServiceParents(
         RouteReasonNotAllowedByListeners,
         `${describeClass(settings.className)} does not allow routes for Services of other namespaces: set spec.mesh.consumerRoutes to Allow in its MeshConfig`,
       );
-    const unwatched = isConsumer ? whyUnwatched(inputs.store, inputs.settings, namespaceOf(service)) : undefined;
+    const unwatched = isConsumer
+      ? unwatchedNamespaceReason(inputs.store, inputs.settings, namespaceOf(service))
+      : undefined;
     if (unwatched !== undefined) return notAccepted(RouteReasonNoMatchingParent, `Service ${service}: ${unwatched}`);
     const object = inputs.store.objects.Service.get(service);
     if (object === undefined)
@@ -110,20 +112,24 @@ export function createServiceParents(
 
     const all = tcpPortsOf(object);
     const selected = selectedPorts(all, ref);
-    if (selected.length === 0) return notAccepted(RouteReasonNoMatchingParent, noSuchPort(service, all, ref));
-    const fitting = fittingPorts(kind, all, ref);
-    if (fitting.length === 0) return notAccepted(RouteReasonNoMatchingParent, notDeclared(kind, service, selected));
-    const conflicts = fitting.map((port) => conflictAt(service, port, route));
-    const attachable = fitting.filter((_, index) => conflicts[index] === undefined);
+    if (selected.length === 0) return notAccepted(RouteReasonNoMatchingParent, noSuchPortMessage(service, all, ref));
+    const compatible = portsCompatibleWithKind(kind, all, ref);
+    if (compatible.length === 0)
+      return notAccepted(RouteReasonNoMatchingParent, undeclaredProtocolMessage(kind, service, selected));
+    const conflicts = compatible.map((port) => conflictAt(service, port, route));
+    const attachable = compatible.filter((_, index) => conflicts[index] === undefined);
     if (attachable.length === 0)
-      return notAccepted(reasonConflicted, `${conflicts[0]} precedence on ${portList(fitting)} of Service ${service}`);
+      return notAccepted(
+        reasonConflicted,
+        `${conflicts[0]} precedence on ${formatPorts(compatible)} of Service ${service}`,
+      );
     return result(
       trueCondition(RouteConditionAccepted, RouteReasonAccepted),
       attachable.map(({ port }) => ({
         proxy: nodesConfiguration,
         listener: String(port),
         port,
-        routeTable: capturedRouteTable({ service, port }, isConsumer ? namespace : undefined),
+        routeTable: capturedRouteTableKey({ service, port }, isConsumer ? namespace : undefined),
         // In the mesh, the hostnames of a route have no effect.
         hosts: [anyHost],
         statedHosts: [anyHost],
@@ -132,13 +138,17 @@ export function createServiceParents(
   };
 }
 
-const notDeclared = (kind: RouteKindName, service: string, ports: readonly ServicePort[]): string =>
-  `${portList(ports)} of Service ${service} ${ports.length === 1 ? "is" : "are"} not declared as ${kind === "TLSRoute" ? "TLS: set appProtocol to tls" : "HTTP: set appProtocol to http or kubernetes.io/h2c"}`;
+const undeclaredProtocolMessage = (kind: RouteKindName, service: string, ports: readonly ServicePort[]): string =>
+  `${formatPorts(ports)} of Service ${service} ${ports.length === 1 ? "is" : "are"} not declared as ${kind === "TLSRoute" ? "TLS: set appProtocol to tls" : "HTTP: set appProtocol to http or kubernetes.io/h2c"}`;
 
-const portList = (ports: readonly ServicePort[]): string =>
+const formatPorts = (ports: readonly ServicePort[]): string =>
   `port${ports.length === 1 ? "" : "s"} ${formatList(ports.map(({ port }) => String(port)))}`;
 
-function noSuchPort(service: string, all: readonly ServicePort[], { port, sectionName }: ParentReference): string {
+function noSuchPortMessage(
+  service: string,
+  all: readonly ServicePort[],
+  { port, sectionName }: ParentReference,
+): string {
   const wanted = [port, sectionName && `named ${sectionName}`].filter(Boolean).join(" ");
-  return `Service ${service} has no TCP port ${wanted}; it has ${all.length === 0 ? "none" : portList(all)}`;
+  return `Service ${service} has no TCP port ${wanted}; it has ${all.length === 0 ? "none" : formatPorts(all)}`;
 }

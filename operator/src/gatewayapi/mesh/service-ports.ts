@@ -7,11 +7,11 @@ import { objectKey, type Store } from "../../core/store/index.ts";
 import { isServiceParent } from "../attach/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { RouteKindName } from "../route-objects.ts";
-import { carriesRequests, carriesTls } from "./port-protocol.ts";
+import { carriesTls, portCarriesHttp } from "./port-protocol.ts";
 
-/** `namespace/name` of the Service that a route of namespace `local` refers to. */
-export const parentServiceOf = ({ namespace, name }: ParentReference, local: string): string =>
-  objectKey(namespace === undefined || namespace === "" ? local : namespace, name);
+/** `namespace/name` of the Service that a route of namespace `routeNamespace` refers to. */
+export const parentServiceOf = ({ namespace, name }: ParentReference, routeNamespace: string): string =>
+  objectKey(namespace === undefined || namespace === "" ? routeNamespace : namespace, name);
 
 /** The cluster IPs of a Service. Headless and ExternalName Services have none. */
 export const clusterIPsOf = ({ spec = {} }: Service): readonly string[] =>
@@ -31,13 +31,13 @@ export const tcpPortsOf = (service: Service | undefined): readonly ServicePort[]
 export const selectedPorts = (all: readonly ServicePort[], { port, sectionName = "" }: ParentReference) =>
   all.filter((each) => (port === undefined || port === each.port) && (sectionName === "" || sectionName === each.name));
 
-export const isForConnections = (kind: RouteKindName): boolean => kind === "TCPRoute" || kind === "TLSRoute";
+export const isTcpOrTlsRouteKind = (kind: RouteKindName): boolean => kind === "TCPRoute" || kind === "TLSRoute";
 
 /**
  * The ports that a parentRef selects and that fit a kind of route. A port without a declared protocol carries HTTP if
  * the reference names it, or if it is the only one.
  */
-export function fittingPorts(
+export function portsCompatibleWithKind(
   kind: RouteKindName,
   all: readonly ServicePort[],
   ref: ParentReference,
@@ -46,7 +46,7 @@ export function fittingPorts(
   if (kind === "TCPRoute") return selected;
   const isExplicit = ref.port !== undefined || (ref.sectionName ?? "") !== "" || all.length === 1;
   return selected.filter((port) =>
-    kind === "TLSRoute" ? isExplicit || carriesTls(port) : (carriesRequests(port) ?? isExplicit),
+    kind === "TLSRoute" ? isExplicit || carriesTls(port) : (portCarriesHttp(port) ?? isExplicit),
   );
 }
 
@@ -75,12 +75,13 @@ export function createPortClaims(graph: Graph, { objects }: Store): PortClaims {
     const all = tcpPortsOf(objects.Service.get(service));
     for (const { kind, routes } of kinds) {
       const selects = (ref: ParentReference) =>
-        parentServiceOf(ref, namespace) === service && fittingPorts(kind, all, ref).some((each) => each.port === port);
+        parentServiceOf(ref, namespace) === service &&
+        portsCompatibleWithKind(kind, all, ref).some((each) => each.port === port);
       const isClaiming = (key: string) => parentsOf(objects[kind].get(key)).some(selects);
       const keys = [...(routes.get(`${service} ${namespace}`) ?? [])];
       if (!keys.some(isClaiming)) continue;
       // Routes for requests are merged, so none of them has precedence.
-      if (!isForConnections(kind)) return { kind };
+      if (!isTcpOrTlsRouteKind(kind)) return { kind };
       const [oldest] = keys
         .filter(isClaiming)
         .toSorted()

@@ -6,7 +6,7 @@ import { falseCondition, trueCondition } from "../conditions.ts";
 import { createdAt } from "../created-at.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { lastKnownGood } from "../last-known-good.ts";
-import { effectivePart } from "../mesh-config.ts";
+import { effectiveMeshConfig } from "../mesh-config.ts";
 import type { DesiredCondition } from "../views.ts";
 
 export type XMeshView = {
@@ -37,7 +37,7 @@ export function createXMeshes(graph: Graph, inputs: TranslationInputs): Table<XM
       if (parameters.kind !== "invalid")
         return {
           accepted: trueCondition(MeshConditionAccepted, MeshReasonAccepted),
-          config: parameters.kind === "mesh" ? effectivePart(parameters.mesh, quarantine) : defaults,
+          config: parameters.kind === "mesh" ? effectiveMeshConfig(parameters.mesh, quarantine) : defaults,
         };
       const config = lastKnownGood(inputs, "XMesh", name)?.config;
       const message = `${parameters.problem.message}${config ? "; the mesh keeps its last valid parameters" : ""}`;

@@ -6,14 +6,14 @@ import { PolicyReasonInvalid } from "@gatewright/crd-types/gateway/v1";
 import { enrolledPortKey, meshPort, type MeshTrust, nodesConfiguration } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { describeBackend, parseBackendName } from "../backend-objects.ts";
-import { asService } from "../backends/index.ts";
+import { backendAsService } from "../backends/index.ts";
 import { createdAt } from "../created-at.ts";
 import type { EnrolledPort, Enrolment } from "../enrolment.ts";
-import { meshNotRunning } from "../envoy-conditions.ts";
+import { meshNotRunningReason } from "../envoy-conditions.ts";
 import { backendTargetsOf } from "../filters/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
-import { carriesRequests, isHeadless, type MeshView, tcpPortsOf } from "../mesh/index.ts";
-import { callersOf, createMtlsPolicies } from "../policies/index.ts";
+import { isHeadless, type MeshView, portCarriesHttp, tcpPortsOf } from "../mesh/index.ts";
+import { allowedCallerMatches, createMtlsPolicies } from "../policies/index.ts";
 import type { Problem } from "../problem.ts";
 import { unreadProblem } from "../unread.ts";
 import { createMeshTrust } from "./trust.ts";
@@ -34,7 +34,7 @@ export type Enrolments = {
 export function createEnrolments(graph: Graph, inputs: TranslationInputs, mesh: Table<MeshView>): Enrolments {
   const { store, enrolmentSteps: steps } = inputs;
   const { HTTPFilter } = store.objects;
-  const { policies, services, winnerAt } = createMtlsPolicies(graph, store);
+  const { policies, services, winnerAt: effectivePolicyKey } = createMtlsPolicies(graph, store);
   const meshTrust = createMeshTrust(graph, inputs, mesh);
   const filteredByName = graph.index("portsNamedByFilters", HTTPFilter, (filter) =>
     backendTargetsOf(filter).flatMap(({ service, port }) => (port === undefined ? [] : `${service}|${port}`)),
@@ -42,13 +42,13 @@ export function createEnrolments(graph: Graph, inputs: TranslationInputs, mesh: 
 
   function enrolmentOf(service: string, object: Service, servicePort: ServicePort): Enrolment | undefined {
     const { port, name = "", targetPort } = servicePort;
-    const key = winnerAt(service, name);
+    const key = effectivePolicyKey(service, name);
     const policy = key === undefined ? undefined : policies.get(key);
     if (key === undefined || policy === undefined) return undefined;
     const trust = meshTrust.get(nodesConfiguration);
     const isImported = parseBackendName(service).kind === "ServiceImport";
     const ofTarget = isImported ? undefined : whyUnsupported(service, object, servicePort);
-    const problem = unreadProblem(policy, PolicyReasonInvalid) ?? (trust ? ofTarget : noMesh);
+    const problem = unreadProblem(policy, PolicyReasonInvalid) ?? (trust ? ofTarget : meshDisabledProblem);
     const isDeclaredHttp = policy.spec.protocol !== undefined || filteredByName.get(`${service}|${name}`) !== undefined;
     return {
       service,
@@ -56,7 +56,7 @@ export function createEnrolments(graph: Graph, inputs: TranslationInputs, mesh: 
       portName: name,
       policy: key,
       createdAt: createdAt(policy),
-      carries: (carriesRequests(servicePort) ?? isDeclaredHttp) ? "requests" : "connections",
+      carries: (portCarriesHttp(servicePort) ?? isDeclaredHttp) ? "requests" : "connections",
       targetPort: targetPort || port,
       labels: object.spec?.selector ?? {},
       ...(isImported ? { isImported, callers: [], refusesPlaintext: false } : allowedCallers(policy, trust, problem)),
@@ -67,33 +67,33 @@ export function createEnrolments(graph: Graph, inputs: TranslationInputs, mesh: 
   const byService = graph.join<readonly Enrolment[]>("enrolmentsOfService", {
     keysOf: [services],
     compute: (service) => {
-      const object = asService(store, service);
+      const object = backendAsService(store, service);
       return object && tcpPortsOf(object).flatMap((port) => enrolmentOf(service, object, port) ?? []);
     },
   });
   const keys = graph.index("enrolmentKeys", byService, (all) => all.map(enrolledPortKey));
-  const wanted = graph.join<Enrolment>("enrolments", {
+  const desired = graph.join<Enrolment>("enrolments", {
     keysOf: [keys],
     compute: (key) => byService.get(key.slice(0, key.indexOf("|")))?.find((each) => enrolledPortKey(each) === key),
   });
 
-  const canLeaveInSteps = ({ service, port, problem }: Enrolment): boolean =>
+  const canDisableGradually = ({ service, port, problem }: Enrolment): boolean =>
     problem === undefined &&
     meshTrust.get(nodesConfiguration) !== undefined &&
-    tcpPortsOf(asService(store, service)).some((each) => each.port === port);
+    tcpPortsOf(backendAsService(store, service)).some((each) => each.port === port);
 
   const ports = graph.join<EnrolledPort>("enrolledPorts", {
-    keysOf: steps === undefined ? [wanted] : [wanted, steps],
+    keysOf: steps === undefined ? [desired] : [desired, steps],
     compute: (key) => {
-      const [now, last] = [wanted.get(key), steps?.get(key)];
-      if (now === undefined) return last && canLeaveInSteps(last) ? last : undefined;
+      const [now, last] = [desired.get(key), steps?.get(key)];
+      if (now === undefined) return last && canDisableGradually(last) ? last : undefined;
       return { ...now, step: last === undefined || now.problem !== undefined ? "enforced" : last.step };
     },
   });
   const keysOfService = graph.index("enrolledPortsByService", ports, ({ service }) => [service]);
   const any = graph.index("anyEnrolledPort", ports, () => [nodesConfiguration]);
   return {
-    wanted,
+    wanted: desired,
     ports,
     portsOf: graph.map("enrolledPortsOfService", {
       from: keysOfService,
@@ -110,10 +110,13 @@ export function createEnrolments(graph: Graph, inputs: TranslationInputs, mesh: 
 const allowedCallers = (policy: ServicePolicy, trust: MeshTrust | undefined, problem: Problem | undefined) =>
   trust === undefined || problem !== undefined
     ? { callers: [], refusesPlaintext: true }
-    : { callers: callersOf(policy, trust.trustDomain), refusesPlaintext: policy.spec.mtls?.plaintext !== "Allow" };
+    : {
+        callers: allowedCallerMatches(policy, trust.trustDomain),
+        refusesPlaintext: policy.spec.mtls?.plaintext !== "Allow",
+      };
 
-const noMesh: Problem = {
-  reason: meshNotRunning,
+const meshDisabledProblem: Problem = {
+  reason: meshNotRunningReason,
   field: "spec.mtls",
   message: "mTLS needs the mesh, which no MeshConfig or XMesh enables",
 };

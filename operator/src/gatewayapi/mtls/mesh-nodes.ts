@@ -1,6 +1,6 @@
 // Computes what each node needs for mTLS: its pods with their identities, and the state of the ports with mTLS.
 import type { Pod } from "@gatewright/crd-types/core/v1";
-import { accountId, type MeshNode, type NodePod, nodesConfiguration } from "../../core/ir/index.ts";
+import { type MeshNode, type NodePod, nodesConfiguration, serviceAccountSpiffeId } from "../../core/ir/index.ts";
 import { compareText, type Graph, type Table, sumOf } from "../../core/lib/index.ts";
 import { storeKeyOf } from "../../core/store/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
@@ -56,7 +56,7 @@ export function createMeshNodes(
       address,
       uid,
       incarnation: `${uid}/${restarts}`,
-      ...(account !== undefined && { account: accountId(trustDomain, namespace, account) }),
+      ...(account !== undefined && { account: serviceAccountSpiffeId(trustDomain, namespace, account) }),
       ...(mtlsPorts && { ports: mtlsPorts }),
     }));
   }

@@ -13,17 +13,17 @@ import {
   type Cluster,
   enrolledPortKey,
   type MeshTrust,
-  nodeId,
   nodesConfiguration,
+  nodeSpiffeId,
   serverNameOf,
   serviceId,
 } from "../../core/ir/index.ts";
 import { describeBackend, formatBackendName, parseBackendName } from "../backend-objects.ts";
 import {
-  type BackendBypasses,
   type BackendReader,
   type BackendView,
-  mtlsCluster,
+  type GuardBypassChecks,
+  mtlsClusterName,
   parseBackendKey,
 } from "../backends/index.ts";
 import { type EnrolledPort, isFilteredByReceiver } from "../enrolment.ts";
@@ -41,10 +41,10 @@ export const withMtls =
     const meshTrust = trust.get(nodesConfiguration);
     const refusal = whyUnusable(enrolled, view.cluster);
     if (refusal !== undefined || meshTrust === undefined) return invalidBackend(enrolled, refusal);
-    const anyNode = nodeId(meshTrust.trustDomain, "");
+    const anyNode = nodeSpiffeId(meshTrust.trustDomain, "");
     return {
       ...view,
-      ...(enrolled.step !== "receiving" && { cluster: callerCluster(view.cluster, enrolled, meshTrust) }),
+      ...(enrolled.step !== "receiving" && { cluster: mtlsClientCluster(view.cluster, enrolled, meshTrust) }),
       enrolled: {
         policy: enrolled.policy,
         plain: view.cluster,
@@ -58,7 +58,7 @@ export const withMtls =
  * Exempts a ServiceImport that is called with mTLS from the check for bypassed guards: the receiver runs the guards of
  * the Service with the import's name.
  */
-export const withReceivedImports = (bypasses: BackendBypasses, { portsOf }: Enrolments): BackendBypasses => ({
+export const exemptMtlsImports = (bypasses: GuardBypassChecks, { portsOf }: Enrolments): GuardBypassChecks => ({
   ...bypasses,
   ofImport: (key, portName) => {
     const enrolled = portsOf.get(formatBackendName({ kind: "ServiceImport", key }));
@@ -90,14 +90,14 @@ const invalidBackend = ({ service, port, policy }: EnrolledPort, why = ""): Back
  * The cluster that calls a port's receivers with mTLS. It has no backend TLS or PROXY protocol: those are for the pod,
  * so the receiver adds them.
  */
-function callerCluster(plain: Cluster, enrolled: EnrolledPort, trust: MeshTrust): Cluster {
+function mtlsClientCluster(plain: Cluster, enrolled: EnrolledPort, trust: MeshTrust): Cluster {
   const { tls: _tls, proxyProtocol: _proxyProtocol, ...rest } = plain;
   const { port, carries } = enrolled;
   // A ServiceImport stands for the Services with its name.
   const { key: service } = parseBackendName(enrolled.service);
   return {
     ...rest,
-    name: mtlsCluster(plain.name),
+    name: mtlsClusterName(plain.name),
     mtls: {
       ...trust,
       serverName: serverNameOf({ service, port }, carries),

@@ -2,7 +2,6 @@
 // mTLS for one Service port, and forwards to its pod. All nodes share this configuration.
 import { isIP } from "node:net";
 import {
-  closingChain,
   type Cluster,
   enrolledPortKey,
   type FilterChain,
@@ -11,29 +10,30 @@ import {
   type MeshTrust,
   nodesConfiguration,
   type ReceivedPort,
-  receivedRouteTable,
-  receiverKey,
-  receiverName,
+  receiverListenerKey,
+  receiverListenerName,
+  receiverRouteTableKey,
+  rejectingChainName,
   serviceId,
   type Telemetry,
   withTelemetry,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { Store } from "../../core/store/index.ts";
-import { type BackendReader, connectTimeoutMs, formatBackendKey, podCluster } from "../backends/index.ts";
+import { type BackendReader, connectTimeoutMs, formatBackendKey, podClusterName } from "../backends/index.ts";
 import type { EnrolledPort } from "../enrolment.ts";
 import { filtersAtPort, type ServiceFilters } from "../filters/index.ts";
-import { keptSlashes } from "../gateway/index.ts";
+import { slashHandlingOf } from "../gateway/index.ts";
 import { meshSettingsOf, type MeshView } from "../mesh/index.ts";
-import { everybodyIn } from "../policies/index.ts";
-import { receivedRule, type ReceivedRule, withBackendCredentials } from "../routes/index.ts";
+import { trustDomainMatch } from "../policies/index.ts";
+import { buildInboundRule, type ReceivedRule, withBackendCredentials } from "../routes/index.ts";
 import { addressesOf, type EnrolledPods, serviceAccountOf } from "./enrolled-pods.ts";
 import type { Enrolments } from "./enrolments.ts";
 
 export type Receivers = {
-  /** The receivers' one listener, under `receiverKey`. */
+  /** The receivers' one listener, under `receiverListenerKey`. */
   readonly listener: Table<Listener>;
-  /** The rule of each port that carries requests, by `receivedRouteTable`. */
+  /** The rule of each port that carries requests, by `receiverRouteTableKey`. */
   readonly rules: Table<ReceivedRule>;
   /** The clusters that lead to pods, by name. */
   readonly clusters: Table<Cluster>;
@@ -87,34 +87,34 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Recei
     const plain = view.kind === "service" ? view.enrolled?.plain : undefined;
     if (plain === undefined || plain.endpoints.kind !== "eds") return undefined;
     const { traffic: _, ...rest } = plain;
-    const name = receivedRouteTable({ service, port, targetPort });
+    const name = receiverRouteTableKey({ service, port, targetPort });
     const mtls = { ...meshTrust, serviceId: serviceId(meshTrust.trustDomain, service) };
-    const bare: Cluster = {
+    const toPodCluster: Cluster = {
       ...rest,
-      name: podCluster(plain.name, targetPort),
+      name: podClusterName(plain.name, targetPort),
       endpoints: { kind: "pod", port: targetPort },
     };
     if (carries === "connections") {
-      const tcp = { backends: [{ cluster: bare.name, weight: 1 }], failingWeight: 0 };
-      return { cluster: bare, chain: { name, serverNames: [], mtls: { ...mtls, callers }, tcp } };
+      const tcp = { backends: [{ cluster: toPodCluster.name, weight: 1 }], failingWeight: 0 };
+      return { cluster: toPodCluster, chain: { name, serverNames: [], mtls: { ...mtls, callers }, tcp } };
     }
-    const owners = filtersAtPort(serviceFilters, backend);
-    const isDefault = bare.connectTimeoutMs === connectTimeoutMs && bare.tls === undefined;
+    const portFilters = filtersAtPort(serviceFilters, backend);
+    const isDefault = toPodCluster.connectTimeoutMs === connectTimeoutMs && toPodCluster.tls === undefined;
     const cluster = withBackendCredentials(
-      isDefault ? { ...bare, connectTimeoutMs: onNodeConnectTimeoutMs } : bare,
-      owners,
+      isDefault ? { ...toPodCluster, connectTimeoutMs: onNodeConnectTimeoutMs } : toPodCluster,
+      portFilters,
     );
     const { trustDomain } = meshTrust;
     // The handshake accepts whole trust domains, including those of listed SPIFFE IDs. The route table then checks the
     // caller, so that an edit applies to open connections.
     const domains = new Set([trustDomain, ...callers.map(({ value }) => value.split("/")[2] ?? "")]);
-    const http = { routeTable: name, ...keptSlashes(meshSettingsOf(mesh)?.config.spec?.paths) };
+    const http = { routeTable: name, ...slashHandlingOf(meshSettingsOf(mesh)?.config.spec?.paths) };
     const unservedPods = unservedPodsOf({ service, port, targetPort });
-    const admitted = { trustDomain, matches: callers, ...(unservedPods.length > 0 && { unservedPods }) };
+    const allowedCallers = { trustDomain, matches: callers, ...(unservedPods.length > 0 && { unservedPods }) };
     return {
       cluster,
-      chain: { name, serverNames: [], mtls: { ...mtls, callers: [...domains].toSorted().map(everybodyIn) }, http },
-      rule: receivedRule(enrolled, cluster.name, owners, admitted),
+      chain: { name, serverNames: [], mtls: { ...mtls, callers: [...domains].toSorted().map(trustDomainMatch) }, http },
+      rule: buildInboundRule(enrolled, cluster.name, portFilters, allowedCallers),
     };
   }
 
@@ -145,20 +145,20 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Recei
 
   const chainName = ({ chain }: PortReceiver) => chain.name;
   const chains = deriveParts("receivingChains", chainName, ({ chain }) => chain);
-  const allChains = graph.index("allReceivingChains", chains, () => [receiverKey]);
+  const allChains = graph.index("allReceivingChains", chains, () => [receiverListenerKey]);
   // The node learns its pods from this listener, so it exists as soon as any port uses mTLS.
-  const needed = graph.index("receiverKey", trust, () => [receiverKey]);
+  const needed = graph.index("receiverKey", trust, () => [receiverListenerKey]);
   return {
     listener: graph.join<Listener>("receivingListener", {
       keysOf: [needed],
       compute: (key) =>
         withTelemetry(telemetry?.get(nodesConfiguration), {
           proxy: nodesConfiguration,
-          name: receiverName,
+          name: receiverListenerName,
           port: meshPort,
           bind: { address: "0.0.0.0", port: meshPort },
           filterChains: [
-            closing,
+            rejectingChain,
             ...[...(allChains.get(key) ?? [])].toSorted().flatMap((name) => chains.get(name) ?? []),
           ],
           receives: { trustDomain: trust.get(nodesConfiguration)?.trustDomain ?? "" },
@@ -173,6 +173,10 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Recei
   };
 }
 
-const closing: FilterChain = { name: closingChain, serverNames: [], tcp: { backends: [], failingWeight: 0 } };
+const rejectingChain: FilterChain = {
+  name: rejectingChainName,
+  serverNames: [],
+  tcp: { backends: [], failingWeight: 0 },
+};
 
 const receivedPortKey = (received: ReceivedPort): string => `${received.targetPort} ${enrolledPortKey(received)}`;

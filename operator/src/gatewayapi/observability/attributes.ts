@@ -9,17 +9,17 @@ export type AttributeValue =
 
 const text = (format: string): AttributeValue => ({ kind: "text", format });
 const integer = (format: string): AttributeValue => ({ kind: "integer", format });
-const request = (header: string) => `%REQ(${header})%`;
+const requestHeaderFormat = (header: string) => `%REQ(${header})%`;
 
 /** A format string for the scheme and host of the request, as the client has sent it. */
-export const originFormat = `${request("X-FORWARDED-PROTO")}://${request("X-ENVOY-ORIGINAL-HOST?:AUTHORITY")}`;
+export const originFormat = `${requestHeaderFormat("X-FORWARDED-PROTO")}://${requestHeaderFormat("X-ENVOY-ORIGINAL-HOST?:AUTHORITY")}`;
 
-const authority = `("x-envoy-original-host" in request.headers ? request.headers["x-envoy-original-host"] : request.host)`;
-const host = String.raw`${authority}.contains(":") ? re.extract(${authority}, r"^\[?(.*?)\]?(?::\d*)?$", r"\1") : ${authority}`;
-const usualPort = `request.headers["x-forwarded-proto"] == "https" ? "443" : "80"`;
-const port = String.raw`${authority}.matches(r":\d+$") ? re.extract(${authority}, r":(\d+)$", r"\1") : ${usualPort}`;
+const authorityCel = `("x-envoy-original-host" in request.headers ? request.headers["x-envoy-original-host"] : request.host)`;
+const hostCel = String.raw`${authorityCel}.contains(":") ? re.extract(${authorityCel}, r"^\[?(.*?)\]?(?::\d*)?$", r"\1") : ${authorityCel}`;
+const defaultPortCel = `request.headers["x-forwarded-proto"] == "https" ? "443" : "80"`;
+const portCel = String.raw`${authorityCel}.matches(r":\d+$") ? re.extract(${authorityCel}, r":(\d+)$", r"\1") : ${defaultPortCel}`;
 
-const isKnownMethod = `request.method in ${JSON.stringify("CONNECT DELETE GET HEAD OPTIONS PATCH POST PUT QUERY TRACE".split(" "))}`;
+const isKnownMethodCel = `request.method in ${JSON.stringify("CONNECT DELETE GET HEAD OPTIONS PATCH POST PUT QUERY TRACE".split(" "))}`;
 const versions = `{"HTTP/1.0": "1.0", "HTTP/1.1": "1.1", "HTTP/2": "2", "HTTP/3": "3"}`;
 
 /**
@@ -31,8 +31,8 @@ export const knownAttributes: ReadonlyMap<string, AttributeValue> = new Map([
   ["client.port", integer("%DOWNSTREAM_REMOTE_PORT%")],
   ["error.type", text('%CEL(response.code >= 500 ? response.code : "")%')],
   ["http.request.body.size", integer("%BYTES_RECEIVED%")],
-  ["http.request.method", text(`%CEL(${isKnownMethod} ? request.method : "_OTHER")%`)],
-  ["http.request.method_original", text(`%CEL(${isKnownMethod} ? "" : request.method)%`)],
+  ["http.request.method", text(`%CEL(${isKnownMethodCel} ? request.method : "_OTHER")%`)],
+  ["http.request.method_original", text(`%CEL(${isKnownMethodCel} ? "" : request.method)%`)],
   ["http.response.body.size", integer("%BYTES_SENT%")],
   ["http.response.status_code", integer("%RESPONSE_CODE%")],
   ["http.route", { kind: "route" }],
@@ -45,8 +45,8 @@ export const knownAttributes: ReadonlyMap<string, AttributeValue> = new Map([
   ["network.transport", text('%CEL(request.protocol == "HTTP/3" ? "quic" : "tcp")%')],
   ["network.type", text('%CEL(destination.address.startsWith("[") ? "ipv6" : "ipv4")%')],
   ["rpc.grpc.status_code", integer("%GRPC_STATUS_NUMBER%")],
-  ["server.address", text(`%CEL(${host})%`)],
-  ["server.port", integer(`%CEL(${port})%`)],
+  ["server.address", text(`%CEL(${hostCel})%`)],
+  ["server.port", integer(`%CEL(${portCel})%`)],
   ["tls.cipher", text("%DOWNSTREAM_TLS_CIPHER%")],
   ["tls.client.subject", text("%DOWNSTREAM_PEER_SUBJECT%")],
   // Always empty, because clients do not send the fragment.
@@ -54,19 +54,19 @@ export const knownAttributes: ReadonlyMap<string, AttributeValue> = new Map([
   ["url.full", text(`${originFormat}%PATH(WQ:ORIG_OR_PATH)%`)],
   ["url.path", text("%PATH(NQ:ORIG_OR_PATH)%")],
   ["url.query", text("%QUERY_PARAMS%")],
-  ["url.scheme", text(request("X-FORWARDED-PROTO"))],
-  ["user_agent.original", text(request("USER-AGENT"))],
+  ["url.scheme", text(requestHeaderFormat("X-FORWARDED-PROTO"))],
+  ["user_agent.original", text(requestHeaderFormat("USER-AGENT"))],
 ]);
 
 /**
  * The attributes that every span has: those that OpenTelemetry requires of a server span, except the query, which may
  * hold credentials.
  */
-const usualKeys =
+const defaultAttributeKeys =
   `client.address error.type http.request.method http.request.method_original http.response.status_code http.route
   network.protocol.version server.address server.port url.path url.scheme user_agent.original`.split(/\s+/);
 
-export const usualAttributes = [...knownAttributes].filter(([key]) => usualKeys.includes(key));
+export const defaultSpanAttributes = [...knownAttributes].filter(([key]) => defaultAttributeKeys.includes(key));
 
 /** The value of a span's attribute. Undefined if Envoy does not know the attribute. */
 export function attributeValueOf({
@@ -79,5 +79,5 @@ export function attributeValueOf({
   if (header === undefined) return knownAttributes.get(attributeKey);
   // Header names may have further characters, but these have a special meaning in a format string.
   if (!/^[\w.-]+$/.test(header)) return undefined;
-  return text(direction === "response" ? `%RESP(${header})%` : request(header));
+  return text(direction === "response" ? `%RESP(${header})%` : requestHeaderFormat(header));
 }

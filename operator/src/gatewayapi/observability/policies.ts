@@ -2,7 +2,7 @@ import type { XTelemetryPolicy } from "@gatewright/crd-types/gateway-x/v1alpha1"
 import { GroupName } from "@gatewright/crd-types/gateway/v1";
 import { type Graph, type Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
-import { oldestOf } from "../created-at.ts";
+import { oldestKeyOf } from "../created-at.ts";
 
 export const isGateway = ({ group, kind }: { readonly group: string; readonly kind: string }): boolean =>
   group === GroupName && kind === "Gateway";
@@ -13,10 +13,10 @@ export const gatewaysOf = ({ metadata: { namespace = "" }, spec }: XTelemetryPol
 ];
 
 /** Returns the policy that applies to a Gateway: the oldest, and of those the first by name. */
-export function createPolicyChoice(graph: Graph, policies: Table<XTelemetryPolicy>) {
+export function createTelemetryPolicyLookup(graph: Graph, policies: Table<XTelemetryPolicy>) {
   const byGateway = graph.index("telemetryPoliciesByGateway", policies, gatewaysOf);
   return (gateway: string): XTelemetryPolicy | undefined => {
-    const key = oldestOf(policies, byGateway.get(gateway));
+    const key = oldestKeyOf(policies, byGateway.get(gateway));
     return key === undefined ? undefined : policies.get(key);
   };
 }

@@ -15,17 +15,17 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import { type Store, storedKinds, storeKeyOf } from "../../core/store/index.ts";
 import {
   type BackendReader,
+  backendResolverFor,
+  clientCertClusterName,
   formatBackendKey,
   type ResolveBackend,
-  resolverFor,
-  withClientCertificate,
 } from "../backends/index.ts";
 import {
   accessLogOf,
   type BackendLimits,
-  backendsWithin,
   type GatewayParameters,
   loggedRequestsOf,
+  restrictBackends,
 } from "../gateway/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import type { MeshView } from "../mesh/index.ts";
@@ -36,7 +36,7 @@ import { routePrefixes } from "../route-prefixes.ts";
 import { unreadProblem } from "../unread.ts";
 import type { ClassView, TelemetryView } from "../views.ts";
 import { resolveCollector } from "./collector.ts";
-import { createPolicyChoice } from "./policies.ts";
+import { createTelemetryPolicyLookup } from "./policies.ts";
 import { translateTracing } from "./tracing.ts";
 
 export type TelemetrySources = {
@@ -60,24 +60,24 @@ export function createTelemetry(
   sources: TelemetrySources,
 ): Table<TelemetryView> {
   const { backendLimits, classes, mesh, parameters } = sources;
-  const policyOf = createPolicyChoice(graph, inputs.store.objects.XTelemetryPolicy);
+  const policyOf = createTelemetryPolicyLookup(graph, inputs.store.objects.XTelemetryPolicy);
   return graph.map("telemetry", {
     // `backendLimits` has the same keys as the Gateways, but changes far less often.
     from: backendLimits,
     compute: (limits, key): TelemetryView => {
-      const stated = parameters.get(key);
+      const declared = parameters.get(key);
       const configs =
         configurationTraits(key).parentKind === "Gateway"
-          ? [stated?.kind === "valid" ? stated.telemetry : undefined, classes.get(limits.className)?.mesh]
+          ? [declared?.kind === "valid" ? declared.telemetry : undefined, classes.get(limits.className)?.mesh]
           : [mesh.get(key)?.config];
       const present = configs.filter((config) => config !== undefined);
-      return translate(key, present, policyOf(key), inputs, sources);
+      return translateTelemetry(key, present, policyOf(key), inputs, sources);
     },
   });
 }
 
 /** Translates the telemetry of one Gateway or of the mesh. The first of `configs` that has a field decides it. */
-function translate(
+function translateTelemetry(
   key: string,
   configs: readonly MeshConfig[],
   policy: XTelemetryPolicy | undefined,
@@ -97,7 +97,7 @@ function translate(
 
   function tracingOf() {
     if (policy && recordProblems(policy, { problem: unreadProblem(policy, "Invalid") }).problem) return undefined;
-    const stated = [
+    const declared = [
       ...(policy ? [{ object: policy, config: policy.spec.tracing, field: "spec.tracing" }] : []),
       ...configs.map((object) => ({
         object,
@@ -105,21 +105,21 @@ function translate(
         field: "spec.telemetry.tracing",
       })),
     ].find(({ config }) => config?.mode === "Enabled" || config?.mode === "Disabled");
-    if (stated?.config === undefined) return undefined;
-    const { object, config, field } = stated;
+    if (declared?.config === undefined) return undefined;
+    const { object, config, field } = declared;
     return recordProblems(object, translateTracing(config, field, gateway, resolverOf(object))).tracing;
   }
 
   function logOf(serviceName = gateway ?? "mesh") {
-    const [first, ofClass] = withLogs(configs);
+    const [first, ofClass] = configsWithAccessLog(configs);
     const inherits = ofClass?.spec?.gatewayOverrides === "Merge" && !first?.spec?.telemetry?.accessLog?.collector;
     // The MeshConfig that says where the log goes.
     const object = inherits ? ofClass : first;
     const log = writableLogOf(first, object);
-    const stated = object?.spec?.telemetry?.accessLog?.collector;
-    if (!log || !object || !stated || settings.accessLogPath !== undefined) return log;
+    const declared = object?.spec?.telemetry?.accessLog?.collector;
+    if (!log || !object || !declared || settings.accessLogPath !== undefined) return log;
     const field = "spec.telemetry.accessLog.collector";
-    const { collector } = recordProblems(object, resolveCollector(stated, field, resolverOf(object)));
+    const { collector } = recordProblems(object, resolveCollector(declared, field, resolverOf(object)));
     return { ...log, ...(collector && { collector, serviceName }) };
   }
 
@@ -127,19 +127,19 @@ function translate(
     const log = accessLogOf(layout, settings);
     if (!log || !object) return log;
     const { path, origin } = accessLogOf(object, settings) ?? log;
-    const { problem } = recordProblems(object, { problem: missingLogVolume(key, path, object, inputs) });
+    const { problem } = recordProblems(object, { problem: missingLogVolumeWarning(key, path, object, inputs) });
     // If Envoy rejects a file, that is the fault of the MeshConfig that names it.
     return { ...log, path: problem === undefined ? path : "stdout", ...(path !== "stdout" && origin && { origin }) };
   }
 
   const tracing = tracingOf();
   const accessLog = logOf(tracing?.serviceName);
-  for (const config of configs) recordProblems(config, { warnings: unknownLoggedRoutes(config, inputs.store) });
+  for (const config of configs) recordProblems(config, { warnings: unknownRouteWarnings(config, inputs.store) });
   return {
     ...(tracing && { tracing: { ...tracing, ...untracedRoutesOf(configs) } }),
     ...(accessLog && {
       accessLog: {
-        ...inheritedSelection(configs),
+        ...inheritedLogSelection(configs),
         ...accessLog,
         ...(flagOf(configs, "failureDetails") && { hasAttempts: true }),
       },
@@ -152,7 +152,7 @@ function translate(
 }
 
 /** The MeshConfigs that have an access log. Empty if the first one that mentions the log disables it. */
-function withLogs(configs: readonly MeshConfig[]): readonly MeshConfig[] {
+function configsWithAccessLog(configs: readonly MeshConfig[]): readonly MeshConfig[] {
   const stating = configs.filter(({ spec }) => spec?.telemetry?.accessLog);
   const enabled = stating.filter(({ spec }) => spec?.telemetry?.accessLog?.enabled !== false);
   return enabled[0] === stating[0] ? enabled : [];
@@ -161,7 +161,7 @@ function withLogs(configs: readonly MeshConfig[]): readonly MeshConfig[] {
 const flagOf = (
   configs: readonly MeshConfig[],
   field: "routeMetrics" | "backendResponseMetrics" | "failureDetails" | "dropIdleMetrics",
-) => configs.map(({ spec }) => spec?.telemetry?.[field]).find((stated) => stated !== undefined);
+) => configs.map(({ spec }) => spec?.telemetry?.[field]).find((declared) => declared !== undefined);
 
 function untracedRoutesOf(configs: readonly MeshConfig[]) {
   const config = configs.find(({ spec }) => spec?.telemetry?.untracedRoutes);
@@ -169,7 +169,7 @@ function untracedRoutesOf(configs: readonly MeshConfig[]) {
   return config && routes && { exceptRoutes: routePrefixes(config, routes) };
 }
 
-const inheritedSelection = ([, ofClass]: readonly MeshConfig[]) =>
+const inheritedLogSelection = ([, ofClass]: readonly MeshConfig[]) =>
   ofClass?.spec?.gatewayOverrides === "Merge" ? loggedRequestsOf(ofClass) : {};
 
 function metricsOf(configs: readonly MeshConfig[], { settings }: TranslationInputs): Telemetry {
@@ -194,12 +194,12 @@ function collectorResolver(
   used: string[],
 ): ResolveBackend {
   return (ref, purpose, transport) => {
-    const { get } = backendsWithin({ get: readBackend }, backendLimits.get(key));
-    const resolve = resolverFor({ group: storedKinds[kind].group, kind, namespace }, grants, get);
+    const { get } = restrictBackends({ get: readBackend }, backendLimits.get(key));
+    const resolve = backendResolverFor({ group: storedKinds[kind].group, kind, namespace }, grants, get);
     const resolved = resolve(ref, purpose, transport);
     if (resolved.kind === "unresolved") return resolved;
     used.push(formatBackendKey(resolved.backend, transport));
-    const name = withClientCertificate(resolved.cluster.name, clientCertificates.get(key));
+    const name = clientCertClusterName(resolved.cluster.name, clientCertificates.get(key));
     return { ...resolved, cluster: { ...resolved.cluster, name } };
   };
 }
@@ -209,7 +209,7 @@ function collectorResolver(
  * standard output. Otherwise those Envoys would reject the file, and all Gateways of the class would lose it until the
  * MeshConfig changes.
  */
-function missingLogVolume(
+function missingLogVolumeWarning(
   key: string,
   path: string,
   { spec }: MeshConfig,
@@ -233,7 +233,7 @@ const warning = (message: string): Problem => ({
 });
 
 /** Warns of each route or rule that `telemetry` names, but that does not exist. */
-function unknownLoggedRoutes({ metadata, spec }: MeshConfig, { objects }: Store): readonly Problem[] {
+function unknownRouteWarnings({ metadata, spec }: MeshConfig, { objects }: Store): readonly Problem[] {
   const { accessLog, untracedRoutes } = spec?.telemetry ?? {};
   const lists = {
     "accessLog.only.routes": accessLog?.only?.routes,

@@ -3,7 +3,13 @@ import type { Fraction } from "@gatewright/crd-types/gateway/v1";
 import type { Tracing } from "../../core/ir/index.ts";
 import type { ResolveBackend } from "../backends/index.ts";
 import type { Problem } from "../problem.ts";
-import { type AttributeValue, attributeValueOf, knownAttributes, originFormat, usualAttributes } from "./attributes.ts";
+import {
+  type AttributeValue,
+  attributeValueOf,
+  defaultSpanAttributes,
+  knownAttributes,
+  originFormat,
+} from "./attributes.ts";
 import { resolveCollector } from "./collector.ts";
 
 /** The result of translating the settings for tracing. If it has a `problem`, there is no tracing. */
@@ -50,18 +56,18 @@ export function translateTracing(
 }
 
 function attributesOf(
-  stated: readonly Attribute[],
+  declared: readonly Attribute[],
   gateway: string | undefined,
 ): Pick<Tracing, "attributes" | "integers" | "routeAttributes"> {
-  const own = {
+  const builtInAttributes = {
     // This replaces Envoy's own attribute, which would include the query.
     "http.url": `${originFormat}%PATH(NQ:ORIG_OR_PATH):256%`,
     "gatewright.route": "%ROUTE_NAME%",
     ...(gateway !== undefined && { "gatewright.gateway": gateway }),
   };
-  const values = new Map<string, AttributeValue>(usualAttributes);
-  for (const [name, format] of Object.entries(own)) values.set(name, { kind: "text", format });
-  for (const attribute of stated) {
+  const values = new Map<string, AttributeValue>(defaultSpanAttributes);
+  for (const [name, format] of Object.entries(builtInAttributes)) values.set(name, { kind: "text", format });
+  for (const attribute of declared) {
     const value = attributeValueOf(attribute);
     if (value !== undefined) values.set(attribute.name, value);
   }

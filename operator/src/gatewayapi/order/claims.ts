@@ -5,17 +5,17 @@
 // issue any claims.
 import { keyOfOrigin, type RequestFilter } from "../../core/ir/index.ts";
 import { claimKeysOf, refuseAll, traitsOf } from "../../filters/index.ts";
-import { unusableFilter } from "../problem.ts";
+import { unusableFilterProblem } from "../problem.ts";
 
 /** The replacement for a guard that gets no claims. */
-export function refusalInPlaceOf<F extends RequestFilter>(guard: F): F {
+export function missingClaimsStubFor<F extends RequestFilter>(guard: F): F {
   const key = keyOfOrigin(guard.origin);
-  const cause = unusableFilter(key, `HTTPFilter ${key} needs JWT claims, but no jwt or oidc runs before it`);
+  const cause = unusableFilterProblem(key, `HTTPFilter ${key} needs JWT claims, but no jwt or oidc runs before it`);
   return { ...guard, ...refuseAll, causes: [cause] };
 }
 
 /** Whether the filter is the replacement, which refuses all requests, for a guard that gets no claims. */
-export const lacksClaims = ({ filter, origin }: RequestFilter): boolean =>
+export const isMissingClaimsStub = ({ filter, origin }: RequestFilter): boolean =>
   filter === refuseAll.filter && origin !== undefined;
 
 /**

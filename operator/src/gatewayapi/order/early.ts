@@ -3,8 +3,8 @@
 import type { RequestFilter } from "../../core/ir/index.ts";
 import {
   authenticates,
+  callsAuthServer,
   headerUseOf,
-  isLoginServer,
   metadataCopiedBy,
   type MetadataEntry,
   metadataReadBy,
@@ -14,13 +14,13 @@ import {
 
 /**
  * Sets `isEarly` on the filters up to the last one that authenticates, if they can share the slot (they neither wait
- * nor choose the route again), and on a local limit that must precede the authentication. From the `firstLateReader`
- * on, only authentication filters and such limits are marked.
+ * nor choose the route again), and on a local limit that must precede the authentication. From the
+ * `firstDependentIndex` on, only authentication filters and such limits get the flag.
  */
-export function markEarly(filters: readonly RequestFilter[]): readonly RequestFilter[] {
-  if (filters.some(isLoginServer)) return filters;
+export function flagEarlyFilters(filters: readonly RequestFilter[]): readonly RequestFilter[] {
+  if (filters.some(callsAuthServer)) return filters;
   const last = filters.findLastIndex(authenticates);
-  const reader = firstLateReader(filters);
+  const reader = firstDependentIndex(filters);
   return filters.map((filter, at) => {
     const isPrecedingLimit = filter.precedes !== undefined && traitsOf(filter).limit === "local";
     const followsReader = at >= reader && !authenticates(filter);
@@ -38,7 +38,7 @@ function canShareSlot(filter: RequestFilter): boolean {
  * The index of the first filter that depends on a filter that cannot run early, or `Infinity`. If it ran early itself,
  * it would get the client's own copy of a header of `geoIP`, or no metadata.
  */
-function firstLateReader(filters: readonly RequestFilter[]): number {
+function firstDependentIndex(filters: readonly RequestFilter[]): number {
   const lookups = filters.filter((filter) => traitsOf(filter).provides === "country");
   const names = lookups.flatMap((filter) => headerUseOf(filter)?.writes ?? []);
   const isLate = (entry: MetadataEntry) => filters.some((each) => !canShareSlot(each) && setsMetadata(each, entry));

@@ -1,29 +1,34 @@
-// Keeps clients from forging the identity headers that an authentication filter (`login`) sets: a guard, such as
-// `rbac`, that checks such a header too early runs again afterwards. docs/reference/filter-laws.md
+// Keeps clients from forging the identity headers that an authentication filter sets: a guard, such as `rbac`, that
+// checks such a header too early runs again afterwards. docs/reference/filter-laws.md
 import type { FilterList, RequestFilter } from "../../core/ir/index.ts";
-import { identityHeadersOf, normalName, traitsOf } from "../../filters/index.ts";
+import { canonicalHeaderName, identityHeadersOf, traitsOf } from "../../filters/index.ts";
 
 /**
  * An authentication filter may replace these headers, but a guard that runs before it is meant to see the client's
  * values.
  */
-const credentials = new Set(["authorization", "cookie"]);
+const credentialHeaders = new Set(["authorization", "cookie"]);
 
-const namesOf = (login: RequestFilter): readonly string[] => identityHeadersOf(login).map(normalName);
+const identityHeaderNames = (authFilter: RequestFilter): readonly string[] =>
+  identityHeadersOf(authFilter).map(canonicalHeaderName);
 
 /**
- * A header that `guard` checks, and that `login` sets but none of the `earlier` filters does. If the guard runs before
- * `login`, it sees the client's value.
+ * A header that `guard` checks, and that `authFilter` sets but none of the `earlier` filters does. If the guard runs
+ * before `authFilter`, it sees the client's value.
  */
-export function forgeableHeader(guard: RequestFilter, login: RequestFilter, earlier: FilterList): string | undefined {
+export function forgeableHeader(
+  guard: RequestFilter,
+  authFilter: RequestFilter,
+  earlier: FilterList,
+): string | undefined {
   const { comparedHeaders } = traitsOf(guard);
   return (
     comparedHeaders &&
-    namesOf(login).find(
+    identityHeaderNames(authFilter).find(
       (name) =>
         comparedHeaders.includes(name) &&
-        !credentials.has(name) &&
-        !earlier.some((each) => namesOf(each).includes(name)),
+        !credentialHeaders.has(name) &&
+        !earlier.some((each) => identityHeaderNames(each).includes(name)),
     )
   );
 }
@@ -31,9 +36,11 @@ export function forgeableHeader(guard: RequestFilter, login: RequestFilter, earl
 /** Whether a second run of the guard has no side effects. A limit would count twice. */
 export const isRepeatable = (guard: RequestFilter): boolean => traitsOf(guard).limit === undefined;
 
-/** The guards among `earlier` that have checked the client's value of a header that `login`, the next filter, sets. */
-const checkedTooEarly = (login: RequestFilter, earlier: FilterList): FilterList =>
-  earlier.filter((guard) => !guard.isRepeated && isRepeatable(guard) && forgeableHeader(guard, login, earlier));
+/**
+ * The guards among `earlier` that have checked the client's value of a header that `authFilter`, the next filter, sets.
+ */
+const guardsCheckedTooEarly = (authFilter: RequestFilter, earlier: FilterList): FilterList =>
+  earlier.filter((guard) => !guard.isRepeated && isRepeatable(guard) && forgeableHeader(guard, authFilter, earlier));
 
 /**
  * A guard cannot always run after the authentication filter that sets its header: that filter may belong to a later
@@ -46,11 +53,13 @@ export function withRepeatedChecks(
   isOwn: (guard: RequestFilter) => boolean = () => true,
 ): FilterList {
   if (![...before, ...list].some((filter) => traitsOf(filter).comparedHeaders)) return list;
-  const misled = list.map((login, at) => checkedTooEarly(login, [...before, ...list.slice(0, at)]).filter(isOwn));
+  const guardsToRepeat = list.map((authFilter, at) =>
+    guardsCheckedTooEarly(authFilter, [...before, ...list.slice(0, at)]).filter(isOwn),
+  );
   return list.flatMap((filter, at) => [
     filter,
-    ...(misled[at] ?? [])
-      .filter((guard) => !misled.slice(at + 1).some((later) => later.includes(guard)))
+    ...(guardsToRepeat[at] ?? [])
+      .filter((guard) => !guardsToRepeat.slice(at + 1).some((later) => later.includes(guard)))
       .map((guard) => ({ ...guard, isRepeated: true }) as const),
   ]);
 }

@@ -1,7 +1,7 @@
-export { lacksClaims, providesClaimsFor } from "./claims.ts";
+export { isMissingClaimsStub, providesClaimsFor } from "./claims.ts";
 export { forgeableHeader, isRepeatable, withRepeatedChecks } from "./identity.ts";
-export { markEarly } from "./early.ts";
-export { type FilterLists, limitsLast, orderFilters, withLimitsAfterRouting } from "./order.ts";
+export { flagEarlyFilters } from "./early.ts";
+export { type FilterLists, moveGlobalLimitsLast, orderFilters, withLimitsAfterRouting } from "./order.ts";
 export { swapEffectOf } from "./swaps.ts";
-export { orderProblemsIn, swapsIn, writtenAs } from "./written.ts";
-export { copiedFrom, missingMetadata } from "./metadata.ts";
+export { filterSwapWarnings, orderProblemsIn, toWrittenFilter } from "./written.ts";
+export { metadataCopiedFrom, missingMetadata } from "./metadata.ts";

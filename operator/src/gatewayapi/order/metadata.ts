@@ -16,11 +16,11 @@ export const missingMetadata = (guard: RequestFilter, earlier: FilterList): read
   metadataReadBy(guard).filter((entry) => !earlier.some((each) => setsMetadata(each, entry)));
 
 /** An entry that `guard` would lack if it ran after the `earlier` filters, but before `writer`. */
-export const awaitedMetadata = (guard: RequestFilter, writer: RequestFilter, earlier: FilterList) =>
+export const metadataDependencyOn = (guard: RequestFilter, writer: RequestFilter, earlier: FilterList) =>
   missingMetadata(guard, earlier).find((entry) => setsMetadata(writer, entry));
 
 /** The entries that `reader` copies into the request, and that `writer` writes. Claims are among them. */
-export const copiedFrom = (writer: RequestFilter, reader: RequestFilter): readonly MetadataEntry[] =>
+export const metadataCopiedFrom = (writer: RequestFilter, reader: RequestFilter): readonly MetadataEntry[] =>
   metadataCopiedBy(reader).filter((entry) =>
     entry.namespace === claimsNamespace && traitsOf(writer).provides === "claims"
       ? claimKeysOf(writer).includes(entry.key)

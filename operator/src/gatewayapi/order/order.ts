@@ -1,27 +1,26 @@
-// Sorts the HTTP filters of a listener, rule or backend into running order. A "login" is an authentication filter, and
-// a guard is any filter that fails closed. The fixed order is the default for classes without named defaults, because
-// an upgrade to `AsWritten` would change what their guards see. With `AsWritten`, a list that cannot run is refused
-// instead of reordered: the Gateway API forbids moving a listener's filters, and a reordered list would no longer say
-// what happens.
+// Sorts the HTTP filters of a listener, rule or backend into running order. A guard is any filter that fails closed.
+// The fixed order is the default for classes without named defaults, because an upgrade to `AsWritten` would change
+// what their guards see. With `AsWritten`, a list that cannot run is refused instead of reordered: the Gateway API
+// forbids moving a listener's filters, and a reordered list would no longer say what happens.
 import type { FilterList, RequestFilter, VirtualHost } from "../../core/ir/index.ts";
 import {
   authenticates,
   countsByIdentity,
   decidesByClaims,
+  hasOrderNeed,
   isRateLimit,
-  limitsBeforeLogin,
+  mayPauseStream,
   mayReroute,
-  mayWait,
   metadataReadBy,
-  needs,
+  rateLimitsBeforeAuth,
   traitsOf,
 } from "../../filters/index.ts";
 import type { ClassFilters } from "../views.ts";
-import { givesClaims, providesClaimsFor, refusalInPlaceOf } from "./claims.ts";
-import { byPhase, byRank, byRankOfRule, byRankOfTargets } from "./ranks.ts";
+import { givesClaims, missingClaimsStubFor, providesClaimsFor } from "./claims.ts";
+import { sortByFilterPhase, sortByFilterRank, sortListenerFilters, sortRuleFilters } from "./ranks.ts";
 import { pausesRequests } from "./swaps.ts";
 import { forgeableHeader } from "./identity.ts";
-import { awaitedMetadata } from "./metadata.ts";
+import { metadataDependencyOn } from "./metadata.ts";
 
 type FilterTest = (filter: RequestFilter) => boolean;
 
@@ -51,23 +50,30 @@ export type OrderContext = {
 export function orderFilters(lists: FilterLists, { place: level, settings, before = [] }: OrderContext): FilterList {
   const { inherited = [], targeting = [] } = lists;
   const { order = [], isAsWritten = false } = settings ?? {};
-  const written = level === "listener" ? (lists.written ?? []) : recordLaterLogins(lists.written ?? []);
-  const inPhases = (filters: FilterList) => (isAsWritten ? byPhase(filters) : filters);
-  const ofTargets = inPhases((level === "backend" ? byRank : byRankOfTargets)(targeting, order));
-  const unlisted = isAsWritten && level !== "listener" ? recordLaterLogins(ofTargets) : ofTargets;
+  const written = level === "listener" ? (lists.written ?? []) : recordLaterAuthFilters(lists.written ?? []);
+  const inPhases = (filters: FilterList) => (isAsWritten ? sortByFilterPhase(filters) : filters);
+  const rankedTargeting = inPhases((level === "backend" ? sortByFilterRank : sortListenerFilters)(targeting, order));
+  const unlisted = isAsWritten && level !== "listener" ? recordLaterAuthFilters(rankedTargeting) : rankedTargeting;
   const ranked = [
     ...unlisted,
-    ...(isAsWritten || level === "listener" ? written : (level === "rule" ? byRankOfRule : byRank)(written, order)),
+    ...(isAsWritten || level === "listener"
+      ? written
+      : (level === "rule" ? sortRuleFilters : sortByFilterRank)(written, order)),
   ];
   const isPinned: FilterTest = (filter) => isAsWritten && written.includes(filter);
-  const first = afterTheirInputs(
-    inPhases(byRankOfTargets(inherited, order)),
+  const orderedInherited = moveGuardsAfterInputs(
+    inPhases(sortListenerFilters(inherited, order)),
     before,
     () => true,
     () => false,
   );
-  const own = afterTheirInputs(ranked, [...before, ...first], (filter) => unlisted.includes(filter), isPinned);
-  const all = orderByNeeds([...first, ...own], isPinned);
+  const orderedOwn = moveGuardsAfterInputs(
+    ranked,
+    [...before, ...orderedInherited],
+    (filter) => unlisted.includes(filter),
+    isPinned,
+  );
+  const all = orderByNeeds([...orderedInherited, ...orderedOwn], isPinned);
   // CORS has its own entry at the start of Envoy's chain, directly after the listener's filters.
   return level === "listener" ? all : movedToEnd(all, (filter) => !traitsOf(filter).isCors);
 }
@@ -76,10 +82,10 @@ export function orderFilters(lists: FilterLists, { place: level, settings, befor
  * Records in each rate limit the authentication filters that are written after it, since it must count their failed
  * attempts.
  */
-const recordLaterLogins = (filters: FilterList): FilterList =>
+const recordLaterAuthFilters = (filters: FilterList): FilterList =>
   filters.map((filter, index) => {
-    const logins = isRateLimit(traitsOf(filter)) ? filters.slice(index + 1).filter(authenticates) : [];
-    return logins.length === 0 ? filter : { ...filter, precedes: logins.map((login) => login.filter) };
+    const authFilters = isRateLimit(traitsOf(filter)) ? filters.slice(index + 1).filter(authenticates) : [];
+    return authFilters.length === 0 ? filter : { ...filter, precedes: authFilters.map((login) => login.filter) };
   });
 
 /** Moves some of the first `count` filters to the end of that group. */
@@ -89,24 +95,28 @@ function movedToEnd<F>(filters: readonly F[], moves: (filter: F) => boolean, cou
 }
 
 /** Moves guards after the filters of their list that provide the metadata, headers or claims that they check. */
-function afterTheirInputs(
+function moveGuardsAfterInputs(
   filters: FilterList,
   before: FilterList,
   isUnlisted: FilterTest,
   isPinned: FilterTest,
 ): FilterList {
-  const withMetadata = afterWriters(
+  const withMetadata = moveGuardsAfterWriters(
     filters,
     before,
     (each) => metadataReadBy(each).length > 0 && !isPinned(each),
     // Several filters may write one entry, such as from a header and from a cookie. The guard waits for all of them.
-    (guard, writer, earlier) => awaitedMetadata(guard, writer, earlier.slice(0, earlier.lastIndexOf(guard))),
+    (guard, writer, earlier) => metadataDependencyOn(guard, writer, earlier.slice(0, earlier.lastIndexOf(guard))),
   );
-  return afterTheirClaims(afterWriters(withMetadata, before, isUnlisted, forgeableHeader), before, isPinned);
+  return moveGuardsAfterClaims(
+    moveGuardsAfterWriters(withMetadata, before, isUnlisted, forgeableHeader),
+    before,
+    isPinned,
+  );
 }
 
 /** Moves each guard that `moves` after the last filter of its list from which it `awaits` something. */
-function afterWriters(
+function moveGuardsAfterWriters(
   filters: FilterList,
   before: FilterList,
   moves: FilterTest,
@@ -126,26 +136,31 @@ function afterWriters(
  * owner's authentication filter, because that owner could then choose the claims. A guard that gets no claims, and
  * would then admit everybody, is replaced by a filter that refuses all requests.
  */
-export function afterTheirClaims<F extends RequestFilter>(
+export function moveGuardsAfterClaims<F extends RequestFilter>(
   filters: readonly F[],
   before: FilterList,
   isPinned: FilterTest = () => false,
 ): readonly F[] {
   const isGuard = (filter: RequestFilter) => decidesByClaims(traitsOf(filter));
-  const waiting = filters.filter((filter) => isGuard(filter) && !providesClaimsFor(before, filter));
-  if (waiting.length === 0) return filters;
-  const loginOf = (guard: RequestFilter) => filters.findIndex((filter) => givesClaims(filter, guard));
-  const failsOpen = (guard: F) => waiting.includes(guard) && loginOf(guard) < 0 && traitsOf(guard).opensWithoutClaims;
-  const closed = filters.map((each) => (failsOpen(each) ? refusalInPlaceOf(each) : each));
-  return movedToEnd(closed, (each) => isGuard(each) && !isPinned(each), Math.max(...waiting.map(loginOf)) + 1);
+  const guardsLackingClaims = filters.filter((filter) => isGuard(filter) && !providesClaimsFor(before, filter));
+  if (guardsLackingClaims.length === 0) return filters;
+  const claimProviderIndex = (guard: RequestFilter) => filters.findIndex((filter) => givesClaims(filter, guard));
+  const failsOpen = (guard: F) =>
+    guardsLackingClaims.includes(guard) && claimProviderIndex(guard) < 0 && traitsOf(guard).opensWithoutClaims;
+  const closed = filters.map((each) => (failsOpen(each) ? missingClaimsStubFor(each) : each));
+  return movedToEnd(
+    closed,
+    (each) => isGuard(each) && !isPinned(each),
+    Math.max(...guardsLackingClaims.map(claimProviderIndex)) + 1,
+  );
 }
 
 /** Moves the filters that need authentication or the whole body to a position where they get it. */
 export const orderByNeeds = (filters: FilterList, isPinned: FilterTest = () => false): FilterList =>
-  withBodyFirst(afterTheirLogins(filters, isPinned), isPinned);
+  moveBodyReadersFirst(moveLimitsAfterAuth(filters, isPinned), isPinned);
 
 /** Moves the limits that count by client identity after all authentication filters. */
-const afterTheirLogins = (filters: FilterList, isPinned: FilterTest): FilterList =>
+const moveLimitsAfterAuth = (filters: FilterList, isPinned: FilterTest): FilterList =>
   movedToEnd(
     filters,
     (filter) => countsByIdentity(traitsOf(filter)) && !isPinned(filter),
@@ -153,10 +168,10 @@ const afterTheirLogins = (filters: FilterList, isPinned: FilterTest): FilterList
   );
 
 /** Moves the filters that need the whole body ahead of all others that may pause a request. */
-function withBodyFirst(filters: FilterList, isPinned: FilterTest): FilterList {
-  const needsBody = (filter: RequestFilter) => needs(traitsOf(filter), "wholeBody");
+function moveBodyReadersFirst(filters: FilterList, isPinned: FilterTest): FilterList {
+  const needsBody = (filter: RequestFilter) => hasOrderNeed(traitsOf(filter), "wholeBody");
   const start = filters.findIndex(
-    (filter) => (isPinned(filter) ? pausesRequests : mayWait)(filter) && !needsBody(filter),
+    (filter) => (isPinned(filter) ? pausesRequests : mayPauseStream)(filter) && !needsBody(filter),
   );
   if (start === -1) return filters;
   return [...filters.slice(0, start), ...movedToEnd(filters.slice(start), (filter) => !needsBody(filter))];
@@ -170,13 +185,13 @@ function withBodyFirst(filters: FilterList, isPinned: FilterTest): FilterList {
 export function withLimitsAfterRouting(host: VirtualHost, settingsOf: () => OrderContext["settings"]): VirtualHost {
   const { filters = [] } = host;
   if (!filters.some(isGlobalLimit) || !mayReroute(host) || settingsOf()?.isAsWritten) return host;
-  return { ...host, filters: limitsLast(filters) };
+  return { ...host, filters: moveGlobalLimitsLast(filters) };
 }
 
 const isGlobalLimit: FilterTest = (filter) => traitsOf(filter).limit === "global";
 
 /** The fixed order of a listener's filters on the hosts where a request can change its route. */
-export function limitsLast(filters: FilterList): FilterList {
-  const counting = limitsBeforeLogin(filters);
-  return movedToEnd(filters, (filter) => isGlobalLimit(filter) && !counting.includes(filter));
+export function moveGlobalLimitsLast(filters: FilterList): FilterList {
+  const limitsBeforeAuth = rateLimitsBeforeAuth(filters);
+  return movedToEnd(filters, (filter) => isGlobalLimit(filter) && !limitsBeforeAuth.includes(filter));
 }

@@ -2,31 +2,31 @@
 // `ordering: Fixed`. Stored objects rely on each detail, so test/golden/filter-order records it.
 import type { FilterList, RequestFilter } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
-import { isLoginServer, isRateLimit, needs, needsOwnRoute, traitsOf } from "../../filters/index.ts";
+import { callsAuthServer, hasOrderNeed, isRateLimit, reroutesByRequestData, traitsOf } from "../../filters/index.ts";
 
 /**
  * Sorts filters by `rankOf`, then by the class's `order`, with those that it does not list last, and then by name. A
  * rate limit stays before the authentication filters that are written after it.
  */
-export function byRank(filters: FilterList, order: readonly string[]): FilterList {
+export function sortByFilterRank(filters: FilterList, order: readonly string[]): FilterList {
   const positionOf = ({ filter }: RequestFilter) => (order.includes(filter) ? order.indexOf(filter) : order.length);
   const sorted = filters.toSorted(
     (left, right) =>
       rankOf(left) - rankOf(right) || positionOf(left) - positionOf(right) || compareText(left.filter, right.filter),
   );
-  return sorted.filter(({ precedes }) => precedes !== undefined).reduce(beforeItsLogins, sorted);
+  return sorted.filter(({ precedes }) => precedes !== undefined).reduce(moveLimitBeforeAuth, sorted);
 }
 
 function rankOf(filter: RequestFilter): number {
   const traits = traitsOf(filter);
-  if (needsOwnRoute(traits)) return 0;
+  if (reroutesByRequestData(traits)) return 0;
   // No other filter may see the client's own copy of the header with the country.
   if (traits.provides === "country") return 1;
-  if (needs(traits, "finalRequest")) return 4;
-  return isLoginServer(filter) ? 2 : 3;
+  if (hasOrderNeed(traits, "finalRequest")) return 4;
+  return callsAuthServer(filter) ? 2 : 3;
 }
 
-function beforeItsLogins(filters: FilterList, limit: RequestFilter): FilterList {
+function moveLimitBeforeAuth(filters: FilterList, limit: RequestFilter): FilterList {
   const position = filters.findIndex((filter) => filter === limit || limit.precedes?.includes(filter.filter));
   return filters.filter((filter) => filter !== limit).toSpliced(position, 0, limit);
 }
@@ -35,10 +35,10 @@ function beforeItsLogins(filters: FilterList, limit: RequestFilter): FilterList 
  * Sorts the filters that target a Gateway or a listener. Error pages and CORS come first, because they also apply to
  * the responses of guards. Filters that change messages come last.
  */
-export const byRankOfTargets = (filters: FilterList, order: readonly string[]): FilterList =>
-  byRank(filters, order).toSorted((left, right) => groupOf(left) - groupOf(right));
+export const sortListenerFilters = (filters: FilterList, order: readonly string[]): FilterList =>
+  sortByFilterRank(filters, order).toSorted((left, right) => listenerSortGroupOf(left) - listenerSortGroupOf(right));
 
-function groupOf(filter: RequestFilter): number {
+function listenerSortGroupOf(filter: RequestFilter): number {
   const { replacesResponses, isCors, changesMessages } = traitsOf(filter);
   if (replacesResponses ?? isCors) return 0;
   return changesMessages ? 2 : 1;
@@ -48,12 +48,12 @@ function groupOf(filter: RequestFilter): number {
  * Sorts targeting filters into their four phases: checks by address, authentication, checks by identity, and changes.
  * Those that concern the responses of guards, or that select the route again, stay ahead of all.
  */
-export const byPhase = (ranked: FilterList): FilterList =>
+export const sortByFilterPhase = (ranked: FilterList): FilterList =>
   ranked.toSorted((left, right) => phaseOf(left) - phaseOf(right));
 
 function phaseOf(filter: RequestFilter): number {
   const traits = traitsOf(filter);
-  if (groupOf(filter) === 0 || needsOwnRoute(traits)) return 0;
+  if (listenerSortGroupOf(filter) === 0 || reroutesByRequestData(traits)) return 0;
   if (traits.isByAddress || traits.provides === "country") return 1;
   if (traits.authenticates) return 2;
   return traits.changesMessages ? 4 : 3;
@@ -63,12 +63,15 @@ function phaseOf(filter: RequestFilter): number {
  * Sorts the filters of a rule. Error pages come first, the last one outermost. The authentication filters that call a
  * server follow in their written order, with the rate limits that are written before them, but after the GeoIP lookup.
  */
-export function byRankOfRule(filters: FilterList, order: readonly string[]): FilterList {
-  const last = filters.findLastIndex(isLoginServer);
-  const pages = filters.filter((filter) => traitsOf(filter).replacesResponses).toReversed();
-  const lookups = last === -1 ? [] : filters.filter((filter) => traitsOf(filter).provides === "country");
-  const logins = filters.slice(0, last + 1).filter((filter) => isLoginServer(filter) || isRateLimit(traitsOf(filter)));
-  const first = [...pages, ...lookups, ...logins];
+export function sortRuleFilters(filters: FilterList, order: readonly string[]): FilterList {
+  const lastAuthServerIndex = filters.findLastIndex(callsAuthServer);
+  const errorPages = filters.filter((filter) => traitsOf(filter).replacesResponses).toReversed();
+  const geoIpLookups =
+    lastAuthServerIndex === -1 ? [] : filters.filter((filter) => traitsOf(filter).provides === "country");
+  const authAndLimits = filters
+    .slice(0, lastAuthServerIndex + 1)
+    .filter((filter) => callsAuthServer(filter) || isRateLimit(traitsOf(filter)));
+  const first = [...errorPages, ...geoIpLookups, ...authAndLimits];
   const rest = filters.filter((filter) => !first.includes(filter));
-  return [...first, ...byRank(rest, order)];
+  return [...first, ...sortByFilterRank(rest, order)];
 }

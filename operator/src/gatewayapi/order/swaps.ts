@@ -1,61 +1,68 @@
-// Compares two filters of a list, for status messages: why the second must run first (`orderNeedOf`), and what changes
-// if they run in the opposite of their written order (`swapEffectOf`).
+// Compares two filters of a list, for status messages: why the second must run first (`mustRunFirstReason`), and what
+// changes if they run in the opposite of their written order (`swapEffectOf`).
 import type { RequestFilter } from "../../core/ir/index.ts";
 import {
+  describeMetadataEntry,
   type FilterTraits,
-  formatEntry,
+  hasOrderNeed,
   headerUseOf,
   isEnvoyFilter,
   isRateLimit,
   keepsPath,
-  mayWait,
-  needs,
+  mayPauseStream,
   restrictsAccess,
+  setsTrustedHeaders,
   traitsOf,
-  vouchesForHeaders,
 } from "../../filters/index.ts";
 import type { WrittenFilter } from "../views.ts";
 import { givesClaims, providesClaimsFor } from "./claims.ts";
-import { awaitedMetadata, copiedFrom } from "./metadata.ts";
+import { metadataCopiedFrom, metadataDependencyOn } from "./metadata.ts";
 
-type NamedEntry = { readonly title: string; readonly filter: RequestFilter; readonly traits: FilterTraits };
+type TitledFilter = { readonly title: string; readonly filter: RequestFilter; readonly traits: FilterTraits };
 
-const named = ({ title }: WrittenFilter, filter: RequestFilter): NamedEntry => ({
+const toTitledFilter = ({ title }: WrittenFilter, filter: RequestFilter): TitledFilter => ({
   title,
   filter,
   traits: traitsOf(filter),
 });
-const writesOf = (filter: RequestFilter): readonly string[] => headerUseOf(filter)?.writes ?? [];
-const reads = (filter: RequestFilter, header: string): boolean => headerUseOf(filter)?.reads(header) === true;
+const headersWrittenBy = (filter: RequestFilter): readonly string[] => headerUseOf(filter)?.writes ?? [];
+const readsHeader = (filter: RequestFilter, header: string): boolean => headerUseOf(filter)?.reads(header) === true;
 
 /** Whether part of a body may be missed while the filter pauses the request. A local rate limit decides at once. */
 export function pausesRequests(filter: RequestFilter): boolean {
   const { limit, isGuard } = traitsOf(filter);
-  return mayWait(filter) && !(limit === "local" && isGuard);
+  return mayPauseStream(filter) && !(limit === "local" && isGuard);
 }
 
 /** Why `second` must run before `first`, if it must. `earlier` are the filters that run before both. */
-export function orderNeedOf(first: WrittenFilter, second: WrittenFilter, earlier: readonly RequestFilter[]) {
+export function mustRunFirstReason(first: WrittenFilter, second: WrittenFilter, earlier: readonly RequestFilter[]) {
   if (first.filter === undefined || second.filter === undefined) return undefined;
-  const [one, other] = [named(first, first.filter), named(second, second.filter)];
-  if (needs(other.traits, "wholeBody") && !needs(one.traits, "wholeBody") && pausesRequests(one.filter))
+  const [one, other] = [toTitledFilter(first, first.filter), toTitledFilter(second, second.filter)];
+  if (hasOrderNeed(other.traits, "wholeBody") && !hasOrderNeed(one.traits, "wholeBody") && pausesRequests(one.filter))
     return `${other.title} must get the whole body, and ${one.title} may hold the request while it arrives`;
   const changesPath = one.traits.changesMessages && !one.traits.reselectsRoute && !keepsPath(one.filter);
   if (other.traits.reselectsRoute && changesPath)
     return `${other.title} selects the route again, and ${one.title} may change the path`;
-  const entry = awaitedMetadata(one.filter, other.filter, earlier);
-  if (entry !== undefined) return `${one.title} depends on ${formatEntry(entry)}, which ${other.title} writes`;
-  return identityNeedOf(one, other, earlier) ?? headerNeedOf(one, other, earlier);
+  const entry = metadataDependencyOn(one.filter, other.filter, earlier);
+  if (entry !== undefined)
+    return `${one.title} depends on ${describeMetadataEntry(entry)}, which ${other.title} writes`;
+  return identityOrderReason(one, other, earlier) ?? headerOrderReason(one, other, earlier);
 }
 
-function identityNeedOf(reader: NamedEntry, login: NamedEntry, earlier: readonly RequestFilter[]): string | undefined {
+function identityOrderReason(
+  reader: TitledFilter,
+  authFilter: TitledFilter,
+  earlier: readonly RequestFilter[],
+): string | undefined {
   const { title, filter, traits } = reader;
-  if (needs(traits, "claims") && givesClaims(login.filter, filter) && !providesClaimsFor(earlier, filter))
-    return `${title} needs the claims that ${login.title} verifies`;
+  if (hasOrderNeed(traits, "claims") && givesClaims(authFilter.filter, filter) && !providesClaimsFor(earlier, filter))
+    return `${title} needs the claims that ${authFilter.title} verifies`;
   const givesClient = (each: FilterTraits) =>
-    needs(traits, "client") ? each.provides === "client" : needs(traits, "identity") && each.authenticates === true;
-  return givesClient(login.traits) && !earlier.map(traitsOf).some(givesClient)
-    ? `${title} counts requests by the client that ${login.title} identifies`
+    hasOrderNeed(traits, "client")
+      ? each.provides === "client"
+      : hasOrderNeed(traits, "identity") && each.authenticates === true;
+  return givesClient(authFilter.traits) && !earlier.map(traitsOf).some(givesClient)
+    ? `${title} counts requests by the client that ${authFilter.title} identifies`
     : undefined;
 }
 
@@ -64,12 +71,18 @@ function identityNeedOf(reader: NamedEntry, login: NamedEntry, earlier: readonly
  * two exemptions: a script may prepare credentials for authentication, and one authentication filter may precede
  * another.
  */
-function headerNeedOf(reader: NamedEntry, writer: NamedEntry, earlier: readonly RequestFilter[]): string | undefined {
+function headerOrderReason(
+  reader: TitledFilter,
+  writer: TitledFilter,
+  earlier: readonly RequestFilter[],
+): string | undefined {
   const { isGuard, authenticates, changesMessages } = reader.traits;
-  if (!isGuard || changesMessages || !vouchesForHeaders(writer.traits)) return undefined;
+  if (!isGuard || changesMessages || !setsTrustedHeaders(writer.traits)) return undefined;
   if (authenticates && writer.traits.authenticates) return undefined;
-  const settled = earlier.filter((each) => vouchesForHeaders(traitsOf(each))).flatMap(writesOf);
-  const header = writesOf(writer.filter).find((name) => reads(reader.filter, name) && !settled.includes(name));
+  const trustedHeaders = earlier.filter((each) => setsTrustedHeaders(traitsOf(each))).flatMap(headersWrittenBy);
+  const header = headersWrittenBy(writer.filter).find(
+    (name) => readsHeader(reader.filter, name) && !trustedHeaders.includes(name),
+  );
   return header && `${reader.title} reads ${header}, which a client can forge until ${writer.title} has set it`;
 }
 
@@ -81,27 +94,27 @@ export function swapEffectOf(first: WrittenFilter, second: WrittenFilter): strin
   if (second.does === "cors" || (second.filter && traitsOf(second.filter).isCors))
     return first.filter && mayRespond(traitsOf(first.filter)) ? `preflight requests skip ${first.title}` : undefined;
   if (second.filter === undefined) return undefined;
-  const other = named(second, second.filter);
+  const other = toTitledFilter(second, second.filter);
   if (first.filter === undefined || traitsOf(first.filter).storesResponses) return effectOnForwarding(first, other);
-  const one = named(first, first.filter);
+  const one = toTitledFilter(first, first.filter);
   return effectOnResponses(one, other) ?? effectOnHeaders(one, other) ?? effectOnBodies(one, other);
 }
 
 /** The effect on what Envoy does after all filters: it changes the request, or responds in place of the backend. */
-function effectOnForwarding({ title, does, headers = [] }: WrittenFilter, { filter, traits }: NamedEntry) {
+function effectOnForwarding({ title, does, headers = [] }: WrittenFilter, { filter, traits }: TitledFilter) {
   if (does === "cors") return undefined;
   if (does !== "change")
     return mayRespond(traits) ? `it can refuse requests that ${title} would respond to` : undefined;
   const seesAll = traits.changesAnyHeader === true;
-  const isRules = restrictsAccess(traits) && traits.isInstant && !traits.authenticates;
-  const seesUrl = seesAll || isRules || (filter.servers !== undefined && traits.limit === undefined);
-  const unseen = headers.find((name) => seesAll || reads(filter, name) || (name.startsWith(":") && seesUrl));
+  const isAccessPolicy = restrictsAccess(traits) && traits.isInstant && !traits.authenticates;
+  const seesUrl = seesAll || isAccessPolicy || (filter.servers !== undefined && traits.limit === undefined);
+  const unseen = headers.find((name) => seesAll || readsHeader(filter, name) || (name.startsWith(":") && seesUrl));
   if (unseen !== undefined) return `it sees ${unseen.replace(":", "the ")} as the client sent it`;
-  const overridden = headers.find((name) => writesOf(filter).includes(name));
+  const overridden = headers.find((name) => headersWrittenBy(filter).includes(name));
   return overridden && `${title} overrides its change of ${overridden}`;
 }
 
-function effectOnResponses(first: NamedEntry, second: NamedEntry): string | undefined {
+function effectOnResponses(first: TitledFilter, second: TitledFilter): string | undefined {
   const { title, traits } = first;
   if (second.traits.replacesResponses && traits.replacesResponses) return `its pages replace those of ${title}`;
   if (second.traits.replacesResponses && mayRespond(traits)) return `it also replaces the errors of ${title}`;
@@ -115,28 +128,28 @@ function effectOnResponses(first: NamedEntry, second: NamedEntry): string | unde
     : `its server also gets the requests that ${title} refuses, and may respond to them`;
 }
 
-function effectOnHeaders(first: NamedEntry, second: NamedEntry): string | undefined {
-  const uses = ({ filter, traits }: NamedEntry, header: string) =>
-    traits.changesAnyHeader ?? (reads(filter, header) || writesOf(filter).includes(header));
-  const unseen = writesOf(first.filter).find((header) => uses(second, header));
+function effectOnHeaders(first: TitledFilter, second: TitledFilter): string | undefined {
+  const uses = ({ filter, traits }: TitledFilter, header: string) =>
+    traits.changesAnyHeader ?? (readsHeader(filter, header) || headersWrittenBy(filter).includes(header));
+  const unseen = headersWrittenBy(first.filter).find((header) => uses(second, header));
   if (unseen !== undefined) return `it sees ${unseen} as the client sent it`;
-  const changed = writesOf(second.filter).find((header) => uses(first, header));
+  const changed = headersWrittenBy(second.filter).find((header) => uses(first, header));
   if (changed !== undefined) return `${first.title} sees ${changed} as ${second.title} leaves it`;
   // We do not know which names a script or metadata uses, so we assume that a guard may depend on them.
-  const informs = (writer: NamedEntry, { filter, traits }: NamedEntry) =>
+  const mayPassDataTo = (writer: TitledFilter, { filter, traits }: TitledFilter) =>
     (writer.traits.changesAnyHeader &&
       writer.traits.changesMessages &&
       (traits.writesMetadata ?? traits.changesMessages)) ??
     (writer.traits.writesMetadata && traits.isGuard && !traits.authenticates && isEnvoyFilter(filter));
-  const reports = (writer: NamedEntry, reader: NamedEntry) =>
-    copiedFrom(writer.filter, reader.filter).length > 0 || informs(writer, reader);
-  if (reports(first, second)) return `it does not see what ${first.title} sets`;
-  return reports(second, first) ? `${first.title} sees what ${second.title} sets` : undefined;
+  const passesDataTo = (writer: TitledFilter, reader: TitledFilter) =>
+    metadataCopiedFrom(writer.filter, reader.filter).length > 0 || mayPassDataTo(writer, reader);
+  if (passesDataTo(first, second)) return `it does not see what ${first.title} sets`;
+  return passesDataTo(second, first) ? `${first.title} sees what ${second.title} sets` : undefined;
 }
 
-function effectOnBodies(first: NamedEntry, second: NamedEntry): string | undefined {
-  const changes = ({ traits }: NamedEntry) => traits.changesMessages === true && traits.isInstant !== true;
-  const uses = (each: NamedEntry) => changes(each) || (each.traits.readsBody ?? each.traits.limitsBody) === true;
+function effectOnBodies(first: TitledFilter, second: TitledFilter): string | undefined {
+  const changes = ({ traits }: TitledFilter) => traits.changesMessages === true && traits.isInstant !== true;
+  const uses = (each: TitledFilter) => changes(each) || (each.traits.readsBody ?? each.traits.limitsBody) === true;
   if (changes(first) && uses(second)) return `it sees the body before ${first.title} has changed it`;
   return changes(second) && uses(first) ? `${first.title} sees the body as ${second.title} has changed it` : undefined;
 }

@@ -1,13 +1,13 @@
 // Compares the order in which a user has listed filters with the order in which Envoy runs them, and reports the
-// differences as warnings (`swapsIn`) or, for `ordering: AsWritten`, as errors.
+// differences as warnings (`filterSwapWarnings`) or, for `ordering: AsWritten`, as errors.
 import type { FilterList, RequestFilter } from "../../core/ir/index.ts";
 import { traitsOf } from "../../filters/index.ts";
 import type { FieldNote } from "../problem.ts";
 import type { WrittenFilter } from "../views.ts";
-import { orderNeedOf, swapEffectOf } from "./swaps.ts";
+import { mustRunFirstReason, swapEffectOf } from "./swaps.ts";
 
 /** The list entry that describes a filter. */
-export const writtenAs = (filter: RequestFilter, field: string): WrittenFilter => ({
+export const toWrittenFilter = (filter: RequestFilter, field: string): WrittenFilter => ({
   title: filter.origin ? `HTTPFilter ${filter.origin.name}` : filter.servers ? "ExternalAuth" : filter.filter,
   field,
   filter,
@@ -22,28 +22,31 @@ const identityOf = ({ origin, config }: RequestFilter): unknown => origin ?? con
  */
 function positionOf({ filter, does }: WrittenFilter, running: FilterList): number {
   if (filter === undefined) return does === "cors" ? -1 : Infinity;
-  const turn = running.findIndex((each) => identityOf(each) === identityOf(filter));
-  return traitsOf(filter).storesResponses ? Infinity : turn;
+  const runIndex = running.findIndex((each) => identityOf(each) === identityOf(filter));
+  return traitsOf(filter).storesResponses ? Infinity : runIndex;
 }
 
 /** Every pair of entries in written order, with the reason why they must run in the opposite order, if there is one. */
-function pairsOf(written: readonly WrittenFilter[], running: FilterList) {
+function filterPairsOf(written: readonly WrittenFilter[], running: FilterList) {
   const positions = written.map((each) => positionOf(each, running));
-  const own = new Set(written.flatMap(({ filter }) => (filter ? [identityOf(filter)] : [])));
-  const unlisted = running.filter((each) => !own.has(identityOf(each)));
+  const listedIdentities = new Set(written.flatMap(({ filter }) => (filter ? [identityOf(filter)] : [])));
+  const unlisted = running.filter((each) => !listedIdentities.has(identityOf(each)));
   return written.flatMap((second, end) =>
     written.slice(0, end).map((first, start) => ({
       first,
       second,
       isSwapped: (positions[end] ?? 0) < (positions[start] ?? 0),
-      need: orderNeedOf(first, second, [...unlisted, ...written.slice(0, start).flatMap(({ filter }) => filter ?? [])]),
+      need: mustRunFirstReason(first, second, [
+        ...unlisted,
+        ...written.slice(0, start).flatMap(({ filter }) => filter ?? []),
+      ]),
     })),
   );
 }
 
 /** Describes each swap that can change a response, at the later of its two filters. */
-export const swapsIn = (written: readonly WrittenFilter[], running: FilterList): readonly FieldNote[] =>
-  pairsOf(written, running).flatMap(({ first, second, isSwapped, need }) => {
+export const filterSwapWarnings = (written: readonly WrittenFilter[], running: FilterList): readonly FieldNote[] =>
+  filterPairsOf(written, running).flatMap(({ first, second, isSwapped, need }) => {
     const effect = isSwapped ? swapEffectOf(first, second) : undefined;
     const why = isSwapped && need !== undefined ? `because ${need}` : effect && `so ${effect}`;
     const message = `${second.title} runs before ${first.title}, which is written first, ${why}`;
@@ -55,7 +58,7 @@ export const swapsIn = (written: readonly WrittenFilter[], running: FilterList):
  * except on a listener, where the Gateway API forbids any reordering.
  */
 export function orderProblemsIn(written: readonly WrittenFilter[], running: FilterList, isOfListener = false) {
-  const notes = pairsOf(written, running).flatMap(({ first, second, isSwapped, need }): FieldNote | [] => {
+  const notes = filterPairsOf(written, running).flatMap(({ first, second, isSwapped, need }): FieldNote | [] => {
     const effect = isSwapped ? swapEffectOf(first, second) : undefined;
     const isForbidden = isSwapped && isOfListener && positionOf(first, running) < Infinity;
     const why = need ?? (effect ? `it can only run first, so ${effect}` : isForbidden && "it can only run first");

@@ -1,4 +1,5 @@
-// Translates BackendTLSPolicies into upstream TLS settings and status conditions. An "authority" is a CA.
+// Translates BackendTLSPolicies into upstream TLS settings and status conditions. `Authority` in a name stands for
+// certificate authority (CA).
 import type { BackendTLSPolicyValidation as OverlaidValidation } from "@gatewright/crd-types/cluster-trust-bundle-ref/gateway/v1";
 import {
   type BackendTLSPolicy,
@@ -24,7 +25,13 @@ import {
   type ResolvedTrust,
 } from "../trust/index.ts";
 import type { DesiredCondition } from "../views.ts";
-import { backendOfTarget, createPrecedence, missingTargets, type PolicyTargets, statedTargets } from "./targets.ts";
+import {
+  backendOfTarget,
+  createPolicyPrecedence,
+  policyTargetProblems,
+  type PolicyTargets,
+  policyTargetsOf,
+} from "./targets.ts";
 import { unreadProblem } from "../unread.ts";
 import { parseBackendTlsOptions } from "./tls-options.ts";
 
@@ -47,7 +54,7 @@ export type BackendTls = {
 
 /** The CA objects that policies refer to, by `authorityKey`. */
 export const indexPolicyAuthorities = (graph: Graph, { objects }: Store): Table<ReadonlySet<string>> =>
-  graph.index("policyAuthorities", objects.BackendTLSPolicy, (policy) => authorityRefsOf(policy).map(authorityKey));
+  graph.index("policyAuthorities", objects.BackendTLSPolicy, (policy) => policyCaRefs(policy).map(authorityKey));
 
 export function createBackendTls(
   graph: Graph,
@@ -56,21 +63,22 @@ export function createBackendTls(
   backends: PolicyTargets,
 ): BackendTls {
   const { BackendTLSPolicy } = store.objects;
-  const { winnerAt, conflictOf } = createPrecedence(graph, BackendTLSPolicy);
+  const { winnerAt, conflictOf } = createPolicyPrecedence(graph, BackendTLSPolicy);
 
   const policies = graph.map("backendTlsPolicies", {
     from: BackendTLSPolicy,
     compute: (policy, key): BackendTlsView => {
-      const targets = statedTargets(policy);
-      const trust = resolve(authorityRefsOf(policy));
-      const missing = missingTargets(backends, policy);
-      const { parameters, warnings, problem: ofOptions } = parseBackendTlsOptions(policy);
-      const unusable = unreadProblem(policy, PolicyReasonInvalid) ?? ofOptions;
-      const own = unusable === undefined ? translateValidation(policy.spec.validation, trust, validationField) : {};
+      const targets = policyTargetsOf(policy);
+      const trust = resolve(policyCaRefs(policy));
+      const missing = policyTargetProblems(backends, policy);
+      const { parameters, warnings, problem: optionsProblem } = parseBackendTlsOptions(policy);
+      const unusable = unreadProblem(policy, PolicyReasonInvalid) ?? optionsProblem;
+      const translated =
+        unusable === undefined ? translateValidation(policy.spec.validation, trust, validationField) : {};
       const noTarget = missing.length === targets.length ? joinProblems(missing) : undefined;
-      const problem = unusable ?? own.problem ?? conflictOf(key, targets) ?? noTarget;
+      const problem = unusable ?? translated.problem ?? conflictOf(key, targets) ?? noTarget;
       return {
-        tls: own.tls && parameters ? { ...own.tls, parameters } : own.tls,
+        tls: translated.tls && parameters ? { ...translated.tls, parameters } : translated.tls,
         conditions: [conditionFor(PolicyConditionAccepted, problem, [...missing, ...warnings]), resolvedRefs(trust)],
         ...(missing.length > 0 && { unreached: missing }),
         services: [...new Set(targets.map(({ target }) => backendOfTarget(target)))],
@@ -89,14 +97,15 @@ export function createBackendTls(
 
 const validationField = "spec.validation";
 
-export const authorityRefsOf = ({ metadata: { namespace = "" }, spec }: BackendTLSPolicy): readonly AuthorityRef[] =>
-  authorityRefsIn(spec.validation, namespace, validationField);
+export const policyCaRefs = ({ metadata: { namespace = "" }, spec }: BackendTLSPolicy): readonly AuthorityRef[] =>
+  validationCaRefs(spec.validation, namespace, validationField);
 
 /**
- * The references to CAs in a `validation`, whose path is `at`. They include `clusterTrustBundleRef`, an unreleased field
- * that only CRDs with our overlay have (docs/adr/0011). They stay in `namespace` unless they `mayLeave` it.
+ * The references to CAs in a `validation`, whose path is `at`. They include `clusterTrustBundleRef`, an unreleased
+ * field that only CRDs with our overlay have (docs/adr/0011). They stay in `namespace` unless `mayCrossNamespaces` is
+ * set.
  */
-export function authorityRefsIn(
+export function validationCaRefs(
   validation: Partial<Omit<OverlaidValidation, "caCertificateRefs">> & {
     readonly caCertificateRefs?: readonly (Pick<AuthorityRef, "group" | "kind" | "name"> & {
       readonly namespace?: string;
@@ -104,12 +113,12 @@ export function authorityRefsIn(
   },
   namespace: string,
   at: string,
-  mayLeave = false,
+  mayCrossNamespaces = false,
 ): readonly AuthorityRef[] {
   const { caCertificateRefs = [], clusterTrustBundleRef } = validation;
   const refs = caCertificateRefs.map((ref, index) => ({
     ...ref,
-    namespace: (mayLeave ? ref.namespace : undefined) ?? namespace,
+    namespace: (mayCrossNamespaces ? ref.namespace : undefined) ?? namespace,
     field: `${at}.caCertificateRefs[${index}]`,
   }));
   return clusterTrustBundleRef === undefined
@@ -123,13 +132,13 @@ export function translateValidation(
   trust: ResolvedTrust,
   at: string,
 ): { readonly tls?: UpstreamTls; readonly problem?: Problem } {
-  const authorities = authoritiesOf(validation, trust);
+  const authorities = trustedCasOf(validation, trust);
   return authorities === undefined
-    ? { problem: whyNoAuthority(validation, trust, at) }
+    ? { problem: missingCaProblem(validation, trust, at) }
     : { tls: { serverName: validation.hostname, authorities, subjectAltNames: subjectAltNamesOf(validation) } };
 }
 
-function authoritiesOf(
+function trustedCasOf(
   { wellKnownCACertificates }: BackendTLSPolicyValidation,
   { bundle, problems }: ResolvedTrust,
 ): UpstreamTls["authorities"] | undefined {
@@ -138,7 +147,7 @@ function authoritiesOf(
   return problems.length === 0 && wellKnownCACertificates === "System" ? { kind: "system" } : undefined;
 }
 
-function whyNoAuthority(
+function missingCaProblem(
   { wellKnownCACertificates }: BackendTLSPolicyValidation,
   { problems }: ResolvedTrust,
   at: string,
@@ -156,7 +165,7 @@ function whyNoAuthority(
       { reason, message: describeProblems(problems), parts: [] };
 }
 
-const reasons: Readonly<Record<AuthorityProblem["kind"], string>> = {
+const caProblemReasons: Readonly<Record<AuthorityProblem["kind"], string>> = {
   "unknown-kind": BackendTLSPolicyReasonInvalidKind,
   "absent-kind": BackendTLSPolicyReasonInvalidKind,
   // This problem does not occur: references stay in the policy's namespace, so they need no ReferenceGrant.
@@ -164,11 +173,14 @@ const reasons: Readonly<Record<AuthorityProblem["kind"], string>> = {
   invalid: BackendTLSPolicyReasonInvalidCACertificateRef,
 };
 
-/** A policy's condition `ResolvedRefs`. `others` are problems with references other than those to CAs. */
-export function resolvedRefs({ problems, warnings }: ResolvedTrust, others: readonly Problem[] = []): DesiredCondition {
+/** A policy's condition `ResolvedRefs`. `otherRefProblems` are problems with references other than those to CAs. */
+export function resolvedRefs(
+  { problems, warnings }: ResolvedTrust,
+  otherRefProblems: readonly Problem[] = [],
+): DesiredCondition {
   const problem = joinProblems([
-    ...problems.map(({ kind, ...rest }) => ({ reason: reasons[kind], ...rest })),
-    ...others,
+    ...problems.map(({ kind, ...rest }) => ({ reason: caProblemReasons[kind], ...rest })),
+    ...otherRefProblems,
   ]);
   return conditionFor(BackendTLSPolicyConditionResolvedRefs, problem, warnings);
 }

@@ -10,7 +10,13 @@ import { joinProblems, type Problem } from "../problem.ts";
 import { unreadProblem } from "../unread.ts";
 import type { DesiredCondition } from "../views.ts";
 import { parseSession } from "./session.ts";
-import { backendOfTarget, createPrecedence, missingTargets, type PolicyTargets, statedTargets } from "./targets.ts";
+import {
+  backendOfTarget,
+  createPolicyPrecedence,
+  policyTargetProblems,
+  type PolicyTargets,
+  policyTargetsOf,
+} from "./targets.ts";
 
 export type BackendTrafficView = {
   readonly accepted: DesiredCondition;
@@ -29,32 +35,32 @@ export type BackendTrafficPolicies = {
 
 export function createBackendTraffic(graph: Graph, store: Store, backends: PolicyTargets): BackendTrafficPolicies {
   const { XBackendTrafficPolicy: policies, XBackend } = store.objects;
-  const { winnerAt, conflictOf } = createPrecedence(graph, policies);
+  const { winnerAt, conflictOf } = createPolicyPrecedence(graph, policies);
 
-  function overriddenAt(backend: string): readonly Problem[] {
+  function sessionOverrideWarnings(backend: string): readonly Problem[] {
     const { kind, key } = parseBackendName(backend);
     const message = `has no effect on ${describeBackend(backend)}, which has its own`;
-    const hasOwn = kind === "XBackend" && XBackend.get(key)?.spec.sessionPersistence !== undefined;
-    return hasOwn ? [{ reason: "no-effect", field: sessionField, message }] : [];
+    const hasOwnSession = kind === "XBackend" && XBackend.get(key)?.spec.sessionPersistence !== undefined;
+    return hasOwnSession ? [{ reason: "no-effect", field: sessionField, message }] : [];
   }
 
   const views = graph.map("backendTrafficPolicies", {
     from: policies,
     compute: (policy, key): BackendTrafficView => {
-      const targets = statedTargets(policy);
+      const targets = policyTargetsOf(policy);
       const services = targets.map(({ target }) => backendOfTarget(target));
-      const missing = [...missingTargets(backends, policy), ...unsupportedTargets(policy, targets)];
+      const missing = [...policyTargetProblems(backends, policy), ...unsupportedTargets(policy, targets)];
       const traffic = translateTraffic(policy, "");
       const problem =
         ("reason" in traffic ? traffic : undefined) ??
         conflictOf(key, targets) ??
         (missing.length === policy.spec.targetRefs.length ? joinProblems(missing) : undefined);
-      const overridden = policy.spec.sessionPersistence === undefined ? [] : services.flatMap(overriddenAt);
+      const overridden = policy.spec.sessionPersistence === undefined ? [] : services.flatMap(sessionOverrideWarnings);
       return {
         accepted: conditionFor(PolicyConditionAccepted, problem, [
           ...missing,
           ...overridden,
-          ...ignoredInterval(policy),
+          ...ignoredIntervalWarnings(policy),
         ]),
         services,
       };
@@ -75,17 +81,17 @@ export function createBackendTraffic(graph: Graph, store: Store, backends: Polic
 
 const sessionField = "spec.sessionPersistence";
 
-function ignoredInterval({ spec }: XBackendTrafficPolicy): readonly Problem[] {
+function ignoredIntervalWarnings({ spec }: XBackendTrafficPolicy): readonly Problem[] {
   const { interval = "10s" } = spec.retryConstraint?.budget ?? {};
   const message = "has no effect: the retry budget is a percentage of the requests in progress";
   return interval === "10s" ? [] : [{ reason: "no-effect", field: "spec.retryConstraint.budget.interval", message }];
 }
 
-const unsupportedTargets = ({ spec }: XBackendTrafficPolicy, known: readonly { readonly field: string }[]) =>
+const unsupportedTargets = ({ spec }: XBackendTrafficPolicy, backendTargets: readonly { readonly field: string }[]) =>
   spec.targetRefs.flatMap(({ group, kind }, index): readonly Problem[] => {
     const field = `spec.targetRefs[${index}]`;
     const message = `${kind} of group "${group}" is not a backend kind: use Service of "", ServiceImport of multicluster.x-k8s.io, or XBackend of gateway.networking.x-k8s.io`;
-    return known.some((each) => each.field === field) ? [] : [{ reason: PolicyReasonInvalid, field, message }];
+    return backendTargets.some((each) => each.field === field) ? [] : [{ reason: PolicyReasonInvalid, field, message }];
   });
 
 function translateTraffic(policy: XBackendTrafficPolicy, backend: string): BackendTraffic | Problem {
@@ -94,14 +100,17 @@ function translateTraffic(policy: XBackendTrafficPolicy, backend: string): Backe
   if (unread !== undefined) return unread;
   const session = sessionPersistence && parseSession(sessionPersistence, describeBackend(backend), sessionField);
   if (session && "reason" in session) return { ...session, reason: PolicyReasonInvalid };
-  return { ...(retryConstraint && { retryBudget: translateBudget(retryConstraint) }), ...(session && { session }) };
+  return {
+    ...(retryConstraint && { retryBudget: translateRetryBudget(retryConstraint) }),
+    ...(session && { session }),
+  };
 }
 
 /**
  * Translates a retry budget. Envoy's minimum is a number of concurrent retries, not a rate. Allowing one second's worth
  * of retries at once gives the configured rate, if a retry takes a second or less.
  */
-function translateBudget({ budget = {}, minRetryRate = {} }: RetryConstraint): RetryBudget {
+function translateRetryBudget({ budget = {}, minRetryRate = {} }: RetryConstraint): RetryBudget {
   const { count = 10, interval = "1s" } = minRetryRate;
   return {
     percent: budget.percent ?? 20,

@@ -1,12 +1,12 @@
 export {
-  authorityRefsIn,
-  authorityRefsOf,
   type BackendTls,
   type BackendTlsView,
   createBackendTls,
   indexPolicyAuthorities,
+  policyCaRefs,
   resolvedRefs,
   translateValidation,
+  validationCaRefs,
 } from "./backend-tls.ts";
 export {
   type BackendTraffic,
@@ -16,7 +16,7 @@ export {
 } from "./backend-traffic.ts";
 export { parseSession } from "./session.ts";
 export { createServicePolicies, type ServicePolicies, type ServicePolicyView } from "./service-policy.ts";
-export { clusterSettings } from "./traffic-policy.ts";
+export { clusterSettingsOfPolicy } from "./traffic-policy.ts";
 export type { BackendPolicyKind, PolicyTargets } from "./targets.ts";
-export { callersOf, createMtlsPolicies, everybodyIn } from "./mtls.ts";
+export { allowedCallerMatches, createMtlsPolicies, trustDomainMatch } from "./mtls.ts";
 export { clusterIpOf } from "./cluster-ip.ts";

@@ -1,9 +1,9 @@
-// Which ports a ServicePolicy with `mtls` applies to, and whom it admits.
+// Finds which ports a ServicePolicy with `mtls` applies to, and translates its `callers` into matches on SPIFFE IDs.
 import type { Caller, ServicePolicy } from "@gatewright/crd-types/config/v1";
-import { accountId, type CallerMatch, gatewayId } from "../../core/ir/index.ts";
+import { type CallerMatch, gatewaySpiffeId, serviceAccountSpiffeId } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
-import { backendOfTarget, createPrecedence, statedTargets } from "./targets.ts";
+import { backendOfTarget, createPolicyPrecedence, policyTargetsOf } from "./targets.ts";
 
 export type MtlsPolicies = {
   /** The ServicePolicies that set `mtls`. */
@@ -26,26 +26,40 @@ export function createMtlsPolicies(graph: Graph, { objects }: Store): MtlsPolici
   return {
     policies,
     services: graph.index("servicesWithMtls", policies, (policy) =>
-      statedTargets(policy).map(({ target }) => backendOfTarget(target)),
+      policyTargetsOf(policy).map(({ target }) => backendOfTarget(target)),
     ),
-    winnerAt: createPrecedence(graph, policies).winnerAt,
+    winnerAt: createPolicyPrecedence(graph, policies).winnerAt,
   };
 }
 
-export function callersOf({ metadata, spec }: ServicePolicy, domain: string): readonly CallerMatch[] {
-  const local = metadata.namespace ?? "";
-  return spec.mtls?.callers?.flatMap((caller) => matchOf(caller, local, domain) ?? []) ?? [everybodyIn(domain)];
+export function allowedCallerMatches({ metadata, spec }: ServicePolicy, trustDomain: string): readonly CallerMatch[] {
+  const policyNamespace = metadata.namespace ?? "";
+  return (
+    spec.mtls?.callers?.flatMap((caller) => spiffeMatchOf(caller, policyNamespace, trustDomain) ?? []) ?? [
+      trustDomainMatch(trustDomain),
+    ]
+  );
 }
 
-export const everybodyIn = (domain: string): CallerMatch => ({ kind: "prefix", value: `spiffe://${domain}/` });
+export const trustDomainMatch = (trustDomain: string): CallerMatch => ({
+  kind: "prefix",
+  value: `spiffe://${trustDomain}/`,
+});
 
-function matchOf({ serviceAccount, gateway, spiffe }: Caller, local: string, domain: string): CallerMatch | undefined {
+function spiffeMatchOf(
+  { serviceAccount, gateway, spiffe }: Caller,
+  policyNamespace: string,
+  trustDomain: string,
+): CallerMatch | undefined {
   if (spiffe !== undefined) return { kind: "exact", value: spiffe };
   if (gateway !== undefined)
-    return { kind: "exact", value: gatewayId(domain, objectKey(gateway.namespace ?? local, gateway.name)) };
+    return {
+      kind: "exact",
+      value: gatewaySpiffeId(trustDomain, objectKey(gateway.namespace ?? policyNamespace, gateway.name)),
+    };
   if (serviceAccount === undefined) return undefined;
-  const { namespace = local, name } = serviceAccount;
+  const { namespace = policyNamespace, name } = serviceAccount;
   return name === "*"
-    ? { kind: "prefix", value: accountId(domain, namespace, "") }
-    : { kind: "exact", value: accountId(domain, namespace, name) };
+    ? { kind: "prefix", value: serviceAccountSpiffeId(trustDomain, namespace, "") }
+    : { kind: "exact", value: serviceAccountSpiffeId(trustDomain, namespace, name) };
 }

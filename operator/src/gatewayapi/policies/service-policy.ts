@@ -7,15 +7,15 @@ import { conditionFor } from "../conditions.ts";
 import { joinProblems, type Problem, warningOf } from "../problem.ts";
 import type { DesiredCondition } from "../views.ts";
 import type { BackendTls } from "./backend-tls.ts";
-import { unusedClusterIp } from "./cluster-ip.ts";
+import { ignoredClusterIpWarnings } from "./cluster-ip.ts";
 import {
   backendOfTarget,
-  createPrecedence,
-  missingTargets,
+  type BackendPolicyTarget,
+  createPolicyPrecedence,
+  policyTargetProblems,
   type PolicyTargets,
+  policyTargetsOf,
   portOfTarget,
-  type StatedTarget,
-  statedTargets,
 } from "./targets.ts";
 import { unreadProblem } from "../unread.ts";
 import { describeBackend } from "../backend-objects.ts";
@@ -50,12 +50,12 @@ export function createServicePolicies(
   hasMesh: () => boolean = () => false,
 ): ServicePolicies {
   const { ServicePolicy } = store.objects;
-  const { winnerAt, conflictOf } = createPrecedence(graph, ServicePolicy);
+  const { winnerAt, conflictOf } = createPolicyPrecedence(graph, ServicePolicy);
   const views = graph.map("servicePolicies", {
     from: ServicePolicy,
     compute: (policy, key): ServicePolicyView => {
-      const targets = statedTargets(policy);
-      const missing = missingTargets(backends, policy);
+      const targets = policyTargetsOf(policy);
+      const missing = policyTargetProblems(backends, policy);
       const problem =
         unreadProblem(policy, PolicyReasonInvalid) ??
         conflictOf(key, targets) ??
@@ -69,9 +69,9 @@ export function createServicePolicies(
       return {
         accepted: conditionFor(PolicyConditionAccepted, problem, [
           ...missing,
-          ...verified.map(overridden),
-          ...targets.flatMap((each) => unusedForUdp(each, backends)),
-          ...byClusterIp.flatMap((name) => unusedClusterIp(name, backends.serviceOf(name), hasMesh())),
+          ...verified.map(ignoredUnverifiedTls),
+          ...targets.flatMap((each) => udpPortWarnings(each, backends)),
+          ...byClusterIp.flatMap((name) => ignoredClusterIpWarnings(name, backends.serviceOf(name), hasMesh())),
         ]),
         services,
         isUnverified: verified.length < unverified.length,
@@ -95,13 +95,13 @@ export function createServicePolicies(
   };
 }
 
-const overridden = (target: string): Problem => ({
+const ignoredUnverifiedTls = (target: string): Problem => ({
   reason: "no-effect",
   field: "spec.unverifiedTLS",
   message: `has no effect on ${describeBackend(backendOfTarget(target))}, which has a BackendTLSPolicy`,
 });
 
-function unusedForUdp({ target, field }: StatedTarget, backends: PolicyTargets): readonly Problem[] {
+function udpPortWarnings({ target, field }: BackendPolicyTarget, backends: PolicyTargets): readonly Problem[] {
   const [service, portName] = [backendOfTarget(target), portOfTarget(target)];
   const ports = (backends.serviceOf(service)?.spec?.ports ?? []).filter(
     ({ name }) => portName === "" || name === portName,

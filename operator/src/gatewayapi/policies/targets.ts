@@ -8,8 +8,8 @@ import {
   PolicyReasonTargetNotFound,
 } from "@gatewright/crd-types/gateway/v1";
 import { type Graph, type Table } from "../../core/lib/index.ts";
-import { absentBackend, describeBackend, targetedBackend } from "../backend-objects.ts";
-import { oldestOf } from "../created-at.ts";
+import { describeBackend, missingBackendCause, targetedBackend } from "../backend-objects.ts";
+import { oldestKeyOf } from "../created-at.ts";
 import { joinProblems, type Problem } from "../problem.ts";
 
 // Resolves the `targetRefs` of policies for backends, and decides which of several policies applies to a port. A target
@@ -35,10 +35,14 @@ export type PolicyTargets = {
   readonly refusalOf: (name: string, policy: BackendPolicyKind) => string | undefined;
 };
 
-export type StatedTarget = { readonly target: string; readonly field: string };
+export type BackendPolicyTarget = { readonly target: string; readonly field: string };
 
 /** The backends that a policy targets. Targets that are not backends are ignored. */
-export function statedTargets({ kind, metadata: { namespace = "" }, spec }: BackendPolicy): readonly StatedTarget[] {
+export function policyTargetsOf({
+  kind,
+  metadata: { namespace = "" },
+  spec,
+}: BackendPolicy): readonly BackendPolicyTarget[] {
   const refs: readonly { group?: string; kind?: string; name: string; sectionName?: string }[] = spec.targetRefs;
   return refs.flatMap(({ sectionName = "", ...ref }, index) => {
     const isCore = ref.group === "core" && kind === "ServicePolicy";
@@ -49,17 +53,17 @@ export function statedTargets({ kind, metadata: { namespace = "" }, spec }: Back
   });
 }
 
-const targetsOf = (policy: BackendPolicy): readonly string[] => statedTargets(policy).map(({ target }) => target);
+const targetKeysOf = (policy: BackendPolicy): readonly string[] => policyTargetsOf(policy).map(({ target }) => target);
 
 /** The targets to which a policy cannot attach. */
-export const missingTargets = (backends: PolicyTargets, policy: BackendPolicy): readonly Problem[] =>
-  statedTargets(policy).flatMap(({ target, field }) => {
+export const policyTargetProblems = (backends: PolicyTargets, policy: BackendPolicy): readonly Problem[] =>
+  policyTargetsOf(policy).flatMap(({ target, field }) => {
     const [name, port] = [backendOfTarget(target), portOfTarget(target)];
     const refusal = backends.refusalOf(name, policy.kind);
     if (refusal !== undefined) return { reason: PolicyReasonInvalid, field, message: refusal };
     const reason = PolicyReasonTargetNotFound;
     const service = backends.serviceOf(name);
-    if (service === undefined) return { reason, field, ...absentBackend(name) };
+    if (service === undefined) return { reason, field, ...missingBackendCause(name) };
     return port === "" || service.spec?.ports?.some((each) => each.name === port)
       ? []
       : { reason, field, message: `${describeBackend(name)} has no port named ${port}` };
@@ -68,28 +72,29 @@ export const missingTargets = (backends: PolicyTargets, policy: BackendPolicy): 
 export type PolicyPrecedence = {
   /** The key of the policy that applies to a port. A policy for the port wins, then the oldest. */
   readonly winnerAt: (service: string, portName: string) => string | undefined;
-  readonly conflictOf: (key: string, targets: readonly StatedTarget[]) => Problem | undefined;
+  readonly conflictOf: (key: string, targets: readonly BackendPolicyTarget[]) => Problem | undefined;
 };
 
 /** Decides among the policies of one kind. */
-export function createPrecedence(graph: Graph, policies: Table<BackendPolicy>): PolicyPrecedence {
-  const byTarget = graph.index(`${policies.name}ByTarget`, policies, targetsOf);
+export function createPolicyPrecedence(graph: Graph, policies: Table<BackendPolicy>): PolicyPrecedence {
+  const byTarget = graph.index(`${policies.name}ByTarget`, policies, targetKeysOf);
 
-  const winnerOf = (target: string) => oldestOf(policies, byTarget.get(target));
+  const oldestPolicyKey = (target: string) => oldestKeyOf(policies, byTarget.get(target));
 
-  const conflictOf = (key: string, targets: readonly StatedTarget[]): Problem | undefined =>
+  const conflictOf = (key: string, targets: readonly BackendPolicyTarget[]): Problem | undefined =>
     joinProblems(
       targets
-        .filter(({ target }) => winnerOf(target) !== key)
+        .filter(({ target }) => oldestPolicyKey(target) !== key)
         .map(({ target, field }) => ({
           reason: PolicyReasonConflicted,
           field,
-          message: `the older policy ${winnerOf(target)} has the same target, ${formatTarget(target)}`,
+          message: `the older policy ${oldestPolicyKey(target)} has the same target, ${formatTarget(target)}`,
         })),
     );
 
   return {
-    winnerAt: (service, portName) => winnerOf(targetKey(service, portName)) ?? winnerOf(targetKey(service, "")),
+    winnerAt: (service, portName) =>
+      oldestPolicyKey(targetKey(service, portName)) ?? oldestPolicyKey(targetKey(service, "")),
     conflictOf,
   };
 }

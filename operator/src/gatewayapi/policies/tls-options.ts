@@ -4,7 +4,7 @@ import { formatList } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 
 /** The options of a BackendTLSPolicy, with their values. A listener has options of the same names. */
-const known = {
+const allowedOptionValues = {
   "gatewright.dev/ciphers": tlsCiphers,
   "gatewright.dev/max-version": tlsVersions,
   "gatewright.dev/min-version": tlsVersions,
@@ -18,7 +18,7 @@ export type BackendTlsOptions = {
 };
 
 export function parseBackendTlsOptions({ spec: { options = {} } }: BackendTLSPolicy): BackendTlsOptions {
-  const ignored = Object.keys(options).filter((name) => !Object.hasOwn(known, name));
+  const ignored = Object.keys(options).filter((name) => !Object.hasOwn(allowedOptionValues, name));
   const message = `ignored options: ${formatList(ignored.toSorted())}`;
   const warnings = ignored.length === 0 ? [] : [{ reason: "no-effect", field: "spec.options", message }];
   const invalid = (name: string, why: string) => ({
@@ -26,12 +26,13 @@ export function parseBackendTlsOptions({ spec: { options = {} } }: BackendTLSPol
     warnings,
   });
   const ciphers = options["gatewright.dev/ciphers"]?.split(",").map((item) => item.trim());
-  for (const [name, values] of Object.entries<readonly string[]>(known)) {
+  for (const [name, values] of Object.entries<readonly string[]>(allowedOptionValues)) {
     const items = (name.endsWith("ciphers") ? ciphers : [options[name] ?? []].flat()) ?? [];
     const wrong = items.find((item) => !values.includes(item));
     if (wrong !== undefined) return invalid(name, `${JSON.stringify(wrong)} is not one of ${values.join(", ")}`);
   }
-  const versionOf = (name: keyof typeof known) => tlsVersions.find((version) => version === options[name]);
+  const versionOf = (name: keyof typeof allowedOptionValues) =>
+    tlsVersions.find((version) => version === options[name]);
   const [minVersion, maxVersion] = [versionOf("gatewright.dev/min-version"), versionOf("gatewright.dev/max-version")];
   if ((minVersion ?? "1.0") > (maxVersion ?? "1.3"))
     return invalid("gatewright.dev/min-version", "must not be above max-version");

@@ -7,11 +7,15 @@ import { translateBuffers } from "../buffers.ts";
 const milliseconds = (text: string): number => parseDurationMs(text) ?? 0;
 
 /** The fields of a cluster that a ServicePolicy sets. */
-export function clusterSettings(
+export function clusterSettingsOfPolicy(
   spec: api.ServicePolicySpec,
 ): Partial<Pick<Cluster, "connectTimeoutMs" | "keepaliveMs" | "isPerClient" | "proxyProtocol" | "traffic">> {
   const { healthCheck, outlierDetection, circuitBreaker, loadShedding, connectTimeout, proxyProtocol } = spec;
-  const { tcpKeepalive, connectionPerClient, loadBalancing = connectionPerClient ? byClient : undefined } = spec;
+  const {
+    tcpKeepalive,
+    connectionPerClient,
+    loadBalancing = connectionPerClient ? hashByClientAddress : undefined,
+  } = spec;
   const traffic: TrafficPolicy = {
     ...(loadBalancing && translateBalancing(loadBalancing)),
     ...(healthCheck && { healthCheck: translateHealthCheck(healthCheck) }),
@@ -44,7 +48,7 @@ const translateConnections = ({
  * The default load balancing with `connectionPerClient`: a hash of the client's address, since all requests of an NTLM
  * handshake must reach one endpoint.
  */
-const byClient: api.LoadBalancing = { algorithm: "RingHash", hashBy: [{ type: "ClientAddress" }] };
+const hashByClientAddress: api.LoadBalancing = { algorithm: "RingHash", hashBy: [{ type: "ClientAddress" }] };
 
 const algorithms = {
   RoundRobin: "round-robin",

@@ -3,7 +3,7 @@ import type { Graph } from "../../core/lib/index.ts";
 import { objectKey, type Store, unreadFieldsOf } from "../../core/store/index.ts";
 import type { TranslationSettings } from "../inputs.ts";
 import type { CauseSubject, Problem } from "../problem.ts";
-import { whyUnwatched } from "../unwatched.ts";
+import { unwatchedNamespaceReason } from "../unwatched.ts";
 
 /** The referrer's group, kind and namespace. */
 export type GrantFrom = { readonly group: string; readonly kind: string; readonly namespace: string };
@@ -28,7 +28,7 @@ export type Grants = {
   readonly whyUnwatched?: (namespace: string) => string | undefined;
 };
 
-const bucketOf = ({ group, kind, namespace }: GrantFrom, target: string): string =>
+const grantIndexKey = ({ group, kind, namespace }: GrantFrom, target: string): string =>
   `${group}/${kind}/${namespace} ${target}`;
 
 /**
@@ -38,22 +38,22 @@ const bucketOf = ({ group, kind, namespace }: GrantFrom, target: string): string
 export function createGrants(graph: Graph, store: Store, settings?: TranslationSettings): Grants {
   const grants = store.objects.ReferenceGrant;
   // A field that we cannot read may narrow a grant, so such a grant permits nothing.
-  const byTrusted = graph.index("grantsByTrusted", grants, (grant) =>
+  const grantsByReferrer = graph.index("grantsByTrusted", grants, (grant) =>
     unreadFieldsOf(grant).length > 0
       ? []
-      : grant.spec.from.map((from) => bucketOf(from, grant.metadata.namespace ?? "")),
+      : grant.spec.from.map((from) => grantIndexKey(from, grant.metadata.namespace ?? "")),
   );
 
   return {
     permits: (from, to) => {
       if (from.namespace === to.namespace) return true;
-      for (const key of byTrusted.get(bucketOf(from, to.namespace)) ?? []) {
+      for (const key of grantsByReferrer.get(grantIndexKey(from, to.namespace)) ?? []) {
         const grant = grants.get(key);
-        if (grant !== undefined && reaches(grant, to)) return true;
+        if (grant !== undefined && grantCoversTarget(grant, to)) return true;
       }
       return false;
     },
-    whyUnwatched: (namespace) => whyUnwatched(store, settings, namespace),
+    whyUnwatched: (namespace) => unwatchedNamespaceReason(store, settings, namespace),
   };
 }
 
@@ -74,7 +74,7 @@ export function grantProblem(grants: Grants, from: GrantFrom, to: GrantTo): (Pro
 
 type NotGranted = { readonly reason: "RefNotPermitted"; readonly subject: CauseSubject };
 
-const reaches = ({ spec }: ReferenceGrant, { group, kind, name }: GrantTo): boolean =>
+const grantCoversTarget = ({ spec }: ReferenceGrant, { group, kind, name }: GrantTo): boolean =>
   spec.to.some(
     (target) => target.group === group && target.kind === kind && (target.name === undefined || target.name === name),
   );

@@ -6,12 +6,12 @@ import type { TranslationInputs } from "../inputs.ts";
 import { missingObject, type Problem } from "../problem.ts";
 import { grantProblem, type Grants } from "./grants.ts";
 
-type Overrider = { readonly kind: "HTTPFilter" | "EnvoyFilter"; readonly namespace: string };
+type OverrideSource = { readonly kind: "HTTPFilter" | "EnvoyFilter"; readonly namespace: string };
 
 const kind = "TrafficExtension";
 
 /** An override from another namespace needs a ReferenceGrant, since it can switch off an access check. */
-export function overrideGrantProblem(key: string, from: Overrider, grants: Grants): Problem | undefined {
+export function overrideGrantProblem(key: string, from: OverrideSource, grants: Grants): Problem | undefined {
   const [namespace = "", name = ""] = key.split("/");
   return grantProblem(
     grants,
@@ -23,8 +23,8 @@ export function overrideGrantProblem(key: string, from: Overrider, grants: Grant
 export const isSameOverride = (left: RouteSettings, right: RouteSettings): boolean =>
   left.config === right.config && left.filterName === right.filterName;
 
-/** Why an override has failed its trial, the test in a separate Envoy; undefined if it has not failed. */
-export function overrideFailure(
+/** Why an override has failed its test load in a separate Envoy; undefined if it has not failed. */
+export function overrideTestFailure(
   key: string,
   override: RouteSettings,
   { modules }: TranslationInputs,
@@ -36,7 +36,7 @@ export function overrideFailure(
 /** Why routes cannot override the TrafficExtension `key`. */
 export function overrideProblem(
   key: string,
-  from: Overrider,
+  from: OverrideSource,
   { store, modules }: TranslationInputs,
   grants: Grants,
 ): Problem | undefined {

@@ -16,26 +16,26 @@ import {
 } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
-import { gateOf, traitsOf } from "../../filters/index.ts";
+import { createExceptionGate, traitsOf } from "../../filters/index.ts";
 import {
+  type BackendEndpointPicker,
   backendKeyOf,
   type BackendPurpose,
+  backendResolverFor,
   type BackendTransport,
   type BackendView,
   clusterForNamespace,
-  clusterVariant,
+  deriveClusterVariant,
   describeKind,
   formatBackendKey,
   type ForwardingClusters,
-  parseVariant,
-  type Picker,
-  resolverFor,
-  type Unresolved,
+  parseClusterVariant,
+  type UnresolvedBackendRef,
 } from "../backends/index.ts";
-import { describeProblems, missingObject, unusableFilter } from "../problem.ts";
+import { describeProblems, missingObject, unusableFilterProblem } from "../problem.ts";
 import {
+  classRequirementOf,
   type FilterNeed,
-  filterNeedOf,
   filtersAtPort,
   requestFilterOf,
   type RuleSetting,
@@ -47,14 +47,14 @@ import type { ListenerParentKind } from "../listener-parents.ts";
 import type { RouteKindName, RouteObject } from "../route-objects.ts";
 import type { FilterView, TargetingFilter } from "../views.ts";
 
-export type { Unresolved };
+export type { UnresolvedBackendRef };
 
-export type FoundBackend = {
+export type ResolvedBackendRef = {
   readonly kind: "cluster";
   readonly cluster: Cluster;
   readonly session?: SessionPersistence;
   readonly losesAffinity?: true;
-  readonly picker?: Picker;
+  readonly picker?: BackendEndpointPicker;
   /** The keys of the Service's TrafficExtensions that opt in to running at Gateways. */
   readonly extensions?: readonly string[];
   /** The filters that the Service's owner applies to all requests. */
@@ -69,11 +69,14 @@ export type FoundBackend = {
   readonly lacksStandbys?: true;
 };
 
-export type FoundFilter =
-  { readonly kind: "extension"; readonly extension: RouteExtension; readonly need?: FilterNeed } | FoundSetting;
+export type ResolvedFilterRef =
+  { readonly kind: "extension"; readonly extension: RouteExtension; readonly need?: FilterNeed } | ResolvedRuleSetting;
 
-/** `gate` is set if some requests skip the setting. */
-export type FoundSetting = {
+/**
+ * An HTTPFilter that sets a property of the rule, such as a timeout. If some requests skip it, `gate` is the filter
+ * that flags them.
+ */
+export type ResolvedRuleSetting = {
   readonly kind: "setting";
   readonly origin: Origin;
   readonly gate?: RequestFilter;
@@ -85,10 +88,10 @@ export type References = {
     ref: BackendObjectReference,
     purpose: BackendPurpose,
     transport?: BackendTransport,
-  ) => FoundBackend | Unresolved;
-  readonly filter: (ref: LocalObjectReference) => FoundFilter | Unresolved;
+  ) => ResolvedBackendRef | UnresolvedBackendRef;
+  readonly filter: (ref: LocalObjectReference) => ResolvedFilterRef | UnresolvedBackendRef;
   /** Resolves an HTTPFilter that targets the referring object, by the filter's key. */
-  readonly attached: (key: string) => FoundFilter | Unresolved;
+  readonly attached: (key: string) => ResolvedFilterRef | UnresolvedBackendRef;
   /** Looks up a cluster that `backend` has returned before, or a variant of it. */
   readonly cluster: (name: string) => Cluster | undefined;
 };
@@ -101,21 +104,21 @@ type ReferenceTables = {
   readonly serviceFilters?: Table<ServiceFilters>;
 };
 
-const unresolved = (reason: string, message: string): Unresolved => ({ kind: "unresolved", reason, message });
+const unresolved = (reason: string, message: string): UnresolvedBackendRef => ({ kind: "unresolved", reason, message });
 
 /** Resolves the references of one object, whose kind is `ownerKind`. */
 export function createReferences(
   namespace: string,
   { grants, backends, filters, serviceFilters }: ReferenceTables,
   ownerKind: RouteKindName | ListenerParentKind = "HTTPRoute",
-  usual: BackendTransport = isListenerParent(ownerKind) ? "http" : transportsOf[ownerKind][0],
+  defaultTransport: BackendTransport = isListenerParent(ownerKind) ? "http" : transportsByKind[ownerKind][0],
 ): References {
   const clusters = new Map<string, Cluster>();
   const from = { group: "gateway.networking.k8s.io", kind: ownerKind, namespace };
-  const resolve = resolverFor(from, grants, (key) => backends.get(key));
+  const resolve = backendResolverFor(from, grants, (key) => backends.get(key));
 
   /** Records the cluster of a filter's server in `clusters`, or returns why the referrer cannot use that server. */
-  function recordServer(key: string): readonly Unresolved[] {
+  function recordServer(key: string): readonly UnresolvedBackendRef[] {
     const backend = backends.get(key);
     if (backend === undefined) return [unresolved("BackendNotFound", "the server of a filter does not exist")];
     if (backend.kind === "invalid") return [{ ...backend, kind: "unresolved" }];
@@ -123,22 +126,27 @@ export function createReferences(
     return [];
   }
 
-  function resolveFilter(key: string): FoundFilter | Unresolved {
+  function resolveFilter(key: string): ResolvedFilterRef | UnresolvedBackendRef {
     const filter = filters.get(key);
     if (filter === undefined)
       return { kind: "unresolved", reason: "FilterNotFound", ...missingObject("HTTPFilter", key) };
     if (filter.kind === "invalid")
       return {
         kind: "unresolved",
-        ...unusableFilter(key, `HTTPFilter ${key} cannot be used: ${describeProblems(filter.problems)}`),
+        ...unusableFilterProblem(key, `HTTPFilter ${key} cannot be used: ${describeProblems(filter.problems)}`),
       };
     if (filter.kind === "built-in") {
       const origin = originAt("HTTPFilter", key);
       const { builtIn, except } = filter;
-      return { kind: "setting", origin, ...builtIn, ...(except && { gate: gateOf({ origin, except }, builtIn.form) }) };
+      return {
+        kind: "setting",
+        origin,
+        ...builtIn,
+        ...(except && { gate: createExceptionGate({ origin, except }, builtIn.form) }),
+      };
     }
     const [denied] = filter.servers?.flatMap(({ backend }) => recordServer(backend)) ?? [];
-    const need = filterNeedOf(key, filter);
+    const need = classRequirementOf(key, filter);
     return (
       denied ?? {
         kind: "extension",
@@ -149,11 +157,11 @@ export function createReferences(
   }
 
   /** Adds what only forwarded requests and connections get: the backend's filters, credentials and standbys. */
-  function forwarding(
-    found: FoundBackend,
+  function withForwardingParts(
+    found: ResolvedBackendRef,
     attached: readonly ServiceFilter[],
     { cluster, failover }: Partial<ForwardingClusters> = {},
-  ): FoundBackend | Unresolved {
+  ): ResolvedBackendRef | UnresolvedBackendRef {
     for (const each of [cluster, failover?.cluster, failover?.forSessions, ...(failover?.standbys ?? [])])
       if (each !== undefined) clusters.set(each.name, each);
     const servers = [...attached.flatMap((filter) => filter.backends ?? []), ...(failover?.servers ?? [])];
@@ -170,7 +178,7 @@ export function createReferences(
   }
 
   return {
-    backend: (ref, purpose, transport = usual) => {
+    backend: (ref, purpose, transport = defaultTransport) => {
       const target = resolve(ref, purpose, transport);
       if (target.kind === "unresolved") return target;
       const { backend, ...found } = target;
@@ -178,14 +186,15 @@ export function createReferences(
       const { cluster, picker, forwarded, lacksStandbys, enrolled } = view?.kind === "service" ? view : {};
       for (const each of [cluster, picker?.cluster]) if (each !== undefined) clusters.set(each.name, each);
       if (purpose === "connections")
-        return forwarding({ ...found, ...(lacksStandbys && { lacksStandbys }) }, [], forwarded);
+        return withForwardingParts({ ...found, ...(lacksStandbys && { lacksStandbys }) }, [], forwarded);
       if (purpose !== "requests") return found;
       const attached = filtersAtPort(serviceFilters, backend);
-      if (enrolled?.receiver === undefined) return forwarding(found, attached, forwarded);
+      if (enrolled?.receiver === undefined) return withForwardingParts(found, attached, forwarded);
       const { policy } = enrolled;
-      if (enrolled.receiver === "exporter") return forwarding({ ...found, receiver: { policy } }, attached, forwarded);
+      if (enrolled.receiver === "exporter")
+        return withForwardingParts({ ...found, receiver: { policy } }, attached, forwarded);
       const receiver = { policy, filters: attached.map(({ key, isGuard }) => ({ key, isGuard })) };
-      return forwarding({ ...found, receiver }, [], forwarded);
+      return withForwardingParts({ ...found, receiver }, [], forwarded);
     },
 
     filter: ({ group, kind, name }) => {
@@ -206,8 +215,8 @@ export function createReferences(
     attached: resolveFilter,
 
     cluster: (name) => {
-      const own = clusters.get(parseVariant(name).base);
-      return own && clusterVariant(own, name);
+      const own = clusters.get(parseClusterVariant(name).base);
+      return own && deriveClusterVariant(own, name);
     },
   };
 }
@@ -220,7 +229,7 @@ const isListenerParent = (kind: RouteKindName | ListenerParentKind): kind is Lis
  * passthrough and termination. A BackendTLSPolicy applies to all TCP traffic but passthrough, even if that puts TLS
  * inside TLS. https://gateway-api.sigs.k8s.io/geps/gep-1897/
  */
-const transportsOf: Readonly<Record<RouteKindName, readonly [BackendTransport, ...BackendTransport[]]>> = {
+const transportsByKind: Readonly<Record<RouteKindName, readonly [BackendTransport, ...BackendTransport[]]>> = {
   HTTPRoute: ["http"],
   GRPCRoute: ["grpc"],
   TLSRoute: ["tcp", "reencrypt"],
@@ -258,7 +267,7 @@ export function backendKeysOf(
     ...filters.flatMap(backendsCalledBy),
   ]);
   const keys = calls.flatMap(({ ref, transport }) =>
-    (transport === undefined ? transportsOf[kind] : [transport]).flatMap(
+    (transport === undefined ? transportsByKind[kind] : [transport]).flatMap(
       (each) => backendKeyOf(ref, metadata.namespace ?? "", each) ?? [],
     ),
   );
@@ -267,6 +276,6 @@ export function backendKeysOf(
     .flatMap(
       ({ extensionRef }) => (extensionRef && servers.get(objectKey(metadata.namespace ?? "", extensionRef.name))) ?? [],
     );
-  const ofTargeting = targeting.flatMap(({ filter }) => servers.get(filter) ?? []);
-  return [...new Set([...keys, ...called, ...ofTargeting])].toSorted();
+  const targetingFilterServers = targeting.flatMap(({ filter }) => servers.get(filter) ?? []);
+  return [...new Set([...keys, ...called, ...targetingFilterServers])].toSorted();
 }

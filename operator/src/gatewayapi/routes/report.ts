@@ -65,6 +65,6 @@ export function weightOf({ weight = 1 }: { readonly weight?: number }, field: st
   return weight;
 }
 
-export const lostAffinity =
+export const ignoredAffinityWarning =
   "the Service's sessionAffinity has no effect, because Envoy connects to the pods; " +
   "give the Service a ServicePolicy with loadBalancing: {algorithm: RingHash, hashBy: [{type: ClientAddress}]}";

@@ -2,28 +2,28 @@
 // has checked a header that a later authentication filter sets.
 import {
   type FilterList,
+  filterListsOfBackend,
   type FilterPath,
   filtersBefore,
   filtersOfRoute,
   filtersOfRule,
-  listsOfBackend,
   mapBackends,
   type RequestFilter,
   type Route,
   routeBackendsOf,
   type RouteExtension,
   serviceChecksOf,
-  withLists,
+  withBackendFilterLists,
   withRuleExceptions,
 } from "../../core/ir/index.ts";
-import { decidesByClaims, isFilterOf, isLoginServer, sessionPersistence, traitsOf } from "../../filters/index.ts";
+import { callsAuthServer, decidesByClaims, isFilterOf, sessionPersistence, traitsOf } from "../../filters/index.ts";
 import { type FilterLists, orderFilters, providesClaimsFor, withRepeatedChecks } from "../order/index.ts";
 import type { ClassFilters } from "../views.ts";
 
 const isExtension = (filter: RequestFilter): filter is RouteExtension =>
-  filter.origin !== undefined && !isLoginServer(filter) && !traitsOf(filter).replacesResponses;
+  filter.origin !== undefined && !callsAuthServer(filter) && !traitsOf(filter).replacesResponses;
 
-export const isSession = (filter: RequestFilter): boolean => isFilterOf(sessionPersistence, filter);
+export const isSessionFilter = (filter: RequestFilter): boolean => isFilterOf(sessionPersistence, filter);
 
 /**
  * Replaces the filters of a rule. Released programs read them from two fields of the route. So `filters` gets those up
@@ -40,10 +40,12 @@ export function withRuleFilters<R extends object>(
   return { ...rule, ...(filters.length > 0 && { filters }), extensions: all.slice(end).filter(isExtension) };
 }
 
-/** `ofListener` runs first. `settingsOf` is called only if needed, so that an edit of a class recomputes few hosts. */
-export function inRunningOrder(
+/**
+ * `listenerFilters` runs first. `settingsOf` is called only if needed, so that an edit of a class recomputes few hosts.
+ */
+export function withFiltersInRunOrder(
   route: Route,
-  ofListener: FilterList,
+  listenerFilters: FilterList,
   settingsOf: () => ClassFilters | undefined,
 ): Route {
   if (filtersOfRoute(route).length === 0) return route;
@@ -54,22 +56,26 @@ export function inRunningOrder(
     targeting = [],
     written = [],
   } = Object.groupBy(filtersOfRule(route), (filter) =>
-    isSession(filter) ? "session" : filter.isTargeting ? "targeting" : "written",
+    isSessionFilter(filter) ? "session" : filter.isTargeting ? "targeting" : "written",
   );
-  const stated = [...targeting, ...written];
+  const unorderedFilters = [...targeting, ...written];
   // The rule's filters run for every backend, so they can rely only on authentication that every Service has.
   const checks = routeBackendsOf(route).map(serviceChecksOf);
-  const isCommon = (guard: RequestFilter) => checks.every((own) => providesClaimsFor(own, guard));
-  const ofServices = stated.filter((each) => decidesByClaims(traitsOf(each))).every(isCommon) ? checks.flat() : [];
-  const ofRule = inOrder("rule", { targeting, written }, [...ofListener, ...ofServices]);
-  const ordered = withRuleFilters(route, ofRule, session);
+  const allServicesGiveClaims = (guard: RequestFilter) => checks.every((own) => providesClaimsFor(own, guard));
+  const commonServiceChecks = unorderedFilters
+    .filter((each) => decidesByClaims(traitsOf(each)))
+    .every(allServicesGiveClaims)
+    ? checks.flat()
+    : [];
+  const orderedRuleFilters = inOrder("rule", { targeting, written }, [...listenerFilters, ...commonServiceChecks]);
+  const ordered = withRuleFilters(route, orderedRuleFilters, session);
   const rule = filtersOfRule(ordered);
-  const listener = ofListener.map((filter) => withRuleExceptions(route.origin, filter));
+  const listener = listenerFilters.map((filter) => withRuleExceptions(route.origin, filter));
   const repeated = withRepeatedChecks(rule, listener);
   return mapBackends(repeated.length === rule.length ? ordered : withRuleFilters(ordered, repeated), (backend) => {
     if (backend.filters === undefined) return backend;
-    const lists = listsOfBackend(backend.filters);
-    const beforeRef = filtersBefore({ ...lists, listener, rule: stated }, "backendRef");
+    const lists = filterListsOfBackend(backend.filters);
+    const beforeRef = filtersBefore({ ...lists, listener, rule: unorderedFilters }, "backendRef");
     const path = {
       listener,
       serviceChecks: inOrder("backend", { targeting: lists.serviceChecks }, listener),
@@ -77,7 +83,7 @@ export function inRunningOrder(
       backendRef: inOrder("backend", { written: lists.backendRef }, beforeRef),
       serviceChanges: inOrder("backend", { targeting: lists.serviceChanges }, []),
     };
-    return withLists(backend, withRepeatedGuards(path));
+    return withBackendFilterLists(backend, withRepeatedGuards(path));
   });
 }
 

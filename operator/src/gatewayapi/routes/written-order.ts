@@ -1,5 +1,5 @@
 // Checks whether a rule's filters can run in the order in which they are listed. If not, a class with `ordering:
-// AsWritten` rejects the rule (a "misorder"), and one with the fixed order warns of a "swap":
+// AsWritten` rejects the rule, and one with the fixed order reorders the filters and warns:
 // docs/reference/filter-laws.md
 import {
   filtersOfRule,
@@ -9,13 +9,13 @@ import {
   type VirtualHost,
 } from "../../core/ir/index.ts";
 import { headerModifier, isFilterOf, keptHeaders } from "../../filters/index.ts";
-import { withProblems } from "../conditions.ts";
+import { withRuleProblems } from "../conditions.ts";
 import { formatList } from "../messages.ts";
-import { orderFilters, orderProblemsIn, swapEffectOf, swapsIn, writtenAs } from "../order/index.ts";
+import { filterSwapWarnings, orderFilters, orderProblemsIn, swapEffectOf, toWrittenFilter } from "../order/index.ts";
 import { describeProblems, type FieldNote, type Problem } from "../problem.ts";
 import type { ClassFilters, RulesView, RuleView, WrittenFilter, WrittenList } from "../views.ts";
-import { isSession, withRuleFilters } from "./running-order.ts";
-import { closeRoute } from "./close.ts";
+import { isSessionFilter, withRuleFilters } from "./running-order.ts";
+import { failClosedRoute } from "./close.ts";
 
 const filtersIn = (entries: readonly WrittenFilter[]): readonly RequestFilter[] =>
   entries.flatMap(({ filter }) => filter ?? []);
@@ -48,52 +48,53 @@ export function writtenOrderOf(lists: readonly WrittenList[]): RuleView["order"]
 }
 
 /** Makes the RequestHeaderModifier of a route a filter at this index of its list, since Envoy would apply it after all filters. */
-export function withModifierAt(index: number, { requestHeaders, ...route }: Route): Route {
+export function withHeaderModifierAt(index: number, { requestHeaders, ...route }: Route): Route {
   if (requestHeaders === undefined) return route;
   const all = filtersOfRule(route);
   const modifier = { filter: headerModifier.name, config: requestHeaders };
   const at = all.filter(({ isTargeting }) => isTargeting).length + index;
-  const written = all.filter((filter) => !isSession(filter)).toSpliced(at, 0, modifier);
-  return withRuleFilters(route, written, all.filter(isSession));
+  const written = all.filter((filter) => !isSessionFilter(filter)).toSpliced(at, 0, modifier);
+  return withRuleFilters(route, written, all.filter(isSessionFilter));
 }
 
 const asProblem = (note: FieldNote): Problem => ({ reason: "IncompatibleFilters", ...note });
 
 /** Why a class with these settings rejects the order of some rules. */
-export const misordersOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly Problem[] =>
-  rules.flatMap((rule) => misordersIn(rule, settings));
+export const filterOrderErrorsOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly Problem[] =>
+  rules.flatMap((rule) => ruleOrderErrors(rule, settings));
 
-export const misordersIn = ({ order }: RuleView, settings: ClassFilters | undefined): readonly Problem[] =>
+export const ruleOrderErrors = ({ order }: RuleView, settings: ClassFilters | undefined): readonly Problem[] =>
   (settings?.isAsWritten && order?.obstacles.map(asProblem)) ?? [];
 
 /** The reorderings by which a class with the fixed order can change the responses of these rules. */
-export const swapsOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly FieldNote[] =>
+export const reorderingWarningsOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly FieldNote[] =>
   settings?.isAsWritten
     ? []
     : rules.flatMap(
-        ({ order }) => order?.lists.flatMap((list) => swapsIn(list.entries, runningOrderOf(list, settings))) ?? [],
+        ({ order }) =>
+          order?.lists.flatMap((list) => filterSwapWarnings(list.entries, runningOrderOf(list, settings))) ?? [],
       );
 
 /** Drops the rules that these problems are about. */
-export function withMisorders(view: RulesView, problems: readonly Problem[]): RulesView {
+export function withFilterOrderErrors(view: RulesView, problems: readonly Problem[]): RulesView {
   const { rules, accepted } = view;
   if (problems.length === 0) return view;
-  if (accepted.kind === "problem") return withProblems(view, problems);
+  if (accepted.kind === "problem") return withRuleProblems(view, problems);
   const dropped = [...rules.keys()].filter((index) =>
     problems.some(({ field }) => field?.startsWith(`spec.rules[${index}]`)),
   );
   const isInvalid = ({ routes }: RuleView) =>
     accepted.kind !== "ok" && routes.every(({ route }) => isSubstituteResponse(route.action));
-  const isAll = rules.every((rule, index) => dropped.includes(index) || isInvalid(rule));
+  const dropsAllRules = rules.every((rule, index) => dropped.includes(index) || isInvalid(rule));
   // The API requires a PartiallyInvalid message to start with these words.
-  const which = isAll ? "" : `Dropped Rule${dropped.length > 1 ? "s" : ""} ${dropped.join(", ")}: `;
+  const which = dropsAllRules ? "" : `Dropped Rule${dropped.length > 1 ? "s" : ""} ${dropped.join(", ")}: `;
   const message = formatList(
     [which + describeProblems(problems), ...(accepted.kind === "ok" ? [] : [accepted.message])],
     "; ",
   );
   return {
-    ...withProblems(view, problems),
-    accepted: { kind: isAll ? "problem" : "partial", reason: "IncompatibleFilters", message },
+    ...withRuleProblems(view, problems),
+    accepted: { kind: dropsAllRules ? "problem" : "partial", reason: "IncompatibleFilters", message },
   };
 }
 
@@ -102,12 +103,12 @@ export function withMisorders(view: RulesView, problems: readonly Problem[]): Ru
  * response. Each is listed once for each filter that it overtakes. Filters that target the rule have no written
  * position to preserve.
  */
-export function overtakingIn(route: Route) {
+export function filtersMovedEarlyIn(route: Route) {
   const filters = filtersOfRule(route);
   if (!filters.some(({ isEarly }) => isEarly)) return [];
   const written = filters
-    .filter((each) => !isFilterOf(keptHeaders, each) && !isSession(each) && !each.isTargeting && !each.isRepeated)
-    .map((each) => writtenAs(each, ""));
+    .filter((each) => !isFilterOf(keptHeaders, each) && !isSessionFilter(each) && !each.isTargeting && !each.isRepeated)
+    .map((each) => toWrittenFilter(each, ""));
   return written.flatMap((second, end) =>
     written.slice(0, second.filter?.isEarly ? end : 0).flatMap((first) => {
       const effect = first.filter?.isEarly ? undefined : swapEffectOf(first, second);
@@ -117,14 +118,14 @@ export function overtakingIn(route: Route) {
 }
 
 /** Makes a host's routes fail closed if the host's extensions keep their filters from running as written. */
-export function withoutOvertaking(host: VirtualHost, settingsOf: () => ClassFilters | undefined): VirtualHost {
+export function failClosedIfReordered(host: VirtualHost, settingsOf: () => ClassFilters | undefined): VirtualHost {
   if (host.rerouting !== "early") return host;
   const routes = host.routes.map((route): Route => {
-    const [found] = overtakingIn(route);
+    const [found] = filtersMovedEarlyIn(route);
     if (found === undefined || !settingsOf()?.isAsWritten) return route;
     const { first, second, effect } = found;
     const message = `move ${second.title} before ${first.title}: a TrafficExtension of phase AUTHZ makes it run first, so ${effect}`;
-    return closeRoute(route, [asProblem({ field: `${route.origin.field}.filters`, message })]);
+    return failClosedRoute(route, [asProblem({ field: `${route.origin.field}.filters`, message })]);
   });
   return { ...host, routes };
 }

@@ -14,7 +14,7 @@ import type { ParentKey } from "../listener-parents.ts";
 import { cutMessage, formatList } from "../messages.ts";
 import type { DesiredCondition, RulesView } from "../views.ts";
 
-const affected = "gatewright.dev/HTTPFilterAffected";
+const affectedConditionType = "gatewright.dev/HTTPFilterAffected";
 
 const conditionOf = (type: string, sentences: readonly string[]): readonly DesiredCondition[] =>
   sentences.length === 0 ? [] : [trueCondition(type, "Targeted", formatList([...new Set(sentences)], "; "))];
@@ -28,14 +28,14 @@ export function affectedConditions({ targetedBy = [] }: Pick<RulesView, "targete
       ({ filter, rule, isGuard }) =>
         `HTTPFilter ${filter} ${isGuard ? "guards" : "targets"} ${rule === undefined ? "all rules" : `the rule ${rule}`}`,
     );
-  return ["HTTPFilterAffected", affected].flatMap((type) => conditionOf(type, sentences));
+  return ["HTTPFilterAffected", affectedConditionType].flatMap((type) => conditionOf(type, sentences));
 }
 
 /**
  * Returns a function that lets a route's condition say when Envoys of its Gateway are behind. It names no Envoy, since
  * each change of an Envoy would then rewrite the statuses of all such routes.
  */
-export function createLagNotes(graph: Graph, states: Table<ProxyState>) {
+export function createEnvoyLagAnnotator(graph: Graph, states: Table<ProxyState>) {
   const lagging = graph.map("laggingGateways", {
     from: states,
     compute: ({ behind }, key) => (behind && configurationTraits(key).parentKind === "Gateway" ? true : undefined),
@@ -49,20 +49,20 @@ export function createLagNotes(graph: Graph, states: Table<ProxyState>) {
 }
 
 /** Returns a function that gives the condition of a Gateway or ListenerSet, or of one of its listeners. */
-export function createAffectedParents(
+export function createParentAffectedLookup(
   graph: Graph,
   filters: Table<HTTPFilter>,
   selecting: FilterTargets["selectingParent"] | undefined,
 ): (parent: ParentKey, listener?: string) => readonly DesiredCondition[] {
   const keyOfTarget = (parent: string, listener = "") => `${parent}|${listener}`;
-  const naming = graph.index("filtersAffectingParent", filters, (filter) =>
+  const filtersByTarget = graph.index("filtersAffectingParent", filters, (filter) =>
     parentTargetsOf(filter).map(({ parent, listener }) => keyOfTarget(parent, listener)),
   );
   return (parent, listener) => {
     const selected = listener === undefined ? (selecting?.get(parent) ?? []).map(({ filter }) => filter) : [];
-    const all = [...(naming.get(keyOfTarget(parent, listener)) ?? []), ...selected].toSorted(compareText);
+    const all = [...(filtersByTarget.get(keyOfTarget(parent, listener)) ?? []), ...selected].toSorted(compareText);
     return conditionOf(
-      affected,
+      affectedConditionType,
       all.map((filter) => `HTTPFilter ${filter} targets it`),
     );
   };

@@ -2,12 +2,12 @@
 // builds the statuses of BackendTLSPolicies.
 import { nodesConfiguration, producerPortOf } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { backendOfCluster, definitionOf, onlyPort, parseBackendKey } from "../backends/index.ts";
+import { backendDefinitionOf, backendOfCluster, implicitPort, parseBackendKey } from "../backends/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { parseRouteKey, type RouteKindName } from "../route-objects.ts";
-import { serversCalledBy } from "../routes/index.ts";
+import { clustersCalledBy } from "../routes/index.ts";
 import type { DesiredStatus, ListenerView, ParentView } from "../views.ts";
-import { ancestorsStatus, inMesh } from "./ancestors.ts";
+import { ancestorsStatus, servicesInMesh } from "./ancestors.ts";
 import { formatBackendName } from "../backend-objects.ts";
 import { deriveStatuses } from "./derive.ts";
 import type { StatusSources } from "./sources.ts";
@@ -26,17 +26,17 @@ export type AncestorFinder = {
   readonly sending: (service: string, ports: readonly number[]) => readonly string[];
 };
 
-export function createAncestors(
+export function createAncestorFinder(
   graph: Graph,
   { attachments, listenerGroups, backendsOfRoute, telemetry }: StatusSources,
   primariesOf: (standby: string) => readonly string[] = () => [],
 ): AncestorFinder {
   const routesOf = graph.index("routesOfService", backendsOfRoute, (keys) => [
-    ...new Set(keys.flatMap(securedService)),
+    ...new Set(keys.flatMap(tlsRelevantBackendOf)),
   ]);
 
   const routesAt = graph.index("routesAtService", attachments, ({ parents }, route) =>
-    hasRequests(parseRouteKey(route).kind)
+    isHttpRouteKind(parseRouteKey(route).kind)
       ? parents.flatMap(({ listeners }) =>
           listeners.flatMap(({ routeTable }) => producerPortOf(routeTable)?.service ?? []),
         )
@@ -47,32 +47,34 @@ export function createAncestors(
     ...new Set(listeners.flatMap(servicesCalledBy)),
   ]);
 
-  const exportersOf = graph.index("exportersOfService", telemetry, ({ backends }) => backends.flatMap(securedService));
+  const exportersOf = graph.index("exportersOfService", telemetry, ({ backends }) =>
+    backends.flatMap(tlsRelevantBackendOf),
+  );
 
   /** Whether a TLS policy applies to a route at this parent. Connections that are passed through get no further TLS. */
-  function isSecured(route: string, { parent, listeners }: ParentView): boolean {
+  function tlsPolicyApplies(route: string, { parent, listeners }: ParentView): boolean {
     if (listeners.length === 0) return false;
     if (parseRouteKey(route).kind !== "TLSRoute") return true;
     const stated = listenerGroups.get(parent)?.listeners ?? [];
     return listeners.some(({ listener }) => stated.some(({ name, passthrough }) => name === listener && !passthrough));
   }
 
-  const byRoutes = (services: readonly string[], counts: (route: string, parent: ParentView) => boolean) =>
+  const gatewaysViaRoutes = (services: readonly string[], counts: (route: string, parent: ParentView) => boolean) =>
     [...services, ...services.flatMap(primariesOf)].flatMap((service) =>
       [...(routesOf.get(service) ?? [])].flatMap((route) =>
         (attachments.get(route)?.parents ?? []).filter((parent) => counts(route, parent)).map(({ gateway }) => gateway),
       ),
     );
 
-  const byListeners = (services: readonly string[]) =>
+  const gatewaysViaListeners = (services: readonly string[]) =>
     services.flatMap((service) => [
       ...[...(callersOf.get(service) ?? [])].flatMap((parent) => listenerGroups.get(parent)?.gateway ?? []),
       ...(exportersOf.get(service) ?? []),
     ]);
 
-  function sending(service: string, ports: readonly number[]): readonly string[] {
+  function gatewaysSendingTo(service: string, ports: readonly number[]): readonly string[] {
     const isTarget = (at: { readonly service: string; readonly port: number } | undefined) =>
-      at?.service === service && (at.port === onlyPort || ports.includes(at.port));
+      at?.service === service && (at.port === implicitPort || ports.includes(at.port));
     const isCaptured = [...(routesAt.get(service) ?? [])].some((route) =>
       attachments
         .get(route)
@@ -80,21 +82,28 @@ export function createAncestors(
     );
     const sends = (route: string, parent: ParentView) =>
       isServedAtParent(parent) &&
-      hasRequests(parseRouteKey(route).kind) &&
+      isHttpRouteKind(parseRouteKey(route).kind) &&
       (backendsOfRoute.get(route) ?? [])
         .map(parseBackendKey)
         .some((each) => isTarget({ ...each, service: formatBackendName(each) }));
-    return sorted([...byRoutes([service], sends), ...(isCaptured ? [nodesConfiguration] : [])]);
+    return sortedUnique([...gatewaysViaRoutes([service], sends), ...(isCaptured ? [nodesConfiguration] : [])]);
   }
 
   return {
-    sending,
-    connecting: (services) => sorted([...byListeners(services), ...byRoutes(services, isSecured)]),
+    sending: gatewaysSendingTo,
+    connecting: (services) =>
+      sortedUnique([...gatewaysViaListeners(services), ...gatewaysViaRoutes(services, tlsPolicyApplies)]),
     reaching: (services) =>
-      sorted([...byListeners(services), ...byRoutes(services, (_, { listeners }) => listeners.length > 0)]),
+      sortedUnique([
+        ...gatewaysViaListeners(services),
+        ...gatewaysViaRoutes(services, (_, { listeners }) => listeners.length > 0),
+      ]),
     requesting: (services) =>
-      sorted([
-        ...byRoutes(services, (route, { listeners }) => listeners.length > 0 && hasRequests(parseRouteKey(route).kind)),
+      sortedUnique([
+        ...gatewaysViaRoutes(
+          services,
+          (route, { listeners }) => listeners.length > 0 && isHttpRouteKind(parseRouteKey(route).kind),
+        ),
         ...(services.some((service) => routesAt.get(service)) ? [nodesConfiguration] : []),
       ]),
   };
@@ -106,13 +115,13 @@ export function createAncestors(
  */
 export const isServedAtParent = ({ listeners }: ParentView): boolean => listeners.some(({ hosts }) => hosts.length > 0);
 
-const sorted = (keys: readonly string[]): readonly string[] => [...new Set(keys)].toSorted();
+const sortedUnique = (keys: readonly string[]): readonly string[] => [...new Set(keys)].toSorted();
 
-const hasRequests = (kind: RouteKindName): boolean => kind === "HTTPRoute" || kind === "GRPCRoute";
+const isHttpRouteKind = (kind: RouteKindName): boolean => kind === "HTTPRoute" || kind === "GRPCRoute";
 
 /** The Services that a listener's filters call. */
 const servicesCalledBy = ({ filters = [] }: ListenerView): readonly string[] =>
-  serversCalledBy(filters)
+  clustersCalledBy(filters)
     .flatMap((cluster) => backendOfCluster(cluster) ?? [])
     .map(formatBackendName);
 
@@ -121,24 +130,24 @@ const servicesCalledBy = ({ filters = [] }: ListenerView): readonly string[] =>
  * forwarded unchanged (`tcp`, `udp`) do not count, since no TLS policy applies to them, unless the kind of backend has
  * a status of its own, which lists every Gateway.
  */
-function securedService(key: string): readonly string[] {
+function tlsRelevantBackendOf(key: string): readonly string[] {
   const backend = parseBackendKey(key);
   const isRaw = backend.transport === "tcp" || backend.transport === "udp";
-  return isRaw && definitionOf(backend.kind).statusList === undefined ? [] : [formatBackendName(backend)];
+  return isRaw && backendDefinitionOf(backend.kind).statusList === undefined ? [] : [formatBackendName(backend)];
 }
 
-export const createPolicyStatuses = (
+export const createBackendTlsStatuses = (
   graph: Graph,
   { store, settings }: TranslationInputs,
   { tlsPolicies }: StatusSources,
-  { connecting }: AncestorFinder,
+  { connecting: gatewaysConnectingTo }: AncestorFinder,
 ): Table<DesiredStatus> =>
   deriveStatuses(graph, "BackendTLSPolicy", {
     from: store.objects.BackendTLSPolicy,
     compute: (policy, key) => {
       const { conditions = [], services = [] } = tlsPolicies.get(key) ?? {};
-      const ancestors = connecting(services).map((gateway) => ({ gateway, conditions }));
-      const status = ancestorsStatus(policy, ancestors, settings, inMesh(services, connecting));
+      const ancestors = gatewaysConnectingTo(services).map((gateway) => ({ gateway, conditions }));
+      const status = ancestorsStatus(policy, ancestors, settings, servicesInMesh(services, gatewaysConnectingTo));
       return status.ancestors && { generation: policy.metadata.generation ?? 0, status };
     },
   });

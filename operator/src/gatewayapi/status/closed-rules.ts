@@ -2,7 +2,7 @@
 import {
   type Cause,
   causeKey,
-  causesOf,
+  failClosedCausesOf,
   filtersOfRoute,
   gatewayOf,
   isSubstituteResponse,
@@ -28,25 +28,25 @@ export type ClosedRule = {
   readonly isClosedAnyway?: true;
 };
 
-const distinct = (all: readonly ClosedRule[]): readonly ClosedRule[] => [
+const distinctClosedRules = (all: readonly ClosedRule[]): readonly ClosedRule[] => [
   ...new Map(all.map((each) => [`${each.routeTable} ${each.rule} ${causeKey(each.cause)}`, each])).values(),
 ];
 
-const ownerOf = ({ origin }: Route): string =>
+const routeKeyOf = ({ origin }: Route): string =>
   routeKey(origin.kind === "GRPCRoute" ? origin.kind : "HTTPRoute", keyOfOrigin(origin));
 
-const isClosed = (route: Route): boolean =>
+const hasFailClosedCause = (route: Route): boolean =>
   route.origin.kind.endsWith("Route") &&
-  (causesOf(route.action).length > 0 || filtersOfRoute(route).some(({ causes }) => causes));
+  (failClosedCausesOf(route.action).length > 0 || filtersOfRoute(route).some(({ causes }) => causes));
 
 function closedRulesOf({ proxy, routeTable }: VirtualHost, route: Route): readonly ClosedRule[] {
   const at = { gateway: gatewayOf(proxy), routeTable, rule: route.origin.field ?? "spec.rules" };
   const { action } = route;
   const status = (action.kind === "forward" ? action.failing?.status : action.status) ?? 500;
-  const ofFilters = filtersOfRoute(route).flatMap(({ causes = [] }) => causes);
+  const filterCauses = filtersOfRoute(route).flatMap(({ causes = [] }) => causes);
   return [
-    ...causesOf(action).map((cause) => ({ ...at, cause, status })),
-    ...ofFilters.map((cause) => ({
+    ...failClosedCausesOf(action).map((cause) => ({ ...at, cause, status })),
+    ...filterCauses.map((cause) => ({
       ...at,
       cause: { ...cause, field: at.rule },
       status: 500,
@@ -59,16 +59,19 @@ function closedRulesOf({ proxy, routeTable }: VirtualHost, route: Route): readon
 /** The closed rules of each route, by `routeKey`. An edit that changes no cause changes no entry. */
 export function createClosedRules(graph: Graph, hosts: Table<VirtualHost>): Table<readonly ClosedRule[]> {
   const byHost = graph.join("closedRulesOfHosts", {
-    keysOf: [graph.index("hostsWithClosedRules", hosts, ({ routes }, key) => (routes.some(isClosed) ? [key] : []))],
+    keysOf: [
+      graph.index("hostsWithClosedRules", hosts, ({ routes }, key) => (routes.some(hasFailClosedCause) ? [key] : [])),
+    ],
     compute: (key) => {
       const host = hosts.get(key);
       if (host === undefined) return undefined;
-      const byOwner = [...Map.groupBy(host.routes.filter(isClosed), ownerOf)];
+      const byOwner = [...Map.groupBy(host.routes.filter(hasFailClosedCause), routeKeyOf)];
       return new Map(byOwner.map(([owner, own]) => [owner, own.flatMap((route) => closedRulesOf(host, route))]));
     },
   });
   return graph.map("closedRules", {
     from: graph.index("hostsClosingRoute", byHost, (byOwner) => byOwner.keys()),
-    compute: (keys, route) => distinct([...keys].toSorted().flatMap((key) => byHost.get(key)?.get(route) ?? [])),
+    compute: (keys, route) =>
+      distinctClosedRules([...keys].toSorted().flatMap((key) => byHost.get(key)?.get(route) ?? [])),
   });
 }

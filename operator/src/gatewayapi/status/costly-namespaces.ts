@@ -6,11 +6,11 @@ import { trueCondition } from "../conditions.ts";
 import { formatList } from "../messages.ts";
 import type { DesiredCondition } from "../views.ts";
 
-const percentOf = ({ bytes, budget }: NamespaceCost): number => 10 * Math.floor((10 * bytes) / budget.bytes);
+const budgetPercentOf = ({ bytes, budget }: NamespaceCost): number => 10 * Math.floor((10 * bytes) / budget.bytes);
 
-function describe(cost: NamespaceCost): string {
+function describeBudgetUse(cost: NamespaceCost): string {
   const { size } = cost.excesses;
-  const share = `${cost.namespace} ${percentOf(cost)} %`;
+  const share = `${cost.namespace} ${budgetPercentOf(cost)} %`;
   if (size === 0) return share;
   const served = [...cost.excesses.values()].filter(({ standIns }) => standIns === undefined).length;
   return `${share} and ${size} route${size > 1 ? "s" : ""} past it${served > 0 ? ` (${served} still served)` : ""}`;
@@ -20,7 +20,7 @@ function describe(cost: NamespaceCost): string {
 export const createCostlyNamespaces = (graph: Graph, costs: Table<NamespaceCost>): Table<DesiredCondition> =>
   graph.map("costlyNamespaces", {
     from: graph.index("costlyAccounts", costs, (cost) =>
-      percentOf(cost) + cost.excesses.size > 0 ? [cost.gateway] : [],
+      budgetPercentOf(cost) + cost.excesses.size > 0 ? [cost.gateway] : [],
     ),
     compute: (costKeys) => {
       const all = [...costKeys]
@@ -28,7 +28,7 @@ export const createCostlyNamespaces = (graph: Graph, costs: Table<NamespaceCost>
         .toSorted(
           (left, right) =>
             right.excesses.size - left.excesses.size ||
-            percentOf(right) - percentOf(left) ||
+            budgetPercentOf(right) - budgetPercentOf(left) ||
             compareText(left.namespace, right.namespace),
         );
       const [first] = all;
@@ -38,7 +38,7 @@ export const createCostlyNamespaces = (graph: Graph, costs: Table<NamespaceCost>
       return trueCondition(
         "CostlyNamespaces",
         reason,
-        `use of each namespace's ${budget}: ${formatList(all.map(describe))}`,
+        `use of each namespace's ${budget}: ${formatList(all.map(describeBudgetUse))}`,
       );
     },
   });

@@ -7,7 +7,7 @@ import {
 import { type DatabaseKind, type Table } from "../../core/lib/index.ts";
 import { databaseKey } from "../../modules/index.ts";
 import { falseCondition, trueCondition } from "../conditions.ts";
-import { databaseField, databasesNamedBy } from "../databases.ts";
+import { databaseField, geoIpDatabasesOf } from "../databases.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { describeClass } from "../messages.ts";
 import { joinProblems, type Problem } from "../problem.ts";
@@ -24,7 +24,7 @@ export function databaseConditions(
   states: TranslationInputs["databases"],
 ): readonly DesiredCondition[] {
   const uses = classNames.toSorted().flatMap((className) =>
-    databasesNamedBy(classes.get(className)?.mesh)
+    geoIpDatabasesOf(classes.get(className)?.mesh)
       .filter(([kind]) => kinds.includes(kind))
       .map(([kind]) => ({ className, kind })),
   );

@@ -1,6 +1,6 @@
 // Helps to build a table with the desired status of each object of one kind.
 import type { Graph, MapOptions, Table } from "../../core/lib/index.ts";
-import { observedAt, problemsOfConditions } from "../conditions.ts";
+import { problemsOfConditions, withObservedGeneration } from "../conditions.ts";
 import type { DesiredCondition, DesiredStatus } from "../views.ts";
 
 type StatusOptions<From> = MapOptions<Omit<DesiredStatus, "kind" | "key">, From>;
@@ -23,12 +23,12 @@ export function deriveStatuses<From>(
 export function statusWithConditions(
   object: { readonly metadata: { readonly generation?: number } } | undefined,
   conditions: readonly DesiredCondition[],
-  more: object = {},
+  extraFields: object = {},
 ) {
   const generation = object?.metadata.generation ?? 0;
   return {
     generation,
-    status: { conditions: observedAt(generation, conditions), ...more },
+    status: { conditions: withObservedGeneration(generation, conditions), ...extraFields },
     problems: problemsOfConditions(conditions),
   };
 }

@@ -21,8 +21,8 @@ type StoredFault = { readonly type: string; readonly reason: string; readonly me
 
 /** Reads the faults back from the conditions of a stored status. */
 export function envoyFaultsIn(conditions: readonly StoredFault[] = []): EnvoyFaults {
-  const [behind, stuck] = ["EnvoysBehind", "RolloutStuck"].map((wanted) => {
-    const found = conditions.find(({ type }) => type === wanted);
+  const [behind, stuck] = ["EnvoysBehind", "RolloutStuck"].map((conditionType) => {
+    const found = conditions.find(({ type }) => type === conditionType);
     return found && { reason: found.reason, message: found.message };
   });
   return { ...(behind && { behind }), ...(stuck && { stuck }) };

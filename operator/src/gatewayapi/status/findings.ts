@@ -9,15 +9,15 @@ type HostFinding = { readonly about: string };
  * Returns a function that gives the findings about one object, host by host in the order of their keys. A caller that
  * stops at the first host depends on no other.
  */
-export function indexFindings<F extends HostFinding>(
+export function indexHostFindings<F extends HostFinding>(
   graph: Graph,
   name: string,
   hosts: Table<VirtualHost>,
   find: (host: VirtualHost) => readonly F[],
 ) {
-  const having = graph.index(name, hosts, (host) => find(host).map(({ about }) => about));
+  const hostsByObject = graph.index(name, hosts, (host) => find(host).map(({ about }) => about));
   return function* (about: string): Generator<{ readonly gateway: string; readonly found: readonly F[] }> {
-    for (const key of [...(having.get(about) ?? [])].toSorted()) {
+    for (const key of [...(hostsByObject.get(about) ?? [])].toSorted()) {
       const host = hosts.get(key);
       if (host) yield { gateway: gatewayOf(host.proxy), found: find(host).filter((each) => each.about === about) };
     }

@@ -8,11 +8,23 @@ import {
   GatewayReasonPending,
   GatewayReasonProgrammed,
 } from "@gatewright/crd-types/gateway/v1";
-import { observedAt, problemsOfConditions, summaryCondition, trueCondition, withWarnings } from "../conditions.ts";
-import { type AddressOutcome, addressOutcome, isServing } from "../gateway/index.ts";
+import {
+  problemsOfConditions,
+  summaryCondition,
+  trueCondition,
+  withObservedGeneration,
+  withWarnings,
+} from "../conditions.ts";
+import { addressOutcome, type AddressOutcome, isListenerServing } from "../gateway/index.ts";
 import type { DesiredCondition, DesiredStatus, GatewayView } from "../views.ts";
 import { envoyConditions } from "./envoy-faults.ts";
-import { type ListenerStatusContext, noAddress, pendingMessage, refusedPorts, reportListeners } from "./listener.ts";
+import {
+  type ListenerStatusContext,
+  noAddressMessage,
+  pendingMessage,
+  rejectedPortsMessage,
+  reportListeners,
+} from "./listener.ts";
 import type { ProxyPort } from "../../core/ir/index.ts";
 import type { Problem } from "../problem.ts";
 
@@ -45,7 +57,7 @@ export function gatewayStatus(
   const conditions = [
     ...view.conditions.map((each) =>
       each.type === GatewayConditionAccepted
-        ? withWarnings(each, [...unusedPorts(spec, context), ...(context.warnings ?? [])])
+        ? withWarnings(each, [...unusedPerPortWarnings(spec, context), ...(context.warnings ?? [])])
         : each,
     ),
     programmedCondition(view, context, outcome),
@@ -59,7 +71,7 @@ export function gatewayStatus(
     addresses: outcome.addresses
       .slice(0, maxAddresses)
       .map(({ routability, ...address }) => (context.hasRoutability ? { ...address, routability } : address)),
-    conditions: observedAt(view.generation, conditions),
+    conditions: withObservedGeneration(view.generation, conditions),
     listeners: listeners.entries,
     attachedListenerSets: context.attachedListenerSets,
   };
@@ -70,7 +82,10 @@ export function gatewayStatus(
  * Reports entries of `perPort` whose port has no listener. With a mistyped port, the intended listener would accept
  * clients without a certificate.
  */
-const unusedPorts = ({ tls, listeners }: Gateway["spec"], { ports }: GatewayStatusContext): readonly Problem[] =>
+const unusedPerPortWarnings = (
+  { tls, listeners }: Gateway["spec"],
+  { ports }: GatewayStatusContext,
+): readonly Problem[] =>
   (tls?.frontend?.perPort ?? []).flatMap(({ port }, index) =>
     listeners.some((each) => each.port === port) || ports().some((each) => each.port === port)
       ? []
@@ -91,27 +106,28 @@ function programmedCondition(
   { placement, state, refusal }: GatewayStatusContext,
   { addresses, problem }: AddressOutcome,
 ): DesiredCondition {
-  const isNot = (reason: string, message: string) => summaryCondition(GatewayConditionProgrammed, reason, message);
+  const notProgrammed = (reason: string, message: string) =>
+    summaryCondition(GatewayConditionProgrammed, reason, message);
   const accepted = conditions.find(({ type }) => type === GatewayConditionAccepted);
-  if (!served || accepted?.status !== "True") return isNot(GatewayReasonInvalid, accepted?.message ?? "");
-  const serving = listeners.filter(isServing);
-  if (serving.length === 0) return isNot(GatewayReasonInvalid, accepted.message);
-  if (placement === undefined) return isNot(GatewayReasonAddressNotAssigned, noAddress);
-  const refused = refusedPorts(serving, refusal);
-  if (refused !== undefined) return isNot(GatewayReasonInvalid, refused);
+  if (!served || accepted?.status !== "True") return notProgrammed(GatewayReasonInvalid, accepted?.message ?? "");
+  const serving = listeners.filter(isListenerServing);
+  if (serving.length === 0) return notProgrammed(GatewayReasonInvalid, accepted.message);
+  if (placement === undefined) return notProgrammed(GatewayReasonAddressNotAssigned, noAddressMessage);
+  const refused = rejectedPortsMessage(serving, refusal);
+  if (refused !== undefined) return notProgrammed(GatewayReasonInvalid, refused);
   if (placement.balancerProblem !== undefined)
-    return isNot(
+    return notProgrammed(
       addresses.length === 0 ? GatewayReasonAddressNotAssigned : GatewayReasonAddressNotUsable,
       placement.balancerProblem,
     );
-  if (problem !== undefined) return isNot(problem.reason, problem.message);
+  if (problem !== undefined) return notProgrammed(problem.reason, problem.message);
   // Without an address the Gateway is not programmed. Its Envoys still serve it, because a load balancer may probe them
   // before it assigns an address.
   if (addresses.length === 0)
-    return isNot(
+    return notProgrammed(
       GatewayReasonAddressNotAssigned,
-      state?.kind === "pending" ? `${noAddress}; ${state.message}` : noAddress,
+      state?.kind === "pending" ? `${noAddressMessage}; ${state.message}` : noAddressMessage,
     );
-  if (state?.kind !== "ready") return isNot(GatewayReasonPending, pendingMessage(state));
+  if (state?.kind !== "ready") return notProgrammed(GatewayReasonPending, pendingMessage(state));
   return trueCondition(GatewayConditionProgrammed, GatewayReasonProgrammed);
 }

@@ -25,20 +25,20 @@ export function createAssumptionWarnings(
     graph.index(name, proxies, (proxy, key) =>
       proxy.uid !== placeholderUid && clientNetworkOf({}, proxy)[trait] ? [key] : [],
     );
-  const [withNat, fenced] = [
+  const [sourceNatGateways, fencedGateways] = [
     gatewaysWith("gatewaysWithSourceNat", "hasSourceNat"),
     gatewaysWith("fencedGateways", "isFenced"),
   ];
   const networkAt = (gateway: string): ClientNetwork => ({
     ...clientNetworkOf(clientSettings?.get(gateway)),
-    hasSourceNat: withNat.get(gateway) !== undefined,
-    isFenced: fenced.get(gateway) !== undefined,
+    hasSourceNat: sourceNatGateways.get(gateway) !== undefined,
+    isFenced: fencedGateways.get(gateway) !== undefined,
   });
   const warnings = graph.map("doubtedGuards", {
     from: attachments,
     compute: ({ parents }, route) => {
-      const hasOwn = hasFilters(rules.get(route));
-      const guarded = parents.filter(({ parent }) => hasOwn || guards?.listeners.get(parent) !== undefined);
+      const routeHasFilters = hasFilters(rules.get(route));
+      const guarded = parents.filter(({ parent }) => routeHasFilters || guards?.listeners.get(parent) !== undefined);
       const found = guarded.flatMap((parent) =>
         (guards?.accessAt(route, parent, networkAt(parent.gateway)) ?? [])
           .flatMap(({ passages = [] }) => passages.flatMap(({ doubted }) => doubted))
@@ -64,10 +64,10 @@ export function createAssumptionWarnings(
     [...(ofFilter.get(key) ?? [])]
       .toSorted()
       .flatMap((id) => distinct.get(id) ?? [])
-      .map(({ rule, message }) => warningOf(rule, message, fieldAbout(rule, spec)));
+      .map(({ rule, message }) => warningOf(rule, message, fieldOfWarning(rule, spec)));
 }
 
-function fieldAbout(rule: WarningRule, spec: HTTPFilterSpec): string {
+function fieldOfWarning(rule: WarningRule, spec: HTTPFilterSpec): string {
   if (rule.endsWith("address") && spec.except?.some(({ clientCIDRs }) => clientCIDRs)) return "spec.except";
   return `spec.${(["jwt", "oidc", "rbac"] as const).find((form) => spec[form]) ?? "typedConfig"}`;
 }

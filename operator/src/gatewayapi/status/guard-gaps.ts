@@ -15,16 +15,16 @@ import { parentKey } from "../listener-parents.ts";
 import type { Problem } from "../problem.ts";
 import { parseRouteKey, routeKey } from "../route-objects.ts";
 import { type AncestorFinder, isServedAtParent } from "./backend-tls.ts";
-import type { RouteEffects } from "./route-targets.ts";
+import type { RouteTargetResults } from "./route-targets.ts";
 import { isHttp } from "../attach/index.ts";
 import { describeBackend } from "../backend-objects.ts";
-import { asService } from "../backends/index.ts";
+import { backendAsService } from "../backends/index.ts";
 import type { StatusSources } from "./sources.ts";
 
-type GuardGapSources = StatusSources & { readonly targets: FilterTargets; readonly routes: RouteEffects };
+type GuardGapSources = StatusSources & { readonly targets: FilterTargets; readonly routes: RouteTargetResults };
 
 /** Says why a guard is not in effect: at any Gateway or, if `gateway` is given, at that one. A gap is a warning unless it only waits for Envoys. */
-export type GapsOf = (guard: HTTPFilter, gateway?: string) => readonly GuardGap[];
+export type GuardGapFinder = (guard: HTTPFilter, gateway?: string) => readonly GuardGap[];
 
 /** `isPartial` is set if the guard is in effect on other targets. */
 export type GuardGap = Problem & { readonly isPartial?: true };
@@ -33,13 +33,13 @@ export function createGuardGaps(
   graph: Graph,
   inputs: TranslationInputs,
   sources: GuardGapSources,
-  { sending }: Pick<AncestorFinder, "sending">,
-): GapsOf {
-  const usersOf = createUsers(graph, inputs, sources);
+  { sending: gatewaysSendingTo }: Pick<AncestorFinder, "sending">,
+): GuardGapFinder {
+  const filterUses = createFilterUseIndex(graph, inputs, sources);
 
   /** Why none of these Gateways has an Envoy; undefined if one has. */
-  function gapAt(gateways: Iterable<string>, withoutAny: string): Problem | undefined {
-    let gap: Problem = { reason: "not-in-effect", message: withoutAny, isWarning: true };
+  function gapAtGateways(gateways: Iterable<string>, noGatewayMessage: string): Problem | undefined {
+    let gap: Problem = { reason: "not-in-effect", message: noGatewayMessage, isWarning: true };
     for (const gateway of gateways) {
       const absence = whyNoEnvoyRuns(inputs, gateway);
       if (absence === undefined) return undefined;
@@ -48,26 +48,26 @@ export function createGuardGaps(
     return gap;
   }
 
-  function sendersTo({ service, port }: FilterTarget): readonly string[] {
-    const ports = asService(inputs.store, service)?.spec?.ports ?? [];
-    return sending(
+  function gatewaysSendingToTarget({ service, port }: FilterTarget): readonly string[] {
+    const ports = backendAsService(inputs.store, service)?.spec?.ports ?? [];
+    return gatewaysSendingTo(
       service,
       ports.flatMap((each) => (port === undefined || each.name === port ? [each.port] : [])),
     );
   }
 
-  function servingAt(guard: HTTPFilter, parent: string, listener: string | undefined): readonly string[] {
+  function gatewaysServing(guard: HTTPFilter, parent: string, listener: string | undefined): readonly string[] {
     const group = sources.listenerGroups.get(parent);
     if (group === undefined) return [];
     // A Gateway's guard also applies to the listeners of its ListenerSets.
     const isServing =
       listener === undefined
-        ? usersOf.isServing(parent, connectionRoleOf(guard.spec) === "list")
+        ? filterUses.isServing(parent, connectionRoleOf(guard.spec) === "list")
         : group.listeners.some((each) => each.name === listener && each.programmable);
     return isServing ? [group.gateway] : [];
   }
 
-  function routesOf(guard: HTTPFilter) {
+  function routeTargetLocations(guard: HTTPFilter) {
     const selectors = (guard.spec.targetSelectors ?? []).flatMap(({ kind }, index) =>
       kind.endsWith("Route")
         ? { field: `spec.targetSelectors[${index}]`, idle: `no ${kind} that it selects is served` }
@@ -86,26 +86,28 @@ export function createGuardGaps(
     }));
   }
 
-  return (guard, only) => {
+  return (guard, onlyGateway) => {
     const locations = [
-      ...routesOf(guard),
+      ...routeTargetLocations(guard),
       ...sources.targets.backendsOf(guard).map((target) => ({
-        gateways: sendersTo(target),
+        gateways: gatewaysSendingToTarget(target),
         idle: `no served route sends requests to ${target.port === undefined ? "" : `port ${target.port} of `}${describeBackend(target.service)}`,
       })),
       ...sources.targets.parentsOf(guard).map(({ parent, listener }) => ({
-        gateways: servingAt(guard, parent, listener),
+        gateways: gatewaysServing(guard, parent, listener),
         idle: `${listener === undefined ? "" : `listener ${listener} of `}${parent} serves no requests`,
       })),
     ];
     if (locations.length === 0)
-      return [gapAt(usersOf.filter(storeKeyOf(guard)), "no served route or listener refers to it") ?? []].flat();
-    if (only === undefined) {
-      const gaps = locations.flatMap(({ gateways, idle }) => gapAt(gateways, idle) ?? []);
+      return [
+        gapAtGateways(filterUses.filter(storeKeyOf(guard)), "no served route or listener refers to it") ?? [],
+      ].flat();
+    if (onlyGateway === undefined) {
+      const gaps = locations.flatMap(({ gateways, idle }) => gapAtGateways(gateways, idle) ?? []);
       return gaps.length === locations.length ? gaps : gaps.map((gap) => ({ ...gap, isPartial: true }));
     }
-    const isThere = locations.some(({ gateways }) => gateways.includes(only));
-    return [gapAt(isThere ? [only] : [], "no request passes through it here") ?? []].flat();
+    const isUsedAtGateway = locations.some(({ gateways }) => gateways.includes(onlyGateway));
+    return [gapAtGateways(isUsedAtGateway ? [onlyGateway] : [], "no request passes through it here") ?? []].flat();
   };
 }
 
@@ -130,7 +132,7 @@ const filtersOfListener = (
   { filters }: Gateway["spec"]["listeners"][number] | ListenerSet["spec"]["listeners"][number],
 ) => filtersIn(parent, [{ filters: filters?.requests ?? [] }]);
 
-function createUsers(
+function createFilterUseIndex(
   graph: Graph,
   { store: { objects } }: TranslationInputs,
   { attachments, listenerGroups }: GuardGapSources,

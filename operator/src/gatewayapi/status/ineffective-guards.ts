@@ -1,5 +1,4 @@
-// Warns of authentication filters ("logins"), rate limits and address checks that an earlier filter makes ineffective.
-// Such guards all run, and none replaces another: docs/reference/filter-laws.md
+//  ("logins") =>
 import {
   describeRoute,
   type FilterList,
@@ -40,13 +39,13 @@ export function* warnOfEarlierGuards(
     (each) => each.origin && titleOf(each) !== titleOf(filter) && !exemptsRule(each, route),
   );
   for (const other of others) {
-    const header = sharedHeaderOf(filter, other);
+    const header = sharedCredentialHeader(filter, other);
     if (header !== undefined)
       yield [
         "two-logins",
         `this filter runs in addition to ${titleOf(other)} for ${describeOrigin(route)}, and both read the one header ${header}, so only credentials that both accept can pass; ${remedyFor(other, route)}`,
       ];
-    if (isLooser(filter, other))
+    if (isLooserLimit(filter, other))
       yield [
         "looser-limit",
         `this filter has no effect for ${describeOrigin(route)}: limits add up, and ${titleOf(other)} allows fewer requests; ${remedyFor(other, route)}`,
@@ -55,15 +54,15 @@ export function* warnOfEarlierGuards(
 }
 
 /** The header in which one authentication filter expects a password, and the other expects its own credentials. */
-function sharedHeaderOf(one: RequestFilter, other: RequestFilter): string | undefined {
-  const [own = [], others = []] = [one, other].map((login) => headerUseOf(login)?.schemes);
+function sharedCredentialHeader(one: RequestFilter, other: RequestFilter): string | undefined {
+  const [own = [], others = []] = [one, other].map((authFilter) => headerUseOf(authFilter)?.schemes);
   const all = [...own, ...others];
   const header = all.find(({ scheme }) => scheme === "Basic")?.header;
   return own.length > 0 && others.length > 0 && all.every((each) => each.header === header) ? header : undefined;
 }
 
 /** Whether a limit can refuse no request that the `other` one has let through. */
-function isLooser(limit: RequestFilter, other: RequestFilter): boolean {
+function isLooserLimit(limit: RequestFilter, other: RequestFilter): boolean {
   const [own, outer] = [limit, other].map(rateOf);
   if (own === undefined || outer === undefined || traitsOf(limit).limit !== traitsOf(other).limit) return false;
   return [own.keys, ""].includes(outer.keys) && own.perSecond > outer.perSecond && own.burst >= outer.burst;
@@ -73,20 +72,20 @@ function isLooser(limit: RequestFilter, other: RequestFilter): boolean {
  * Warns about a filter that checks the client's address, if the fixed order puts it after an authentication filter with
  * the same target.
  */
-export function* warnOfEarlierLogins(
+export function* warnOfEarlierAuth(
   filter: RequestFilter,
   earlierInList: FilterList,
   route: Route,
 ): Generator<FilterWarning> {
   const traits = traitsOf(filter);
   if (!traits.isByAddress || !(isRateLimit(traits) || restrictsAccess(traits)) || isAlwaysSkipped(filter)) return;
-  const login = earlierInList.find((each) => traitsOf(each).authenticates && !isAlwaysSkipped(each));
-  if (login === undefined) return;
+  const authFilter = earlierInList.find((each) => traitsOf(each).authenticates && !isAlwaysSkipped(each));
+  if (authFilter === undefined) return;
   const effect = traits.limit
     ? "it does not count failed authentication attempts"
     : "the clients that it refuses can still try passwords";
   yield [
     "behind-login",
-    `this filter runs after ${titleOf(login)} for ${describeOrigin(route)}, so ${effect}; with extensionFilters.ordering: AsWritten in the MeshConfig of the class, it runs first`,
+    `this filter runs after ${titleOf(authFilter)} for ${describeOrigin(route)}, so ${effect}; with extensionFilters.ordering: AsWritten in the MeshConfig of the class, it runs first`,
   ];
 }

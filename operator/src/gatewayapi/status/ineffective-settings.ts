@@ -14,7 +14,7 @@ type PolicySetting = {
   readonly needs: string;
 };
 
-const settings: readonly PolicySetting[] = [
+const protocolBoundSettings: readonly PolicySetting[] = [
   {
     field: "spec.http2.pingInterval",
     isStated: ({ http2 }) => http2?.pingInterval !== undefined,
@@ -59,7 +59,7 @@ export function createIneffectiveSettings(graph: Graph, clusters: Table<Cluster>
     return results.includes(false) && !results.includes(true);
   }
   return (spec: ServicePolicySpec, backends: readonly string[]): readonly Problem[] =>
-    settings.flatMap((setting) =>
+    protocolBoundSettings.flatMap((setting) =>
       backends
         .filter((backend) => setting.isStated(spec) && isIneffective(setting, backend))
         .map((backend) =>

@@ -14,13 +14,13 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import {
   falseCondition,
-  observedAt,
   problemsOfConditions,
   summaryCondition,
   trueCondition,
+  withObservedGeneration,
   withWarnings,
 } from "../conditions.ts";
-import { type Http3View, isServing } from "../gateway/index.ts";
+import { type Http3View, isListenerServing } from "../gateway/index.ts";
 import type { Placement, ProxyState } from "../inputs.ts";
 import { formatList } from "../messages.ts";
 import { prefixFields, type Problem } from "../problem.ts";
@@ -65,7 +65,7 @@ export function reportListeners(
     listener,
     conditions: [
       ...listener.conditions,
-      ...overlapping(context.overlaps(listener)),
+      ...overlappingTlsCondition(context.overlaps(listener)),
       programmedCondition(listener, context),
       ...http3Condition(context.http3(listener)),
       ...splitCondition(context.split(listener), context),
@@ -77,7 +77,7 @@ export function reportListeners(
       name,
       supportedKinds,
       attachedRoutes: context.attachedRoutes(name),
-      conditions: observedAt(generation, conditions),
+      conditions: withObservedGeneration(generation, conditions),
     })),
     problems: reports.flatMap(({ conditions }, index) =>
       problemsOfConditions(conditions).map((problem) => prefixFields(`spec.listeners[${index}]`, problem)),
@@ -86,7 +86,7 @@ export function reportListeners(
 }
 
 /** The condition `OverlappingTLSConfig`, which the API requires to be omitted when it is false. */
-const overlapping = (names: readonly string[]): readonly DesiredCondition[] =>
+const overlappingTlsCondition = (names: readonly string[]): readonly DesiredCondition[] =>
   names.length === 0
     ? []
     : [
@@ -122,30 +122,30 @@ function programmedCondition(
   { placement, state, refusal }: ListenerStatusContext,
 ): DesiredCondition {
   const { conditions } = listener;
-  const held = listener.closesHost
+  const reservedHostNote = listener.closesHost
     ? `; no other listener serves ${listener.hostname}, because this listener has guards for that host`
     : "";
-  const isNot = (reason: string, message: string) =>
-    summaryCondition(ListenerConditionProgrammed, reason, message + held);
+  const notProgrammed = (reason: string, message: string) =>
+    summaryCondition(ListenerConditionProgrammed, reason, message + reservedHostNote);
   const conflict = conditions.find(({ type, status }) => type === ListenerConditionConflicted && status === "True");
-  if (conflict !== undefined) return isNot(conflict.reason, conflict.message);
-  if (!isServing(listener)) {
+  if (conflict !== undefined) return notProgrammed(conflict.reason, conflict.message);
+  if (!isListenerServing(listener)) {
     const reasons = conditions.filter(({ status, message }) => status === "False" && message !== "");
-    return isNot(ListenerReasonInvalid, reasons[0]?.message ?? "the Gateway is not accepted");
+    return notProgrammed(ListenerReasonInvalid, reasons[0]?.message ?? "the Gateway is not accepted");
   }
   const message = refusal(listener);
-  if (message !== undefined) return isNot(ListenerReasonInvalid, rejectedMessage(message));
-  if (placement === undefined) return isNot(ListenerReasonPending, noAddress);
-  if (state?.kind !== "ready") return isNot(ListenerReasonPending, pendingMessage(state));
+  if (message !== undefined) return notProgrammed(ListenerReasonInvalid, rejectedMessage(message));
+  if (placement === undefined) return notProgrammed(ListenerReasonPending, noAddressMessage);
+  if (state?.kind !== "ready") return notProgrammed(ListenerReasonPending, pendingMessage(state));
   return trueCondition(ListenerConditionProgrammed, ListenerReasonProgrammed);
 }
 
-export const noAddress = "no address is assigned yet";
+export const noAddressMessage = "no address is assigned yet";
 
 const rejectedMessage = (message: string): string => `Envoy rejected the configuration: ${message}`;
 
 /** Envoy's rejection of a port of these listeners; undefined if it accepted all. */
-export function refusedPorts(
+export function rejectedPortsMessage(
   listeners: readonly ListenerView[],
   refusal: ListenerStatusContext["refusal"],
 ): string | undefined {
@@ -164,33 +164,34 @@ const parentNotProgrammed = "ParentNotProgrammed";
 
 export const listenerSetStatus = (
   view: ListenerSetView,
-  around: ListenerStatusContext,
+  context: ListenerStatusContext,
   warnings: readonly Problem[] = [],
 ): Pick<DesiredStatus, "status" | "problems"> => {
   const conditions = [
     withWarnings(view.accepted, warnings),
-    setProgrammedCondition(view, around),
-    ...(around.affected?.() ?? []),
+    listenerSetProgrammed(view, context),
+    ...(context.affected?.() ?? []),
   ];
-  const { entries, problems } = reportListeners(view.listeners, view.generation, around);
+  const { entries, problems } = reportListeners(view.listeners, view.generation, context);
   return {
-    status: { conditions: observedAt(view.generation, conditions), listeners: entries },
+    status: { conditions: withObservedGeneration(view.generation, conditions), listeners: entries },
     problems: [...problemsOfConditions(conditions), ...problems],
   };
 };
 
-function setProgrammedCondition(
+function listenerSetProgrammed(
   { accepted, listeners }: ListenerSetView,
   { placement, state, refusal }: ListenerStatusContext,
 ): DesiredCondition {
-  const isNot = (reason: string, message: string) => summaryCondition(ListenerSetConditionProgrammed, reason, message);
+  const notProgrammed = (reason: string, message: string) =>
+    summaryCondition(ListenerSetConditionProgrammed, reason, message);
   if (accepted.status !== "True") {
-    const isParents = accepted.reason === ListenerSetReasonParentNotAccepted;
-    return isNot(isParents ? parentNotProgrammed : accepted.reason, accepted.message);
+    const isParentNotAccepted = accepted.reason === ListenerSetReasonParentNotAccepted;
+    return notProgrammed(isParentNotAccepted ? parentNotProgrammed : accepted.reason, accepted.message);
   }
-  if (placement === undefined) return isNot(parentNotProgrammed, noAddress);
-  const refused = refusedPorts(listeners.filter(isServing), refusal);
-  if (refused !== undefined) return isNot(ListenerSetReasonInvalid, refused);
-  if (state?.kind !== "ready") return isNot(ListenerSetReasonPending, pendingMessage(state));
+  if (placement === undefined) return notProgrammed(parentNotProgrammed, noAddressMessage);
+  const refused = rejectedPortsMessage(listeners.filter(isListenerServing), refusal);
+  if (refused !== undefined) return notProgrammed(ListenerSetReasonInvalid, refused);
+  if (state?.kind !== "ready") return notProgrammed(ListenerSetReasonPending, pendingMessage(state));
   return trueCondition(ListenerSetConditionProgrammed, ListenerSetReasonProgrammed);
 }

@@ -6,28 +6,31 @@ import { commonPathPrefix } from "../../access/index.ts";
 import { filtersOfHost, keyOfOrigin, type PathMatch, type VirtualHost } from "../../core/ir/index.ts";
 import { type Graph, parseRegex, type Table } from "../../core/lib/index.ts";
 import { objectKey, type Store, storeKeyOf } from "../../core/store/index.ts";
-import { kindsOfExcepted } from "../filters/index.ts";
+import { exceptedRouteKindsOf } from "../filters/index.ts";
 import { formatList } from "../messages.ts";
 import type { Problem } from "../problem.ts";
-import { indexFindings } from "./findings.ts";
+import { indexHostFindings } from "./findings.ts";
 
-export type LostExceptions = (object: HTTPFilter | TrafficExtension) => readonly Problem[];
+export type IgnoredExceptionFinder = (object: HTTPFilter | TrafficExtension) => readonly Problem[];
 
-export function createLostExceptions(graph: Graph, store: Store, hosts: Table<VirtualHost>): LostExceptions {
-  const ignoredAt = indexFindings(graph, "hostsWithLostExceptions", hosts, ignoredOn);
+export function createIgnoredExceptions(graph: Graph, store: Store, hosts: Table<VirtualHost>): IgnoredExceptionFinder {
+  const ignoredAt = indexHostFindings(graph, "hostsWithLostExceptions", hosts, ignoredExceptionsOn);
   return (object) => {
     const ignored = ignoredAt(`${object.kind} ${storeKeyOf(object)}`);
     const found = [...new Set(ignored.flatMap((each) => each.found.map(({ rule }) => rule)))].toSorted();
-    if (found.length === 0) return missingRoutesOf(object, store);
+    if (found.length === 0) return missingRouteProblems(object, store);
     const message = `an exception is ignored for ${formatList(found)}, because a rewrite, or a header such as X-Original-URL that another namespace sets, could lead to a guarded path; remove that header, or move the exempt requests to a route that rewrites only to exempt paths, and list that route in except.routes`;
-    return [{ reason: "no-effect", message, isWarning: true }, ...missingRoutesOf(object, store)];
+    return [{ reason: "no-effect", message, isWarning: true }, ...missingRouteProblems(object, store)];
   };
 }
 
-const missingRoutesOf = ({ metadata, spec }: HTTPFilter | TrafficExtension, store: Store): readonly Problem[] =>
+const missingRouteProblems = ({ metadata, spec }: HTTPFilter | TrafficExtension, store: Store): readonly Problem[] =>
   (spec.except ?? []).flatMap(({ routes = [] }, entry) =>
     routes.flatMap((route, index): Problem | [] => {
-      const [key, kinds] = [objectKey(route.namespace ?? metadata.namespace ?? "", route.name), kindsOfExcepted(route)];
+      const [key, kinds] = [
+        objectKey(route.namespace ?? metadata.namespace ?? "", route.name),
+        exceptedRouteKindsOf(route),
+      ];
       if (kinds.some((kind) => store.objects[kind].get(key))) return [];
       return {
         reason: HTTPFilterReasonTargetNotFound,
@@ -38,7 +41,7 @@ const missingRoutesOf = ({ metadata, spec }: HTTPFilter | TrafficExtension, stor
     }),
   );
 
-const ignoredOn = (host: VirtualHost) =>
+const ignoredExceptionsOn = (host: VirtualHost) =>
   filtersOfHost(host).flatMap(({ origin, except = [] }) =>
     except
       .flatMap(({ path, unless = [] }) => unless.filter((rule) => path === undefined || mayOverlap(path, rule.path)))

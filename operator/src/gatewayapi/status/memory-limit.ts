@@ -11,12 +11,12 @@ import {
   type Proxy,
 } from "../../core/ir/index.ts";
 import { formatMebibytes, type Graph, parseQuantity, sumOf } from "../../core/lib/index.ts";
-import { clientsIn, connectionBufferBytes, storedBytesIn, traitsOf } from "../../filters/index.ts";
+import { connectionBufferBytes, storedBytesIn, trackedClientCountsOf, traitsOf } from "../../filters/index.ts";
 import { whyNoCgroupWatch } from "../gateway/index.ts";
 import { formatList } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { FilterView } from "../views.ts";
-import { createLimitTables, type FilterMemoryShare, memorySharesOf } from "./limit-tables.ts";
+import { createBucketTableLookup, type FilterMemoryShare, memorySharesOf } from "./limit-tables.ts";
 import type { StatusSources } from "./sources.ts";
 
 type WorkerState = { readonly scripts: number; readonly cacheBytes: number };
@@ -34,23 +34,25 @@ export function createMemoryWarnings(graph: Graph, sources: StatusSources): Memo
     }),
   );
   const distinct = graph.index("proxyState", uses, (_, key) => key.split("\n", 1));
-  const tablesOf = createLimitTables(graph, sources);
+  const tablesOf = createBucketTableLookup(graph, sources);
   const overruns = graph.map("excessOfLimitTables", {
     from: proxies,
-    compute: (proxy, key) => overrunOf(proxy, memorySharesOf(tablesOf(key))),
+    compute: (proxy, key) => bucketTableOverrunOf(proxy, memorySharesOf(tablesOf(key))),
   });
-  const caused = graph.index("excessesOfFilters", overruns, ({ causes }) => causes.map(({ filter }) => filter));
-  function ofSettings(key: string): readonly (Problem | undefined)[] {
+  const gatewaysByFilter = graph.index("excessesOfFilters", overruns, ({ causes }) =>
+    causes.map(({ filter }) => filter),
+  );
+  function settingsWarnings(key: string): readonly (Problem | undefined)[] {
     const proxy = proxies.get(key);
     const limit = proxy && memoryLimitOf(proxy);
     if (proxy === undefined || limit === undefined) return [];
-    const ofWorkers = workersWarning(limit, concurrencyOf(proxy.deployment), {
+    const workerWarning = workersWarning(limit, concurrencyOf(proxy.deployment), {
       scripts: distinct.get(`script ${key}`)?.size ?? 0,
       cacheBytes: distinct.get(`cache ${key}`) ? storedBytesIn(classes.get(proxy.className)?.mesh?.spec) : 0,
     });
-    return [ofWorkers, bufferWarning(limit, clientSettings?.get(key)?.buffers?.connectionBytes)];
+    return [workerWarning, bufferWarning(limit, clientSettings?.get(key)?.buffers?.connectionBytes)];
   }
-  function ofCgroup(key: string): Problem | undefined {
+  function cgroupWarning(key: string): Problem | undefined {
     const proxy = proxies.get(key);
     if (!proxy?.deployment.watchContainerMemory || proxy.watchesCgroup) return undefined;
     const obstacle = whyNoCgroupWatch(proxy.deployment, classes.get(proxy.className)?.mesh);
@@ -59,11 +61,13 @@ export function createMemoryWarnings(graph: Graph, sources: StatusSources): Memo
   }
   return {
     ofGateway: (key) =>
-      [...ofSettings(key), ofCgroup(key), tablesWarning(overruns.get(key))].filter((each) => each !== undefined),
+      [...settingsWarnings(key), cgroupWarning(key), bucketTablesWarning(overruns.get(key))].filter(
+        (each) => each !== undefined,
+      ),
     ofFilter: (key) =>
-      [...(caused.get(key) ?? [])].toSorted().flatMap((gateway) => {
+      [...(gatewaysByFilter.get(key) ?? [])].toSorted().flatMap((gateway) => {
         const share = overruns.get(gateway)?.causes.find(({ filter }) => filter === key);
-        return share ? shareWarning(gateway, share, filters.get(key)) : [];
+        return share ? filterMemoryWarning(gateway, share, filters.get(key)) : [];
       }),
   };
 }
@@ -73,7 +77,7 @@ const memoryLimitOf = ({ deployment }: Proxy) => parseQuantity(deployment.resour
 /** Envoy starts to end streams when its heap has this share of the limit, and it needs the rest to get there in time. */
 const safeHeapShare = 0.6;
 
-const limitFor = (heapBytes: number): number => memoryCosts.envoy + heapBytes / safeHeapShare;
+const memoryLimitForHeap = (heapBytes: number): number => memoryCosts.envoy + heapBytes / safeHeapShare;
 
 const describeNeed = (needed: number, limit: number): string =>
   `a memory limit of ${Math.ceil(needed / 2 ** 20)} MiB, but Envoy has ${formatMebibytes(limit)}`;
@@ -86,23 +90,23 @@ type MemoryOverrun = {
 };
 
 /** Envoy frees no table of clients under pressure, so only a restart would end the overload. */
-function overrunOf(proxy: Proxy, shares: readonly FilterMemoryShare[]): MemoryOverrun | undefined {
-  const [stated, heapLimit] = [memoryLimitOf(proxy), heapLimitOf(proxy.deployment)];
-  const fits = (bytes: number) => limitFor(bytes) <= (stated ?? heapLimit / heapShare);
+function bucketTableOverrunOf(proxy: Proxy, shares: readonly FilterMemoryShare[]): MemoryOverrun | undefined {
+  const [containerLimit, heapLimit] = [memoryLimitOf(proxy), heapLimitOf(proxy.deployment)];
+  const fits = (bytes: number) => memoryLimitForHeap(bytes) <= (containerLimit ?? heapLimit / heapShare);
   const total = sumOf(shares, ({ bytes }) => bytes);
   if (total === 0 || fits(total)) return undefined;
   let rest = total;
   const smallest = shares.find(({ bytes }) => fits((rest -= bytes)))?.bytes ?? 0;
   return {
     need:
-      stated === undefined
+      containerLimit === undefined
         ? `${formatMebibytes(total)} of Envoy's heap, which is limited to ${formatMebibytes(heapLimit)}`
-        : describeNeed(limitFor(total), stated),
+        : describeNeed(memoryLimitForHeap(total), containerLimit),
     causes: shares.filter(({ bytes }) => bytes >= smallest),
   };
 }
 
-function tablesWarning(excess: MemoryOverrun | undefined): Problem | undefined {
+function bucketTablesWarning(excess: MemoryOverrun | undefined): Problem | undefined {
   if (excess === undefined) return undefined;
   const need = `the clients that localRateLimit remembers can need ${excess.need}, so it can stay overloaded`;
   const causes = formatList(excess.causes.map(({ filter }) => `HTTPFilter ${filter}`));
@@ -110,7 +114,7 @@ function tablesWarning(excess: MemoryOverrun | undefined): Problem | undefined {
 }
 
 /** Says nothing of other filters, which may belong to other teams. */
-function shareWarning(gateway: string, { bytes }: FilterMemoryShare, view: FilterView | undefined): Problem {
+function filterMemoryWarning(gateway: string, { bytes }: FilterMemoryShare, view: FilterView | undefined): Problem {
   const need = `the clients that this limit remembers can take ${formatMebibytes(Math.max(bytes, 2 ** 20))} in each Envoy of Gateway ${gateway}`;
   const effect = "whose limits together do not fit into its memory, so all its routes can stop serving";
   const [field, remedy] = remedyFor(view);
@@ -125,18 +129,18 @@ function remedyFor(view: FilterView | undefined): readonly [field: string, remed
     ];
   return [
     "spec.typedConfig",
-    clientsIn({ filter: view.filter, config: view.config }).rawClients > 0
+    trackedClientCountsOf({ filter: view.filter, config: view.config }).rawClients > 0
       ? "Envoy keeps each key at its full length, so use localRateLimit, which keeps only a digest, lower maxDynamicDescriptors"
       : "lower maxDynamicDescriptors",
   ];
 }
 
-/** So many downloads can begin at once, before Envoy notices that its memory runs short. */
+/** The number of downloads that we assume to begin at once, before Envoy notices that its memory runs short. */
 const pausedDownloads = 1_000;
 
 /** Envoy cannot reset a stream of HTTP/1.1 for what it holds, so a download that has begun fills its whole buffer. */
 function bufferWarning(limit: number, bufferBytes = connectionBufferBytes): Problem | undefined {
-  const needed = limitFor(pausedDownloads * (bufferBytes + memoryCosts.download));
+  const needed = memoryLimitForHeap(pausedDownloads * (bufferBytes + memoryCosts.download));
   if (bufferBytes <= connectionBufferBytes || needed <= limit) return undefined;
   const need = `${pausedDownloads} paused downloads need ${describeNeed(needed, limit)}, so clients can get it killed`;
   const remedy = "raise proxy.resources.limits.memory, or lower clients.bufferSize";

@@ -4,40 +4,40 @@ import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
 import { nodesConfiguration } from "../../core/ir/index.ts";
 import { describeBackend } from "../backend-objects.ts";
-import { type FilterTarget, isInbound, isMeantToRestrict } from "../filters/index.ts";
+import { type FilterTarget, hasInboundScope, isMeantToRestrict } from "../filters/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
-import { carriesRequests, isHeadless, meshSettingsOf, tcpPortsOf } from "../mesh/index.ts";
+import { isHeadless, meshSettingsOf, portCarriesHttp, tcpPortsOf } from "../mesh/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { AncestorFinder } from "./backend-tls.ts";
 import type { StatusSources } from "./sources.ts";
 
-export type MeshGapsOf = (filter: HTTPFilter, targets: readonly FilterTarget[]) => readonly Problem[];
+export type MeshBypassFinder = (filter: HTTPFilter, targets: readonly FilterTarget[]) => readonly Problem[];
 
-export function createMeshGaps(
+export function createMeshBypassFinder(
   { store }: TranslationInputs,
   { mesh, enrolments }: StatusSources,
-  { sending }: Pick<AncestorFinder, "sending">,
-): MeshGapsOf {
+  { sending: gatewaysSendingTo }: Pick<AncestorFinder, "sending">,
+): MeshBypassFinder {
   const portsOf = (object: Service | undefined, { port }: FilterTarget) =>
     tcpPortsOf(object).filter(({ name }) => port === undefined || name === port);
 
   /** Why the mesh captures none of the requests that pods send to a target. */
-  function whyUncaptured(target: FilterTarget): string | undefined {
+  function uncapturedReason(target: FilterTarget): string | undefined {
     const object = store.objects.Service.get(target.service);
     if (object === undefined) return undefined;
     if (isHeadless(object)) return "it is headless";
     if (object.spec?.type === "ExternalName") return "it has no cluster IP";
     const ports = portsOf(object, target);
-    if (target.port !== undefined || ports.length === 0 || ports.some(carriesRequests)) return undefined;
-    const senders = sending(
+    if (target.port !== undefined || ports.length === 0 || ports.some(portCarriesHttp)) return undefined;
+    const senders = gatewaysSendingTo(
       target.service,
       ports.map(({ port }) => port),
     );
     return senders.includes(nodesConfiguration) ? undefined : "no port is declared as HTTP; set appProtocol";
   }
 
-  function bypassOf(target: FilterTarget): readonly Problem[] {
-    const why = meshSettingsOf(mesh) && whyUncaptured(target);
+  function bypassWarnings(target: FilterTarget): readonly Problem[] {
+    const why = meshSettingsOf(mesh) && uncapturedReason(target);
     const message = `pods reach ${describeBackend(target.service)} without this guard, because ${why}`;
     return why === undefined ? failOpenWarning(target) : [{ reason: "guard-skipped", field: target.field, message }];
   }
@@ -53,13 +53,13 @@ export function createMeshGaps(
   function hasMtls(target: FilterTarget): boolean {
     const enrolled = (enrolments?.portsOf.get(target.service) ?? []).filter(({ carries }) => carries === "requests");
     const ports = portsOf(store.objects.Service.get(target.service), target);
-    const declared = ports.filter(carriesRequests);
+    const declared = ports.filter(portCarriesHttp);
     const needed = declared.length > 0 ? declared : ports;
     return needed.length > 0 && needed.every((each) => enrolled.some(({ port }) => port === each.port));
   }
 
   /** Without mTLS, a filter runs in the Envoys of callers. Only a port with mTLS has an Envoy at the destination. */
-  function plaintextOf(target: FilterTarget): readonly Problem[] {
+  function missingMtlsWarnings(target: FilterTarget): readonly Problem[] {
     if (hasMtls(target)) return [];
     const message =
       `SCOPE_INBOUND needs a ServicePolicy with mtls for the HTTP ports of ${describeBackend(target.service)}; ` +
@@ -68,7 +68,7 @@ export function createMeshGaps(
   }
 
   return (filter, targets) => [
-    ...(isMeantToRestrict(filter.spec) ? targets.flatMap(bypassOf) : []),
-    ...(isInbound(filter.spec) ? targets.flatMap(plaintextOf) : []),
+    ...(isMeantToRestrict(filter.spec) ? targets.flatMap(bypassWarnings) : []),
+    ...(hasInboundScope(filter.spec) ? targets.flatMap(missingMtlsWarnings) : []),
   ];
 }

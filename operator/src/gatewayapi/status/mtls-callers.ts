@@ -1,6 +1,6 @@
 // Warnings about the `callers` of a ServicePolicy. A caller that the list lacks gets 403, and no other status says why.
 import type { Caller, ServicePolicy } from "@gatewright/crd-types/config/v1";
-import { gatewayId, nodesConfiguration } from "../../core/ir/index.ts";
+import { gatewaySpiffeId, nodesConfiguration } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf } from "../../core/lib/index.ts";
 import { objectKey, storeKeyOf } from "../../core/store/index.ts";
 import { describeBackend } from "../backend-objects.ts";
@@ -19,10 +19,10 @@ const plaintextAllowed = warningOf(
 export function createCallerWarnings(
   graph: Graph,
   { store: { objects }, settings, meshNodes }: TranslationInputs,
-  { wanted, trust }: Enrolments,
-  { sending }: Pick<AncestorFinder, "sending">,
+  { wanted: desiredPorts, trust }: Enrolments,
+  { sending: gatewaysSendingTo }: Pick<AncestorFinder, "sending">,
 ): (policy: ServicePolicy) => readonly Problem[] {
-  const portsOf = graph.index("checkedPortsOfPolicy", wanted, ({ policy, isImported, problem }) =>
+  const portsOf = graph.index("checkedPortsOfPolicy", desiredPorts, ({ policy, isImported, problem }) =>
     isImported || problem ? [] : [policy],
   );
   const podsOf = graph.index("podsOfAccount", objects.Pod, ({ spec }, key) =>
@@ -31,11 +31,11 @@ export function createCallerWarnings(
   // A status reads this table instead of the index, so that it is not computed again for each pod that starts.
   const accountsInUse = graph.join("accountsInUse", { keysOf: [podsOf], compute: () => true });
 
-  function refusedGateways({ service, port, callers }: Enrolment, trustDomain: string): readonly Problem[] {
+  function unlistedGatewayWarnings({ service, port, callers }: Enrolment, trustDomain: string): readonly Problem[] {
     const isListed = (id: string) =>
       callers.some(({ kind, value }) => (kind === "exact" ? id === value : id.startsWith(value)));
-    return sending(service, [port])
-      .filter((gateway) => gateway !== nodesConfiguration && !isListed(gatewayId(trustDomain, gateway)))
+    return gatewaysSendingTo(service, [port])
+      .filter((gateway) => gateway !== nodesConfiguration && !isListed(gatewaySpiffeId(trustDomain, gateway)))
       .map((gateway) => ({
         reason: "caller-refused",
         field: "spec.mtls.callers",
@@ -43,8 +43,8 @@ export function createCallerWarnings(
       }));
   }
 
-  function absenceOf({ gateway, serviceAccount }: Caller, local: string): string | undefined {
-    const { namespace = local, name = "" } = gateway ?? serviceAccount ?? {};
+  function unknownCallerMessage({ gateway, serviceAccount }: Caller, policyNamespace: string): string | undefined {
+    const { namespace = policyNamespace, name = "" } = gateway ?? serviceAccount ?? {};
     const key = objectKey(namespace, name);
     if (gateway) return objects.Gateway.get(key) ? undefined : `this cluster has no Gateway ${key}`;
     return serviceAccount && !accountsInUse.get(key)
@@ -58,13 +58,13 @@ export function createCallerWarnings(
     if (plaintext === "Allow") return portsOf.get(storeKeyOf(policy)) ? [plaintextAllowed] : [];
     const { trustDomain } = (callers && trust.get(nodesConfiguration)) ?? {};
     if (callers === undefined || trustDomain === undefined) return [];
-    const ports = [...(portsOf.get(storeKeyOf(policy)) ?? [])].toSorted().flatMap((key) => wanted.get(key) ?? []);
+    const ports = [...(portsOf.get(storeKeyOf(policy)) ?? [])].toSorted().flatMap((key) => desiredPorts.get(key) ?? []);
     // Only an operator that watches a whole cluster knows that a caller does not exist.
-    const seesAll = meshNodes?.get(nodesConfiguration)?.kind === "some" && !settings.watchesSomeNamespaces;
-    const absent = (seesAll && ports.length > 0 ? callers : []).flatMap((caller, index) => {
-      const message = absenceOf(caller, policy.metadata.namespace ?? "");
+    const watchesWholeCluster = meshNodes?.get(nodesConfiguration)?.kind === "some" && !settings.watchesSomeNamespaces;
+    const absent = (watchesWholeCluster && ports.length > 0 ? callers : []).flatMap((caller, index) => {
+      const message = unknownCallerMessage(caller, policy.metadata.namespace ?? "");
       return message === undefined ? [] : { reason: "caller-unknown", field: `spec.mtls.callers[${index}]`, message };
     });
-    return [...ports.flatMap((port) => refusedGateways(port, trustDomain)), ...absent];
+    return [...ports.flatMap((port) => unlistedGatewayWarnings(port, trustDomain)), ...absent];
   };
 }

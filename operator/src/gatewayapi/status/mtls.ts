@@ -5,7 +5,7 @@ import type { Graph } from "../../core/lib/index.ts";
 import { describeBackend, formatBackendName } from "../backend-objects.ts";
 import { falseCondition, summaryCondition, trueCondition, withWarnings } from "../conditions.ts";
 import type { EnrolledPort } from "../enrolment.ts";
-import { programmedOnNodes } from "../envoy-conditions.ts";
+import { meshProgrammedCondition } from "../envoy-conditions.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { formatList } from "../messages.ts";
 import type { EnrolledPods, Enrolments } from "../mtls/index.ts";
@@ -28,10 +28,10 @@ type PortPods = {
 export function createMtlsCondition(
   graph: Graph,
   inputs: TranslationInputs,
-  { wanted, ports, trust }: Enrolments,
+  { wanted: desiredPorts, ports, trust }: Enrolments,
   enrolledPods: EnrolledPods,
 ): (policy: string) => DesiredCondition | undefined {
-  const portsOf = graph.index("enrolledPortsOfPolicy", wanted, ({ policy }) => [policy]);
+  const portsOf = graph.index("enrolledPortsOfPolicy", desiredPorts, ({ policy }) => [policy]);
   const presentOf = graph.index("presentPortsOfPolicy", ports, ({ policy }) => [policy]);
   const podsOf = graph.index("podsOfEnrolledPort", enrolledPods, (pod) => pod.ports.map(enrolledPortKey));
   const portPods = graph.map("podsOfEnrolledPorts", {
@@ -59,9 +59,9 @@ export function createMtlsCondition(
   });
 
   /** The nodes that do not enforce a port, each with the reason. */
-  function gapsAt(port: EnrolledPort): readonly string[] {
+  function unenforcedNodesOf(port: EnrolledPort): readonly string[] {
     return (portPods.get(enrolledPortKey(port))?.nodes ?? []).flatMap((node) => {
-      const gap = whyNotEnforced(inputs.nodeReports?.get(node), port);
+      const gap = notEnforcedReason(inputs.nodeReports?.get(node), port);
       return gap === undefined ? [] : `on ${node}, ${gap}`;
     });
   }
@@ -70,15 +70,15 @@ export function createMtlsCondition(
    * Reports a ServiceImport with this Service's name that has no mTLS. Calls through it reach this Service's pods in
    * plain text, which the pods refuse.
    */
-  function refusedImport({ service, port, refusesPlaintext }: EnrolledPort): readonly Problem[] {
+  function plaintextImportWarnings({ service, port, refusesPlaintext }: EnrolledPort): readonly Problem[] {
     const imported = { service: formatBackendName({ kind: "ServiceImport", key: service }), port };
     const exists = inputs.store.objects.ServiceImport.get(service)?.spec?.ports.some((each) => each.port === port);
-    return refusesPlaintext && exists && wanted.get(enrolledPortKey(imported)) === undefined
+    return refusesPlaintext && exists && desiredPorts.get(enrolledPortKey(imported)) === undefined
       ? [problem("NotEnforced", `${describePort(imported)} has no mtls, so the pods refuse calls through that port`)]
       : [];
   }
 
-  function sharedWithOperator(port: EnrolledPort): readonly Problem[] {
+  function operatorPortWarnings(port: EnrolledPort): readonly Problem[] {
     const { adsPort } = inputs.settings;
     const numbers = [port.targetPort, ...(portPods.get(enrolledPortKey(port))?.numbers ?? [])];
     const message = `a new pod accepts plaintext on port ${adsPort} until the kubelet has reported it, because the operator's pods use the same port number; choose another targetPort`;
@@ -86,34 +86,34 @@ export function createMtlsCondition(
   }
 
   /** Adds to a message that the pods of these ports are unprotected, if no node can enforce mTLS for them. */
-  function withOpenPods(message: string, all: readonly EnrolledPort[]): string {
+  function withUnprotectedNote(message: string, all: readonly EnrolledPort[]): string {
     const own = all.filter(({ isImported }) => !isImported);
     if (own.length === 0) return message;
     if (trust.get(nodesConfiguration) === undefined || own.some(({ labels }) => Object.keys(labels).length === 0))
-      return `${message}, and ${openPods}`;
+      return `${message}, and ${unprotectedPodsNote}`;
     // A node whose mesh pod has ended keeps its packet rules for some minutes.
     return inputs.meshNodes?.get(nodesConfiguration)?.kind === "none"
-      ? `${message}; unless their nodes still have earlier rules, ${openPods}`
+      ? `${message}; unless their nodes still have earlier rules, ${unprotectedPodsNote}`
       : message;
   }
 
   const failureOf = (port: EnrolledPort): readonly Problem[] =>
     port.problem
-      ? [{ ...port.problem, message: withOpenPods(`${port.problem.message}; routes to it fail`, [port]) }]
+      ? [{ ...port.problem, message: withUnprotectedNote(`${port.problem.message}; routes to it fail`, [port]) }]
       : [];
 
   /** The condition of a policy while ports for which it no longer sets `mtls` are switching back from mTLS. */
-  function whileLeaving(policy: string): DesiredCondition | undefined {
-    const keys = [...(presentOf.get(policy) ?? [])].filter((key) => wanted.get(key) === undefined);
-    const leaving = keys.toSorted().flatMap((key) => ports.get(key) ?? []);
-    return leaving.length === 0
+  function mtlsDisablingCondition(policy: string): DesiredCondition | undefined {
+    const keys = [...(presentOf.get(policy) ?? [])].filter((key) => desiredPorts.get(key) === undefined);
+    const disabling = keys.toSorted().flatMap((key) => ports.get(key) ?? []);
+    return disabling.length === 0
       ? undefined
-      : summaryCondition(programmed, "Leaving", formatList(leaving.map(describeLeaving), "; "));
+      : summaryCondition(programmed, "Leaving", formatList(disabling.map(describeMtlsDisabling), "; "));
   }
 
   return (policy) => {
     const own = [...(portsOf.get(policy) ?? [])].toSorted().flatMap((key) => ports.get(key) ?? []);
-    if (own.length === 0) return whileLeaving(policy);
+    if (own.length === 0) return mtlsDisablingCondition(policy);
     const fault = joinProblems([
       ...own.flatMap(failureOf),
       ...own.flatMap((port) => portPods.get(enrolledPortKey(port))?.problems ?? []),
@@ -121,8 +121,9 @@ export function createMtlsCondition(
     if (fault !== undefined) return falseCondition(programmed, fault);
     const nodes = inputs.meshNodes?.get(nodesConfiguration);
     if (nodes === undefined) return undefined;
-    const nowhere = nodes.kind === "none" ? programmedOnNodes(inputs) : undefined;
-    if (nowhere !== undefined) return summaryCondition(programmed, nowhere.reason, withOpenPods(nowhere.message, own));
+    const noNodesCondition = nodes.kind === "none" ? meshProgrammedCondition(inputs) : undefined;
+    if (noNodesCondition !== undefined)
+      return summaryCondition(programmed, noNodesCondition.reason, withUnprotectedNote(noNodesCondition.message, own));
     const enrolling = own.filter(({ step }) => step !== "enforced");
     if (enrolling.length > 0)
       return summaryCondition(
@@ -130,25 +131,25 @@ export function createMtlsCondition(
         "Enrolling",
         `callers are moving to mTLS, and plaintext still reaches ${formatList(enrolling.map(describePort))}`,
       );
-    const gaps = [...new Set(own.flatMap(gapsAt))];
+    const gaps = [...new Set(own.flatMap(unenforcedNodesOf))];
     if (gaps.length > 0) return summaryCondition(programmed, "NotEnforced", formatList(gaps, "; "));
-    const leaving = whileLeaving(policy);
-    if (leaving !== undefined) return leaving;
+    const disabling = mtlsDisablingCondition(policy);
+    if (disabling !== undefined) return disabling;
     const isReceiving = own.some(({ isImported }) => !isImported);
     return withWarnings(trueCondition(programmed, programmed, summaryOf(own)), [
-      ...(inputs.settings.watchesSomeNamespaces && isReceiving ? [notHeld] : []),
-      ...own.flatMap(refusedImport),
-      ...own.flatMap(sharedWithOperator).slice(0, 1),
+      ...(inputs.settings.watchesSomeNamespaces && isReceiving ? [partialWatchWarning] : []),
+      ...own.flatMap(plaintextImportWarnings),
+      ...own.flatMap(operatorPortWarnings).slice(0, 1),
     ]);
   };
 }
 
 const problem = (reason: string, message: string): Problem => ({ reason, field: "spec.mtls", message });
 
-const openPods =
+const unprotectedPodsNote =
   "its pods are unprotected: any client can reach them without mTLS, and bypasses the callers check and the filters";
 
-const notHeld = problem(
+const partialWatchWarning = problem(
   "NotEnforced",
   "the operator watches only some namespaces, so a new pod accepts plaintext until the kubelet has reported it",
 );
@@ -157,10 +158,10 @@ const describePort = ({ service, port }: Pick<EnrolledPort, "service" | "port">)
   `port ${port} of ${describeBackend(service)}`;
 
 /** Says how far a port has come in its switch back from mTLS. */
-export const describeLeaving = (port: EnrolledPort): string =>
+export const describeMtlsDisabling = (port: EnrolledPort): string =>
   `${describePort(port)} is leaving mTLS: ${port.step === "receiving" ? "callers are moving to plaintext" : "nodes are admitting plaintext again"}`;
 
-function whyNotEnforced(report: NodeReport | undefined, port: EnrolledPort): string | undefined {
+function notEnforcedReason(report: NodeReport | undefined, port: EnrolledPort): string | undefined {
   if (report === undefined) return "the mesh's pod has not reported, so the pods there may be unprotected";
   if (report.problem !== undefined) return report.problem;
   const key = enrolledPortKey(port);

@@ -1,5 +1,4 @@
-// Reports, for an HTTPFilter's status, where its position in the filter order defeats it, such as an `rbac` that checks
-// JWT claims before any authentication filter ("login") has run.
+//  ("login") =>
 import { HTTPFilterReasonClaimsUnknown } from "@gatewright/crd-types/config/v1";
 import { warnOfRewrittenPath } from "../../access/index.ts";
 import {
@@ -27,38 +26,38 @@ import {
   claimsKey,
   countsByIdentity,
   decidesByClaims,
+  describeMetadataEntry,
   type FilterWarning,
   filterWarningOf,
-  formatEntry,
+  hasOrderNeed,
   isRateLimit,
   metadataCopiedBy,
   type MetadataEntry,
-  needs,
   setsMetadata,
   traitsOf,
 } from "../../filters/index.ts";
 import {
-  copiedFrom,
   forgeableHeader,
+  isMissingClaimsStub,
   isRepeatable,
-  lacksClaims,
+  metadataCopiedFrom,
   missingMetadata,
   providesClaimsFor,
-  writtenAs,
+  toWrittenFilter,
 } from "../order/index.ts";
 import type { Problem } from "../problem.ts";
-import { delaysFailover, missedStandby, overtakingIn } from "../routes/index.ts";
+import { delaysFailover, filtersMovedEarlyIn, missedFailoverWarning } from "../routes/index.ts";
 import type { ClassFilters } from "../views.ts";
-import { indexFindings } from "./findings.ts";
-import { warnOfEarlierGuards, warnOfEarlierLogins } from "./ineffective-guards.ts";
+import { indexHostFindings } from "./findings.ts";
+import { warnOfEarlierAuth, warnOfEarlierGuards } from "./ineffective-guards.ts";
 
 /**
  * A problem that an HTTPFilter has because of its position in the order. Its status names only the first of each
  * `kind`.
  */
-type OrderGap = { readonly about: string; readonly kind: string; readonly problem: Problem };
+type OrderProblem = { readonly about: string; readonly kind: string; readonly problem: Problem };
 
-const warning = ({ origin }: RequestFilter, [kind, message]: FilterWarning, reason = "no-effect"): OrderGap => ({
+const warning = ({ origin }: RequestFilter, [kind, message]: FilterWarning, reason = "no-effect"): OrderProblem => ({
   about: keyOfOrigin(origin),
   kind,
   problem: { reason: isWarningRule(kind) ? kind : reason, message, isWarning: true },
@@ -66,29 +65,31 @@ const warning = ({ origin }: RequestFilter, [kind, message]: FilterWarning, reas
 
 const describeOrigin = (origin: Origin): string => describeRoute(origin.kind, keyOfOrigin(origin));
 
-export function createOrderGaps(
+export function createOrderProblemFinder(
   graph: Graph,
   hosts: Table<VirtualHost>,
   classFilters: Table<ClassFilters>,
 ): (filter: string) => readonly Problem[] {
-  const having = indexFindings(graph, "hostsWithOrderGaps", hosts, gapsOf);
+  const findingsOf = indexHostFindings(graph, "hostsWithOrderGaps", hosts, orderProblemsOfHost);
   return (key) => {
-    const own = having(key).flatMap(({ gateway, found }) =>
+    const own = findingsOf(key).flatMap(({ gateway, found }) =>
       found.filter(({ kind }) => kind !== "behind-login" || !classFilters.get(gateway)?.isAsWritten),
     );
     return [...Map.groupBy(own, ({ kind }) => kind).values()].flatMap(([first]) => first?.problem ?? []);
   };
 }
 
-function gapsOf(host: VirtualHost): readonly OrderGap[] {
+function orderProblemsOfHost(host: VirtualHost): readonly OrderProblem[] {
   const { filters = [], routes } = host;
   return [
-    ...filters.flatMap((filter) => (lacksClaims(filter) ? unknownClaims(filter, "its listener", false, filters) : [])),
+    ...filters.flatMap((filter) =>
+      isMissingClaimsStub(filter) ? missingClaimsProblems(filter, "its listener", false, filters) : [],
+    ),
     ...routes.flatMap((route) =>
       isSubstituteResponse(route.action) || filters.length + filtersOfRoute(route).length === 0
         ? []
         : [
-            ...filterPathsOf(host, route).flatMap((path) => gapsOnPath(path, route, host)),
+            ...filterPathsOf(host, route).flatMap((path) => orderProblemsOnPath(path, route, host)),
             ...reorderWarnings(route),
             ...failoverWarnings(host, route),
           ],
@@ -100,20 +101,20 @@ function gapsOf(host: VirtualHost): readonly OrderGap[] {
  * Warns about the filters that an extension makes run ahead of others. A global limit has a warning of its own for
  * that.
  */
-const reorderWarnings = (route: Route): readonly OrderGap[] =>
-  overtakingIn(route).flatMap(({ first, second: { filter }, effect }) => {
+const reorderWarnings = (route: Route): readonly OrderProblem[] =>
+  filtersMovedEarlyIn(route).flatMap(({ first, second: { filter }, effect }) => {
     if (filter?.origin === undefined || (first.filter && traitsOf(first.filter).limit === "global")) return [];
-    const message = `this filter runs before ${first.title} for ${describeOrigin(route.origin)}, ${movedLogin}, so ${effect}`;
+    const message = `this filter runs before ${first.title} for ${describeOrigin(route.origin)}, ${earlyAuthReason}, so ${effect}`;
     return warning(filter, ["overtakes", message], "filter-order");
   });
 
 /**
  * Warns about the HTTPFilters that can make an upload miss a standby. A route's status warns of its own ExternalAuth.
  */
-function failoverWarnings(host: VirtualHost, route: Route): readonly OrderGap[] {
+function failoverWarnings(host: VirtualHost, route: Route): readonly OrderProblem[] {
   const backends = routeBackendsOf(route);
   if (!backends.some(({ members }) => members)) return [];
-  const message = `while this filter waits for its server for ${describeOrigin(route.origin)}, ${missedStandby}`;
+  const message = `while this filter waits for its server for ${describeOrigin(route.origin)}, ${missedFailoverWarning}`;
 
   return filterPathsOf(host, route).flatMap((path, index) => {
     const [all, backend] = [filtersInOrder(path), backends[index]];
@@ -125,17 +126,17 @@ function failoverWarnings(host: VirtualHost, route: Route): readonly OrderGap[] 
   });
 }
 
-function gapsOnPath(path: FilterPath, route: Route, host: VirtualHost): readonly OrderGap[] {
+function orderProblemsOnPath(path: FilterPath, route: Route, host: VirtualHost): readonly OrderProblem[] {
   return listOwners.flatMap((owner) =>
     path[owner].flatMap((filter, index, list) => {
       const { origin } = filter;
       if (origin === undefined || filter.isRepeated) return [];
-      if (lacksClaims(filter))
+      if (isMissingClaimsStub(filter))
         // If the route is in another namespace than the guard, this is only a warning: another team's route must not
-        // make a working guard look broken. The listener's filters are reported by `gapsOf`.
+        // make a working guard look broken. The listener's filters are reported by `orderProblemsOfHost`.
         return owner === "listener"
           ? []
-          : unknownClaims(
+          : missingClaimsProblems(
               filter,
               describeOrigin(route.origin),
               route.origin.namespace !== origin.namespace,
@@ -148,12 +149,12 @@ function gapsOnPath(path: FilterPath, route: Route, host: VirtualHost): readonly
       const passage = { host, route, lists: listOwners.map((each) => path[each]) };
       const own = filterWarningOf(filter, passage) ?? warnOfRewrittenPath(filter, passage);
       return [
-        ...missingInput(filter, position, route),
-        ...unwrittenMetadata(filter, position, route, host),
-        ...copiedTooEarly(filter, position, route),
-        ...missedCounts(filter, position, route),
+        ...warnOfMissingInput(filter, position, route),
+        ...warnOfUnsetMetadata(filter, position, route, host),
+        ...warnOfEarlyCopy(filter, position, route),
+        ...warnOfUncountedRequests(filter, position, route),
         ...warnOfEarlierGuards(filter, [...earlier, ...list.slice(0, index)], route),
-        ...(isTargeting(filter) ? warnOfEarlierLogins(filter, list.slice(0, index).filter(isTargeting), route) : []),
+        ...(isTargeting(filter) ? warnOfEarlierAuth(filter, list.slice(0, index).filter(isTargeting), route) : []),
         ...(own ? [own] : []),
       ].map((each) => warning(filter, each));
     }),
@@ -163,16 +164,16 @@ function gapsOnPath(path: FilterPath, route: Route, host: VirtualHost): readonly
 const hidesClaims = (filter: RequestFilter): boolean =>
   traitsOf(filter).provides === "claims" && !claimKeysOf(filter).includes(claimsKey);
 
-const keyHint = (filters: readonly RequestFilter[]): string =>
+const payloadKeyHint = (filters: readonly RequestFilter[]): string =>
   filters.some(hidesClaims) ? `; an opaque jwt_authn counts only with payloadInMetadata: ${claimsKey}` : "";
 
-function unknownClaims(
+function missingClaimsProblems(
   { origin }: RequestFilter,
   where: string,
   isWarning: boolean,
   others: readonly RequestFilter[],
-): readonly OrderGap[] {
-  const message = `no jwt or oidc runs before this filter for ${where}, so it has no claims to check, and those requests get 500${keyHint(others)}`;
+): readonly OrderProblem[] {
+  const message = `no jwt or oidc runs before this filter for ${where}, so it has no claims to check, and those requests get 500${payloadKeyHint(others)}`;
   const problem = { reason: HTTPFilterReasonClaimsUnknown, message, ...(isWarning && { isWarning }) };
   return origin ? [{ about: keyOfOrigin(origin), kind: `closed ${isWarning}`, problem }] : [];
 }
@@ -188,34 +189,34 @@ type FilterPosition = {
 type FilterWarnings = Generator<FilterWarning>;
 
 /** The kind of authentication filter without which a limit cannot tell its clients apart. */
-function missingLogin(limit: RequestFilter, others: readonly RequestFilter[]): string | undefined {
+function missingAuthKind(limit: RequestFilter, others: readonly RequestFilter[]): string | undefined {
   const traits = traitsOf(limit);
   if (!others.some(authenticates)) return "authentication filter";
-  if (needs(traits, "claims") && !providesClaimsFor(others, limit)) return "jwt or oidc";
+  if (hasOrderNeed(traits, "claims") && !providesClaimsFor(others, limit)) return "jwt or oidc";
   const hasClient = others.some((each) => traitsOf(each).provides === "client");
-  return needs(traits, "client") && !hasClient ? "apiKeyAuth" : undefined;
+  return hasOrderNeed(traits, "client") && !hasClient ? "apiKeyAuth" : undefined;
 }
 
-function* missingInput(filter: RequestFilter, position: FilterPosition, { origin }: Route): FilterWarnings {
+function* warnOfMissingInput(filter: RequestFilter, position: FilterPosition, { origin }: Route): FilterWarnings {
   const { earlier, list, index, later, isOfListener } = position;
   const traits = traitsOf(filter);
   if (decidesByClaims(traits) && !providesClaimsFor([...earlier, ...list], filter))
     yield [
       "claims",
-      `no jwt or oidc runs before this filter for ${describeOrigin(origin)}, so it has no claims to check${keyHint([...earlier, ...list])}`,
+      `no jwt or oidc runs before this filter for ${describeOrigin(origin)}, so it has no claims to check${payloadKeyHint([...earlier, ...list])}`,
     ];
-  const missing = countsByIdentity(traits) && missingLogin(filter, [...earlier, ...list]);
+  const missing = countsByIdentity(traits) && missingAuthKind(filter, [...earlier, ...list]);
   if (missing) {
-    const hint = needs(traits, "claims") ? keyHint([...earlier, ...list]) : "";
+    const hint = hasOrderNeed(traits, "claims") ? payloadKeyHint([...earlier, ...list]) : "";
     yield [
       "identity",
       `no ${missing} runs before this filter for ${describeOrigin(origin)}, so all those requests share one counter${hint}`,
     ];
   }
   // A rule's status already reports a wrong order among the filters that it lists.
-  const logins = [...(isOfListener || filter.isTargeting ? list.slice(index + 1) : []), ...later];
-  const [header] = logins.flatMap(
-    (login) => forgeableHeader(filter, login, [...earlier, ...list.slice(0, index)]) ?? [],
+  const authFilters = [...(isOfListener || filter.isTargeting ? list.slice(index + 1) : []), ...later];
+  const [header] = authFilters.flatMap(
+    (authFilter) => forgeableHeader(filter, authFilter, [...earlier, ...list.slice(0, index)]) ?? [],
   );
   if (header === undefined) return;
   const effect = isRepeatable(filter)
@@ -234,7 +235,7 @@ function* missingInput(filter: RequestFilter, position: FilterPosition, { origin
 const isBuiltIn = ({ namespace, key }: MetadataEntry): boolean =>
   /^(gatewright\b|envoy\.(?!lb$|.*_to_metadata$))/.test(namespace ?? key);
 
-function* unwrittenMetadata(
+function* warnOfUnsetMetadata(
   guard: RequestFilter,
   position: FilterPosition,
   { origin }: Route,
@@ -246,39 +247,43 @@ function* unwrittenMetadata(
   for (const entry of missingMetadata(guard, before)) {
     const after = [...position.list.slice(position.index + 1), ...position.later];
     const writer = after.find((each) => setsMetadata(each, entry));
-    const missing = `this filter depends on ${formatEntry(entry)}, which is not set when it runs: for ${describeOrigin(origin)},`;
+    const missing = `this filter depends on ${describeMetadataEntry(entry)}, which is not set when it runs: for ${describeOrigin(origin)},`;
     if (writer !== undefined)
       yield [
         "missing-metadata",
-        `${missing} ${writtenAs(writer, "").title} writes it only later; attach both at the same place, with that filter first`,
+        `${missing} ${toWrittenFilter(writer, "").title} writes it only later; attach both at the same place, with that filter first`,
       ];
     else if (!followsCode && !isBuiltIn(entry))
       yield ["missing-metadata", `${missing} no filter writes it; attach one that does, or correct the name`];
   }
 }
 
-function* copiedTooEarly(
+function* warnOfEarlyCopy(
   filter: RequestFilter,
   { earlier, list, index, later }: FilterPosition,
   { origin }: Route,
 ): FilterWarnings {
   if (metadataCopiedBy(filter).length === 0) return;
-  const written = [...earlier, ...list.slice(0, index)].flatMap((each) => copiedFrom(each, filter));
+  const written = [...earlier, ...list.slice(0, index)].flatMap((each) => metadataCopiedFrom(each, filter));
   for (const writer of [...list.slice(index + 1), ...later])
-    for (const entry of copiedFrom(writer, filter).filter((each) => !written.includes(each)))
+    for (const entry of metadataCopiedFrom(writer, filter).filter((each) => !written.includes(each)))
       yield [
         "missing-metadata",
-        `this filter copies ${formatEntry(entry)}, which is empty when it runs: for ${describeOrigin(origin)}, ${writtenAs(writer, "").title} writes it only later; list both at the same place, with that filter first, in a class with ordering: AsWritten`,
+        `this filter copies ${describeMetadataEntry(entry)}, which is empty when it runs: for ${describeOrigin(origin)}, ${toWrittenFilter(writer, "").title} writes it only later; list both at the same place, with that filter first, in a class with ordering: AsWritten`,
       ];
 }
 
-function* missedCounts(filter: RequestFilter, position: FilterPosition, { action, origin }: Route): FilterWarnings {
+function* warnOfUncountedRequests(
+  filter: RequestFilter,
+  position: FilterPosition,
+  { action, origin }: Route,
+): FilterWarnings {
   const { list, index, later, isOfListener } = position;
   const traits = traitsOf(filter);
   if (traits.limit === "local" && filter.isEarly)
     yield [
       "early",
-      `route edits reset this limit's count of failed authentication attempts for ${describeOrigin(origin)}, ${movedLogin}`,
+      `route edits reset this limit's count of failed authentication attempts for ${describeOrigin(origin)}, ${earlyAuthReason}`,
     ];
   if (traits.limit !== "global") return;
   const rest = list.slice(index + 1);
@@ -289,12 +294,12 @@ function* missedCounts(filter: RequestFilter, position: FilterPosition, { action
       action.kind,
       `this limit does not count the ${responds} of ${describeOrigin(origin)}: only requests for a backend count`,
     ];
-  const logins = [...rest, ...later].filter(authenticates);
-  if (!isOfListener && isRateLimit(traits) && logins.some(({ isEarly }) => isEarly))
+  const authFilters = [...rest, ...later].filter(authenticates);
+  if (!isOfListener && isRateLimit(traits) && authFilters.some(({ isEarly }) => isEarly))
     yield [
       "guesses",
-      `this limit does not count failed authentication attempts for ${describeOrigin(origin)}, ${movedLogin}`,
+      `this limit does not count failed authentication attempts for ${describeOrigin(origin)}, ${earlyAuthReason}`,
     ];
 }
 
-const movedLogin = "because a TrafficExtension of phase AUTHZ makes authentication run earlier";
+const earlyAuthReason = "because a TrafficExtension of phase AUTHZ makes authentication run earlier";

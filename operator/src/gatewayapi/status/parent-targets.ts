@@ -2,14 +2,14 @@
 import { HTTPFilterReasonInvalidTarget, HTTPFilterReasonTargetNotFound } from "@gatewright/crd-types/config/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { isHttp } from "../attach/index.ts";
-import { connectionRoleOf, onlyLists, type ParentTarget } from "../filters/index.ts";
+import { connectionRoleOf, onlyAddressListsMessage, type ParentTarget } from "../filters/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
 import { formatList } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";
 
-export type ParentEffect =
+export type ParentAttachmentResult =
   /** `closes` is set if the target refuses all clients, because the filter cannot be enforced there. */
   | { readonly kind: "lost"; readonly problem: Problem; readonly closes?: true }
   | {
@@ -23,13 +23,13 @@ export type ParentEffect =
       readonly guardsConnections?: true;
     };
 
-export function createParentEffects(
+export function createParentAttachments(
   graph: Graph,
   { store, settings }: TranslationInputs,
   groups: Table<ListenerGroup>,
-): (filter: string, target: ParentTarget) => ParentEffect {
+): (filter: string, target: ParentTarget) => ParentAttachmentResult {
   const serving = graph.index("httpParentsOfGateway", groups, ({ gateway, listeners }) =>
-    listeners.some(takesRequests) ? [parentKey("Gateway", gateway)] : [],
+    listeners.some(isHttpListener) ? [parentKey("Gateway", gateway)] : [],
   );
 
   /**
@@ -38,11 +38,11 @@ export function createParentEffects(
    */
   function listenerOfSets(parent: string): ListenerView | undefined {
     const [first = ""] = serving.get(parent) ?? [];
-    return groups.get(first)?.listeners.find(takesRequests);
+    return groups.get(first)?.listeners.find(isHttpListener);
   }
 
   return (filter, { parent, listener, field }) => {
-    const unattached = (reason: string, message: string, more?: Partial<Problem>): ParentEffect => ({
+    const unattached = (reason: string, message: string, more?: Partial<Problem>): ParentAttachmentResult => ({
       kind: "lost",
       problem: { reason, field, message, ...more },
     });
@@ -58,29 +58,29 @@ export function createParentEffects(
     const chosen = group.listeners.filter(({ name }) => listener === undefined || name === listener);
     const section = { field: listener === undefined ? field : `${field}.sectionName` };
     if (listener !== undefined && chosen.length === 0) {
-      const message = `${parent} has no listener named ${listener}; it has ${namesOf(group.listeners)}`;
+      const message = `${parent} has no listener named ${listener}; it has ${describeListeners(group.listeners)}`;
       return unattached(HTTPFilterReasonTargetNotFound, message, section);
     }
-    const others = chosen.filter((each) => !takesRequests(each));
+    const nonHttpListeners = chosen.filter((each) => !isHttpListener(each));
     const role = connectionRoleOf(store.objects.HTTPFilter.get(filter)?.spec ?? {});
     const attached = { kind: "attached", gateway: group.gateway, problem: undefined, gap: undefined } as const;
-    if (role === "list") return others.length === 0 ? attached : { ...attached, guardsConnections: true };
-    if (role === "guard" && listener !== undefined && others.length > 0) {
-      const message = `${onlyLists}, so ${namesOf(others)} of ${parent} refuses all clients`;
+    if (role === "list") return nonHttpListeners.length === 0 ? attached : { ...attached, guardsConnections: true };
+    if (role === "guard" && listener !== undefined && nonHttpListeners.length > 0) {
+      const message = `${onlyAddressListsMessage}, so ${describeListeners(nonHttpListeners)} of ${parent} refuses all clients`;
       return { kind: "lost", problem: { reason: HTTPFilterReasonInvalidTarget, ...section, message }, closes: true };
     }
-    const skips = `${onlyLists}, so this filter does not apply to ${namesOf(others)} of ${parent}`;
-    const served = chosen.find(takesRequests) ?? (listener === undefined ? listenerOfSets(parent) : undefined);
+    const skips = `${onlyAddressListsMessage}, so this filter does not apply to ${describeListeners(nonHttpListeners)} of ${parent}`;
+    const served = chosen.find(isHttpListener) ?? (listener === undefined ? listenerOfSets(parent) : undefined);
     if (served === undefined) return unattached(HTTPFilterReasonInvalidTarget, skips, section);
     return {
       ...attached,
       problem: served.attached?.find((each) => each.key === filter)?.problem,
-      gap: others.length === 0 ? undefined : { reason: HTTPFilterReasonInvalidTarget, field, message: skips },
+      gap: nonHttpListeners.length === 0 ? undefined : { reason: HTTPFilterReasonInvalidTarget, field, message: skips },
     };
   };
 }
 
-const takesRequests = ({ protocol }: ListenerView): boolean => isHttp(protocol);
+const isHttpListener = ({ protocol }: ListenerView): boolean => isHttp(protocol);
 
-const namesOf = (listeners: readonly ListenerView[]): string =>
+const describeListeners = (listeners: readonly ListenerView[]): string =>
   `listener${listeners.length === 1 ? "" : "s"} ${formatList(listeners.map(({ name }) => name))}`;

@@ -8,9 +8,9 @@ import { configurationTraits } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, objectKey } from "../../core/lib/index.ts";
 import { storeKeyOf } from "../../core/store/index.ts";
 import {
-  carriesConnections,
   connectionRoleOf,
-  notInMesh,
+  isL4RouteKind,
+  noAddressListsInMesh,
   routeTargetsOf,
   unenforceableTargets,
 } from "../filters/index.ts";
@@ -32,7 +32,7 @@ export type TargetedRouteParent = {
   readonly isClosed?: true;
 };
 
-export type RouteEffects = {
+export type RouteTargetResults = {
   readonly placesOf: (filter: string) => readonly TargetedRouteParent[];
   /** The problems of the routes and rules in `targetRefs` that the filter does not reach. */
   readonly lostOf: (filter: HTTPFilter) => readonly Problem[];
@@ -43,11 +43,11 @@ export type RouteEffects = {
   readonly unfitOf: (filter: HTTPFilter) => readonly Problem[];
 };
 
-export function createRouteEffects(
+export function createRouteTargetResults(
   graph: Graph,
   { store, settings }: TranslationInputs,
   { rules, attachments }: StatusSources,
-): RouteEffects {
+): RouteTargetResults {
   const targeted = graph.index("targetedRoutes", rules, ({ targetedBy }, route) => (targetedBy ? [route] : []));
   const ofRoute = graph.join<readonly TargetedRouteParent[]>("placesOfTargetedRoutes", {
     keysOf: [targeted],
@@ -58,7 +58,7 @@ export function createRouteEffects(
           const { gateway, parentRef } = parent;
           const service = objectKey(parentRef.namespace ?? namespaceOf(parseRouteKey(route).key), parentRef.name);
           const isInMesh = configurationTraits(gateway).parentKind === "Service";
-          const isClosed = isInMesh && carriesConnections(parseRouteKey(route).kind);
+          const isClosed = isInMesh && isL4RouteKind(parseRouteKey(route).kind);
           const attachment = {
             gateway,
             isServed: isServedAtParent(parent),
@@ -70,14 +70,14 @@ export function createRouteEffects(
   });
   // Many routes share an attachment point, so a new one seldom changes the status of a filter.
   const routesAt = graph.index("targetedRoutesAt", ofRoute, (all) => all.map(idOf));
-  const places = graph.map("placesOfRouteFilters", {
+  const routeParents = graph.map("placesOfRouteFilters", {
     from: routesAt,
     compute: (routeKeys, id): TargetedRouteParent | undefined => {
       const [route = ""] = routeKeys;
       return ofRoute.get(route)?.find((attachment) => idOf(attachment) === id);
     },
   });
-  const ofFilter = graph.index("placesOfFilter", places, ({ filter }) => [filter]);
+  const ofFilter = graph.index("placesOfFilter", routeParents, ({ filter }) => [filter]);
 
   function targetProblems({ route, rule, field }: ReturnType<typeof routeTargetsOf>[number]): readonly Problem[] {
     const { kind, key } = parseRouteKey(route);
@@ -88,35 +88,35 @@ export function createRouteEffects(
       const message = `${kind} ${key} is not served by ${settings.controllerName}`;
       return [{ reason: HTTPFilterReasonInvalidTarget, field, message }];
     }
-    const stated: readonly { readonly name?: string }[] = object.spec.rules ?? [];
-    const names = stated.flatMap(({ name }) => name ?? []);
+    const specRules: readonly { readonly name?: string }[] = object.spec.rules ?? [];
+    const names = specRules.flatMap(({ name }) => name ?? []);
     if (rule === undefined || names.includes(rule)) return [];
     const choice = names.length === 0 ? "its rules have no names" : `it has ${formatList(names)}`;
     return [{ reason, field: `${field}.sectionName`, message: `${kind} ${key} has no rule named ${rule}; ${choice}` }];
   }
 
-  const placesOf = (filter: string) =>
-    [...(ofFilter.get(filter) ?? [])].toSorted().flatMap((id) => places.get(id) ?? []);
+  const routeParentsOf = (filter: string) =>
+    [...(ofFilter.get(filter) ?? [])].toSorted().flatMap((id) => routeParents.get(id) ?? []);
 
-  function unfitOf(filter: HTTPFilter): readonly Problem[] {
+  function unenforceableProblemsOf(filter: HTTPFilter): readonly Problem[] {
     if (connectionRoleOf(filter.spec) !== "list") {
       const missing = routeTargetsOf(filter).filter((target) => targetProblems(target).length > 0);
       return unenforceableTargets(filter).filter(({ field }) => !missing.some((target) => target.field === field));
     }
-    const { closed = [], guarded = [] } = Object.groupBy(placesOf(storeKeyOf(filter)), ({ isClosed }) =>
+    const { closed = [], guarded = [] } = Object.groupBy(routeParentsOf(storeKeyOf(filter)), ({ isClosed }) =>
       isClosed ? "closed" : "guarded",
     );
     return [...Map.groupBy(closed, ({ field }) => field)].map(([field, own]) => ({
       reason: HTTPFilterReasonInvalidTarget,
       field,
       ...(guarded.some((attachment) => attachment.field === field) && { isWarning: true as const }),
-      message: `${notInMesh}, so the route refuses all clients of Service ${formatList(own.flatMap(({ service }) => service ?? []))}; use mtls.callers of a ServicePolicy`,
+      message: `${noAddressListsInMesh}, so the route refuses all clients of Service ${formatList(own.flatMap(({ service }) => service ?? []))}; use mtls.callers of a ServicePolicy`,
     }));
   }
 
   return {
-    placesOf,
-    unfitOf,
+    placesOf: routeParentsOf,
+    unfitOf: unenforceableProblemsOf,
     lostOf: (filter) => routeTargetsOf(filter).flatMap(targetProblems),
   };
 }

@@ -12,7 +12,7 @@ import {
   falseCondition,
   trueCondition,
   withMessage,
-  withUnresolved,
+  withUnresolvedRef,
   withWarnings,
 } from "../conditions.ts";
 import type { UnservedRule } from "../inputs.ts";
@@ -56,7 +56,7 @@ export const withNackedClusters = (rules: RulesView, refused: Table<string> | un
 
 /** Fails `ResolvedRefs` with the messages of these problems, and the reason of the first. */
 export const withBackendProblems = (rules: RulesView, problems: readonly Problem[]): RulesView =>
-  withUnresolved(rules, () => {
+  withUnresolvedRef(rules, () => {
     const [first] = problems;
     return first && { ...first, message: formatList([...new Set(problems.map(({ message }) => message))], "; ") };
   });
@@ -79,17 +79,17 @@ function conditionsOf(
   const resolved = conditionFor(RouteConditionResolvedRefs, resolvedRefs.kind === "ok" ? undefined : resolvedRefs);
   if (attached.status !== "True") return [attached, resolved];
   if (accepted.kind === "problem") return [notAccepted(accepted, warnings), resolved];
-  const ofRules = remarks.map(({ rule = "no-effect", ...warning }) => ({ reason: rule, ...warning }));
-  const acceptedCondition = withWarnings(withMessage(trueCondition(RouteConditionAccepted, attached.reason), ofRules), [
-    ...(attached.warnings ?? []),
-    ...warnings,
-  ]);
+  const ruleWarnings = remarks.map(({ rule = "no-effect", ...warning }) => ({ reason: rule, ...warning }));
+  const acceptedCondition = withWarnings(
+    withMessage(trueCondition(RouteConditionAccepted, attached.reason), ruleWarnings),
+    [...(attached.warnings ?? []), ...warnings],
+  );
   // The API allows this condition only on accepted routes, and prescribes the start of its message.
   return accepted.kind === "partial"
     ? [
         acceptedCondition,
         resolved,
-        trueCondition(RouteConditionPartiallyInvalid, accepted.reason, droppedRule(accepted.message)),
+        trueCondition(RouteConditionPartiallyInvalid, accepted.reason, withDroppedPrefix(accepted.message)),
       ]
     : [acceptedCondition, resolved];
 }
@@ -110,12 +110,12 @@ function notAccepted(problem: Problem, all: readonly Problem[]): DesiredConditio
 
 const droppedPrefix = "Dropped Rule";
 
-const droppedRule = (message: string): string =>
+const withDroppedPrefix = (message: string): string =>
   message.startsWith(droppedPrefix) ? message : `${droppedPrefix}: ${message}`;
 
 export const isAccepted = ({ conditions }: ParentConditions): boolean =>
   conditions.some(({ type, status }) => type === RouteConditionAccepted && status === "True");
 
 /** Whether the route's status still has entries of ours. */
-export const hasEntriesOf = (controllerName: string, { status }: { readonly status?: RouteStatus }): boolean =>
+export const hasParentStatusOf = (controllerName: string, { status }: { readonly status?: RouteStatus }): boolean =>
   status?.parents.some((parent) => parent.controllerName === controllerName) === true;

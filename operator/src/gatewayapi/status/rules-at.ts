@@ -2,12 +2,12 @@
 // that Envoy NACKs, and rules that fail closed. Its status, `check` and `explain` all report this value.
 import { causeKey, distinctCauses } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { withExcess } from "../budgets/index.ts";
-import { problemsOfRules, withProblems, withUnresolved } from "../conditions.ts";
-import { type BackendDenial, deniedBackends } from "../gateway/index.ts";
+import { withBudgetProblem } from "../budgets/index.ts";
+import { problemsOfRules, withRuleProblems, withUnresolvedRef } from "../conditions.ts";
+import { type BackendDenial, backendDenialsOf } from "../gateway/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { describeProblems, type Problem, warningOf } from "../problem.ts";
-import { dependsOnClass, rulesForClass, withMisorders } from "../routes/index.ts";
+import { dependsOnClass, rulesForClass, withFilterOrderErrors } from "../routes/index.ts";
 import type { ParentView, RulesView } from "../views.ts";
 import { type ClosedRule, createClosedRules } from "./closed-rules.ts";
 import { withBackendProblems, withNackedClusters, withUnservedRules } from "./route.ts";
@@ -27,13 +27,13 @@ export type RulesAtParent = RulesView & {
 export type ServedRules = {
   /** Keyed by `routeKey`. */
   readonly closedRules: Table<readonly ClosedRule[]>;
-  /** `stated` replaces the route's entry in the table of rules. */
-  readonly rulesAt: (routeKey: string, parent: ParentView, stated?: RulesView) => RulesAtParent | undefined;
+  /** `baseRules` replaces the route's entry in the table of rules. */
+  readonly rulesAt: (routeKey: string, parent: ParentView, baseRules?: RulesView) => RulesAtParent | undefined;
 };
 
 /**
  * A rule without backends has the warning `no-backend` instead, since one of its filters may respond. A rule that waits
- * for a module's trial has none: Envoys normally keep the earlier rule meanwhile.
+ * for the test load of a module has none: Envoys normally keep the earlier rule meanwhile.
  */
 export const closedRuleWarnings = (causes: readonly RuleFailure[]): readonly Problem[] =>
   causes
@@ -41,17 +41,17 @@ export const closedRuleWarnings = (causes: readonly RuleFailure[]): readonly Pro
     .map(({ field, message, status = 500 }) => warningOf("closed-rule", `requests get ${status}: ${message}`, field));
 
 /** Fails the conditions for the two mistakes of a route's author that show only on a host. */
-function withMistakesOnHosts(view: RulesView, closed: readonly ClosedRule[]): RulesView {
+function withHostLevelErrors(view: RulesView, closed: readonly ClosedRule[]): RulesView {
   const known = new Set(problemsOfRules(view).map(causeKey));
   const fresh = closed.filter(({ cause }) => !known.has(causeKey(cause)));
   const causesWhere = (test: (each: ClosedRule) => unknown) =>
     distinctCauses(fresh.filter(test).map(({ cause }) => cause));
-  const misorders = causesWhere(({ cause }) => cause.reason === "IncompatibleFilters");
+  const orderErrors = causesWhere(({ cause }) => cause.reason === "IncompatibleFilters");
   const guards = causesWhere(({ isOfFilter }) => isOfFilter);
-  const ordered = withMisorders(view, misorders);
+  const ordered = withFilterOrderErrors(view, orderErrors);
   if (guards.length === 0) return ordered;
   const message = `${describeProblems(guards)}; the rule's requests get 500`;
-  return withUnresolved(withProblems(ordered, guards), () => ({ reason: "InvalidFilter", message }));
+  return withUnresolvedRef(withRuleProblems(ordered, guards), () => ({ reason: "InvalidFilter", message }));
 }
 
 export function createServedRules(
@@ -69,18 +69,26 @@ export function createServedRules(
   const closedRules = createClosedRules(graph, virtualHosts);
   return {
     closedRules,
-    rulesAt: (key, parent, stated = rules.get(key)) => {
-      if (stated === undefined) return undefined;
+    rulesAt: (key, parent, baseRules = rules.get(key)) => {
+      if (baseRules === undefined) return undefined;
       const { gateway, listeners } = parent;
       const closed = closedRules.get(key)?.filter((each) => each.gateway === gateway) ?? [];
-      const denials = deniedBackends(stated, backendLimits.get(gateway));
-      const named = withBackendProblems(withNackedClusters(withProblems(stated, []), refusedClusters), denials);
-      const allowed = stated.rules.some(dependsOnClass) ? rulesForClass(classFilters.get(gateway), named) : named;
+      const denials = backendDenialsOf(baseRules, backendLimits.get(gateway));
+      const withBackendErrors = withBackendProblems(
+        withNackedClusters(withRuleProblems(baseRules, []), refusedClusters),
+        denials,
+      );
+      const allowed = baseRules.rules.some(dependsOnClass)
+        ? rulesForClass(classFilters.get(gateway), withBackendErrors)
+        : withBackendErrors;
       const unserved = unservedRules?.get(key)?.filter((rule) => rule.gateway === gateway) ?? [];
-      const built = withUnservedRules(withMistakesOnHosts(allowed, closed), unserved);
-      const view = withExcess(guards?.withClosures(key, parent, built) ?? built, budgets?.problemAt(key, gateway));
+      const built = withUnservedRules(withHostLevelErrors(allowed, closed), unserved);
+      const view = withBudgetProblem(
+        guards?.withClosures(key, parent, built) ?? built,
+        budgets?.problemAt(key, gateway),
+      );
       const known = new Set(problemsOfRules(view).map(causeKey));
-      const others = closed.flatMap(({ routeTable, cause, status }) =>
+      const otherFailures = closed.flatMap(({ routeTable, cause, status }) =>
         known.has(causeKey(cause)) || !listeners.some((each) => each.routeTable === routeTable)
           ? []
           : { ...cause, status },
@@ -88,7 +96,7 @@ export function createServedRules(
       const causesInFilters = distinctCauses(
         closed.flatMap(({ cause, isClosedAnyway }) => (isClosedAnyway ? cause : [])),
       );
-      return { ...view, otherCauses: distinctCauses(others), denials, causesInFilters };
+      return { ...view, otherCauses: distinctCauses(otherFailures), denials, causesInFilters };
     },
   };
 }

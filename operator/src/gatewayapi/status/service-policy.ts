@@ -22,10 +22,11 @@ export function createServicePolicyStatuses(
   graph: Graph,
   inputs: TranslationInputs,
   { servicePolicies, backendLimits, failover, enrolments, enrolledPods, clusters, inFlight }: StatusSources,
-  { reaching, sending }: AncestorFinder,
+  { reaching: gatewaysReferencing, sending: gatewaysSendingTo }: AncestorFinder,
 ): Table<DesiredStatus> {
   const mtlsOf = enrolments && enrolledPods && createMtlsCondition(graph, inputs, enrolments, enrolledPods);
-  const callerWarningsOf = enrolments && createCallerWarnings(graph, inputs, enrolments, { sending });
+  const callerWarningsOf =
+    enrolments && createCallerWarnings(graph, inputs, enrolments, { sending: gatewaysSendingTo });
   const ineffectiveOf = clusters && createIneffectiveSettings(graph, clusters);
   return deriveStatuses(graph, "ServicePolicy", {
     from: inputs.store.objects.ServicePolicy,
@@ -38,11 +39,11 @@ export function createServicePolicyStatuses(
         ...view.services.flatMap((name) => inFlight?.warningsOf(describeBackend(name)) ?? []),
       ]);
       const resolved = policy.spec.failover === undefined ? [] : [resolvedRefs(failover?.problemsOf(key) ?? [])];
-      const ofMtls = [mtlsOf?.(key) ?? []].flat();
-      const gateways = reaching(view.services);
+      const mtlsConditions = [mtlsOf?.(key) ?? []].flat();
+      const gateways = gatewaysReferencing(view.services);
       const atGateways = gateways.map((gateway) => {
         const limits = view.isUnverified && accepted.status === "True" ? backendLimits.get(gateway) : undefined;
-        return limits?.deniesUnverified ? notAllowed(key, limits) : accepted;
+        return limits?.deniesUnverified ? unverifiedTlsDenied(key, limits) : accepted;
       });
       // If the policy has ancestors, and none of them accepts it, its overall condition is that of the first ancestor.
       const [overall = accepted] = atGateways.includes(accepted) ? [] : atGateways;
@@ -53,10 +54,10 @@ export function createServicePolicyStatuses(
       return {
         ...statusWithConditions(
           policy,
-          [overall, ...resolved, ...ofMtls],
+          [overall, ...resolved, ...mtlsConditions],
           ancestorsStatus(policy, ancestors, inputs.settings),
         ),
-        problems: problemsOfConditions([...new Set([accepted, ...atGateways, ...resolved, ...ofMtls])]),
+        problems: problemsOfConditions([...new Set([accepted, ...atGateways, ...resolved, ...mtlsConditions])]),
       };
     },
   });
@@ -68,7 +69,7 @@ const resolvedRefs = (problems: readonly Problem[]): DesiredCondition =>
     joinProblems(problems.map((each) => ({ ...each, message: `${each.message}; the standby is ignored` }))),
   );
 
-const notAllowed = (key: string, { className }: BackendLimits): DesiredCondition =>
+const unverifiedTlsDenied = (key: string, { className }: BackendLimits): DesiredCondition =>
   falseCondition(PolicyConditionAccepted, {
     reason: "NotAllowed",
     field: "spec.unverifiedTLS",
@@ -80,7 +81,7 @@ const notAllowed = (key: string, { className }: BackendLimits): DesiredCondition
  * Returns a function that names the primaries of a standby. A Gateway that connects to a primary also connects to its
  * standby.
  */
-export function createPrimaries(
+export function createPrimaryLookup(
   graph: Graph,
   { objects }: Store,
   { views }: ServicePolicies,

@@ -12,10 +12,10 @@ import type { AncestorFinder } from "./backend-tls.ts";
 
 type ObjectRef = { readonly kind: keyof typeof storedKinds; readonly key: string };
 
-export function sharedSecrets(
+export function sharedSecretWarnings(
   filter: HTTPFilter,
   targets: readonly FilterTarget[],
-  requesting: AncestorFinder["requesting"],
+  gatewaysRequesting: AncestorFinder["requesting"],
   grants: Grants | undefined,
 ): readonly Problem[] {
   const permits = (from: ObjectRef["kind"], namespace: string, { kind, key }: ObjectRef) =>
@@ -25,16 +25,18 @@ export function sharedSecrets(
     );
 
   function warningAt(gateway: string, { service, field }: FilterTarget): readonly Problem[] {
-    const [team, backend] = [namespaceOf(gateway), parseBackendName(service)];
-    if (gateway === nodesConfiguration || team === filter.metadata.namespace) return [];
-    if (!permits("HTTPRoute", team, backend) && !permits("GRPCRoute", team, backend)) return [];
+    const [gatewayNamespace, backend] = [namespaceOf(gateway), parseBackendName(service)];
+    if (gateway === nodesConfiguration || gatewayNamespace === filter.metadata.namespace) return [];
+    if (!permits("HTTPRoute", gatewayNamespace, backend) && !permits("GRPCRoute", gatewayNamespace, backend)) return [];
     const secret = dataRefsOf({ kind: "HTTPFilter", key: storeKeyOf(filter), object: filter }).find(
-      (ref) => ref.kind === "Secret" && !permits("Gateway", team, ref),
+      (ref) => ref.kind === "Secret" && !permits("Gateway", gatewayNamespace, ref),
     );
     if (secret === undefined) return [];
-    const message = `the owner of Gateway ${gateway} can read Secret ${secret.key}, because it serves ${describeBackend(service)}; if that is intended, grant the Secret to the Gateways of namespace ${team} by a ReferenceGrant`;
+    const message = `the owner of Gateway ${gateway} can read Secret ${secret.key}, because it serves ${describeBackend(service)}; if that is intended, grant the Secret to the Gateways of namespace ${gatewayNamespace} by a ReferenceGrant`;
     return [warningOf("secret-shared", message, field)];
   }
 
-  return targets.flatMap((target) => requesting([target.service]).flatMap((gateway) => warningAt(gateway, target)));
+  return targets.flatMap((target) =>
+    gatewaysRequesting([target.service]).flatMap((gateway) => warningAt(gateway, target)),
+  );
 }

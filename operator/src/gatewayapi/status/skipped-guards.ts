@@ -3,19 +3,23 @@
 import { describeRoute, filtersOfRoute, type RequestFilter } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { describeBackend, formatBackendName } from "../backend-objects.ts";
-import { asService, type BackendId, backendOfCluster, parseBackendKey } from "../backends/index.ts";
+import { backendAsService, type BackendId, backendOfCluster, parseBackendKey } from "../backends/index.ts";
 import { type FilterTarget, providersOf } from "../filters/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { formatList } from "../messages.ts";
 import type { Problem } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
-import { serversCalledBy } from "../routes/index.ts";
+import { clustersCalledBy } from "../routes/index.ts";
 import type { FilterView, RulesView } from "../views.ts";
 import type { StatusSources } from "./sources.ts";
 
-export type SkipsOf = (target: FilterTarget) => Problem | undefined;
+export type GuardBypassFinder = (target: FilterTarget) => Problem | undefined;
 
-export function createSkips(graph: Graph, { store }: TranslationInputs, sources: StatusSources): SkipsOf {
+export function createGuardBypassFinder(
+  graph: Graph,
+  { store }: TranslationInputs,
+  sources: StatusSources,
+): GuardBypassFinder {
   const index = <V>(
     table: Table<V>,
     backendsOf: (value: V) => readonly BackendId[],
@@ -24,19 +28,20 @@ export function createSkips(graph: Graph, { store }: TranslationInputs, sources:
     title,
     users: graph.index(`${table.name}PastGuards`, table, (value) => [...new Set(backendsOf(value).flatMap(keysOf))]),
   });
-  const kinds = [
+  const callerIndexes = [
     index(sources.rules, backendsOfRules, (route) =>
       describeRoute(parseRouteKey(route).kind, parseRouteKey(route).key),
     ),
     index(
       sources.listenerGroups,
-      ({ listeners }) => listeners.flatMap(({ filters = [] }) => calledBy(filters)),
+      ({ listeners }) => listeners.flatMap(({ filters = [] }) => backendsCalledByFilters(filters)),
       (parent) => parent,
     ),
     index(sources.filters, backendsOfFilter, (key) => `HTTPFilter ${key}`),
     index(
       sources.extensions.plans,
-      (plans) => ofClusters([...plans.values()].flatMap((plan) => (plan.kind === "valid" ? plan.callouts : []))),
+      (plans) =>
+        backendsOfClusters([...plans.values()].flatMap((plan) => (plan.kind === "valid" ? plan.callouts : []))),
       (key) => `TrafficExtension ${key}`,
     ),
     index(
@@ -46,10 +51,12 @@ export function createSkips(graph: Graph, { store }: TranslationInputs, sources:
     ),
   ];
   return ({ service, port, field }) => {
-    const ports = port === undefined ? [] : (asService(store, service)?.spec?.ports ?? []);
+    const ports = port === undefined ? [] : (backendAsService(store, service)?.spec?.ports ?? []);
     const keys =
       port === undefined ? [service] : ports.flatMap((each) => (each.name === port ? `${service}|${each.port}` : []));
-    const found = kinds.flatMap(({ users, title }) => keys.flatMap((key) => [...(users.get(key) ?? [])]).map(title));
+    const found = callerIndexes.flatMap(({ users, title }) =>
+      keys.flatMap((key) => [...(users.get(key) ?? [])]).map(title),
+    );
     if (found.length === 0) return undefined;
     const message = `${describeBackend(service)} is reached without this guard by ${formatList([...new Set(found)].toSorted())}`;
     return { reason: "guard-skipped", field, message };
@@ -58,22 +65,22 @@ export function createSkips(graph: Graph, { store }: TranslationInputs, sources:
 
 const keysOf = (backend: BackendId) => [formatBackendName(backend), `${formatBackendName(backend)}|${backend.port}`];
 
-const ofClusters = (names: readonly string[]) => names.flatMap((name) => backendOfCluster(name) ?? []);
+const backendsOfClusters = (names: readonly string[]) => names.flatMap((name) => backendOfCluster(name) ?? []);
 
 /**
  * The backends that these filters call. HTTPFilters are left out, because `backendsOfFilter` reports them under their
  * own names.
  */
-const calledBy = (filters: readonly RequestFilter[]) =>
-  ofClusters(serversCalledBy(filters.filter(({ origin }) => origin?.kind !== "HTTPFilter")));
+const backendsCalledByFilters = (filters: readonly RequestFilter[]) =>
+  backendsOfClusters(clustersCalledBy(filters.filter(({ origin }) => origin?.kind !== "HTTPFilter")));
 
 const backendsOfRules = ({ rules, tcp, udp, clusters }: RulesView): readonly BackendId[] =>
   (tcp ?? udp) === undefined
-    ? rules.flatMap(({ routes: [first] }) => (first ? calledBy(filtersOfRoute(first.route)) : []))
-    : ofClusters(clusters.map(({ name }) => name));
+    ? rules.flatMap(({ routes: [first] }) => (first ? backendsCalledByFilters(filtersOfRoute(first.route)) : []))
+    : backendsOfClusters(clusters.map(({ name }) => name));
 
 const backendsOfFilter = (view: FilterView): readonly BackendId[] =>
-  ofClusters([
+  backendsOfClusters([
     ...(view.kind === "valid" ? (view.servers ?? []) : []).map(({ cluster }) => cluster),
     ...providersOf(view).flatMap(({ backend }) => backend?.cluster.name ?? []),
   ]);

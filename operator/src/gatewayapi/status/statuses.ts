@@ -3,7 +3,7 @@ import { MeshConfigConditionAccepted, MeshConfigReasonAccepted } from "@gatewrig
 import { configurationOf, gatewayOf, nodesConfiguration, preferredListenersKey } from "../../core/ir/index.ts";
 import { databaseKinds, fieldsOf, type Graph, listOf, type Table, textOf } from "../../core/lib/index.ts";
 import {
-  guardingKinds,
+  kindsWithGuardFields,
   type OptionalField,
   prunedFieldsOf,
   type Store,
@@ -12,27 +12,27 @@ import {
   storeKeyOf,
 } from "../../core/store/index.ts";
 import type { ReportedBackendKind } from "../backend-objects.ts";
-import { falseCondition, observedAt, trueCondition, withWarnings } from "../conditions.ts";
-import { namesDatabases } from "../databases.ts";
+import { falseCondition, trueCondition, withObservedGeneration, withWarnings } from "../conditions.ts";
+import { hasGeoIpDatabases } from "../databases.ts";
 import { withEnvoyConditions, withMeshProgrammed } from "../envoy-conditions.ts";
 import { createExtensionStatuses } from "../extensions/index.ts";
-import { unusableFetchAuthorities, unusedServiceProblem } from "../filters/index.ts";
+import { fetchCaWarnings, ignoredRateLimitService } from "../filters/index.ts";
 import { listenerKeyOf } from "../gateway/index.ts";
 import { objectVersionOf, type TranslationInputs } from "../inputs.ts";
 import { parentKey, type ParentKey } from "../listener-parents.ts";
 import { describePruned, prunedAdvice } from "../last-known-good.ts";
-import { ignoredPart, meshConfigProblem, overriddenFields } from "../mesh-config.ts";
+import { ignoredSettingsProblem, meshConfigProblem, overriddenFieldWarnings } from "../mesh-config.ts";
 import { meshSettingsOf, type XMeshView } from "../mesh/index.ts";
 import { cutMessage } from "../messages.ts";
 import { peerBundleProblems } from "../mtls/index.ts";
-import { routesKeyOf } from "../rejections.ts";
+import { routesRejectionKey } from "../rejections.ts";
 import { routeKey, type RouteKindName } from "../route-objects.ts";
 import { createRuleAffectingFilters, type RuleAffectingFilters, warningsAtParent } from "../routes/index.ts";
 import type { ClassView, DesiredStatus, ListenerSetView, ParentView } from "../views.ts";
 import { createWarnings, type WarningFinder } from "../warnings/index.ts";
 import { withAcknowledgements } from "./acknowledged.ts";
-import { createAffectedParents, createLagNotes } from "./affected.ts";
-import { createAncestors, createPolicyStatuses } from "./backend-tls.ts";
+import { createEnvoyLagAnnotator, createParentAffectedLookup } from "./affected.ts";
+import { createAncestorFinder, createBackendTlsStatuses } from "./backend-tls.ts";
 import { createBackendStatuses } from "./backends.ts";
 import { createCostlyNamespaces } from "./costly-namespaces.ts";
 import { databaseConditions } from "./databases.ts";
@@ -41,15 +41,15 @@ import { envoyConditions } from "./envoy-faults.ts";
 import { ineffectiveHttpsPorts } from "./ineffective-settings.ts";
 import { gatewayStatus } from "./gateway.ts";
 import { createFilterStatuses } from "./http-filter.ts";
-import { withInvalidObjects } from "./invalid-objects.ts";
+import { rewordMissingAsInvalid } from "./invalid-objects.ts";
 import { listenerSetStatus, type ListenerStatusContext } from "./listener.ts";
-import { createLostExceptions } from "./lost-exceptions.ts";
+import { createIgnoredExceptions } from "./lost-exceptions.ts";
 import { createMemoryWarnings, type MemoryWarnings } from "./memory-limit.ts";
-import { hasEntriesOf, isAccepted, parentConditions, type ParentConditions } from "./route.ts";
+import { hasParentStatusOf, isAccepted, parentConditions, type ParentConditions } from "./route.ts";
 import { closedRuleWarnings, createServedRules, type ServedRules } from "./rules-at.ts";
-import { createPrimaries, createServicePolicyStatuses } from "./service-policy.ts";
+import { createPrimaryLookup, createServicePolicyStatuses } from "./service-policy.ts";
 import type { StatusSources } from "./sources.ts";
-import { backendFeaturesWhere, featuresWhere, meshFeatures } from "./supported-features.ts";
+import { availableBackendFeatures, availableFeatures, meshFeatures } from "./supported-features.ts";
 import { createTelemetryPolicyStatuses } from "./telemetry-policy.ts";
 import { createUnusedSettings, type UnusedSettings } from "./unused-settings.ts";
 
@@ -68,9 +68,13 @@ export function createStatuses(
   const warnings = createWarnings(graph, inputs.store, sources, affecting);
   const routes = createRouteConditions(graph, { affecting: affecting, warnings }, rulesAt, sources);
   const contextOf = createListenerContexts(graph, inputs, sources, routes);
-  const ancestors = createAncestors(graph, sources, createPrimaries(graph, inputs.store, sources.servicePolicies));
+  const ancestors = createAncestorFinder(
+    graph,
+    sources,
+    createPrimaryLookup(graph, inputs.store, sources.servicePolicies),
+  );
   const unused = createUnusedSettings(graph, inputs);
-  const lostExceptionsOf = createLostExceptions(graph, inputs.store, sources.virtualHosts);
+  const lostExceptionsOf = createIgnoredExceptions(graph, inputs.store, sources.virtualHosts);
   const memory = createMemoryWarnings(graph, sources);
   const tables: StatusTables = {
     GatewayClass: createClassStatuses(graph, inputs, sources.classes, unused),
@@ -82,7 +86,7 @@ export function createStatuses(
     TLSRoute: createRouteStatuses(graph, "TLSRoute", inputs, routes),
     TCPRoute: createRouteStatuses(graph, "TCPRoute", inputs, routes),
     UDPRoute: createRouteStatuses(graph, "UDPRoute", inputs, routes),
-    BackendTLSPolicy: createPolicyStatuses(graph, inputs, sources, ancestors),
+    BackendTLSPolicy: createBackendTlsStatuses(graph, inputs, sources, ancestors),
     ServicePolicy: createServicePolicyStatuses(graph, inputs, sources, ancestors),
     HTTPFilter: createFilterStatuses(graph, inputs, { ...sources, warnings, lostExceptionsOf, memory }, ancestors),
     ...createExtensionStatuses(graph, inputs, {
@@ -110,11 +114,11 @@ function mergeStatuses(
       graph.index(`${table.name}Keys`, table, ({ kind, key }) => [statusKey(kind, key)]),
     ),
     compute: (merged) => {
-      const blank = merged.indexOf(" ");
-      const found = byKind.get(merged.slice(0, blank))?.get(merged.slice(blank + 1));
+      const spaceIndex = merged.indexOf(" ");
+      const found = byKind.get(merged.slice(0, spaceIndex))?.get(merged.slice(spaceIndex + 1));
       const status = found && withPrunedFields(withAcknowledgements(found, store), store);
       return status && invalidObjects
-        ? withInvalidObjects(status, (name) => invalidObjects.get(name) !== undefined)
+        ? rewordMissingAsInvalid(status, (name) => invalidObjects.get(name) !== undefined)
         : status;
     },
     equal: Object.is,
@@ -133,7 +137,7 @@ function createClassStatuses(
     compute: (view, name) => {
       const object = store.objects.GatewayClass.get(name);
       if (object === undefined) return undefined;
-      const features = [...featuresWhere(isAbsent), ...backendFeaturesWhere(isAbsent)].toSorted();
+      const features = [...availableFeatures(isAbsent), ...availableBackendFeatures(isAbsent)].toSorted();
       const conditions = view.conditions.map((each) =>
         each.type === "Accepted" ? withWarnings(each, unused.ofClass(view)) : each,
       );
@@ -155,12 +159,13 @@ function createRouteConditions(
     sharesParts: true,
     from: attachments,
     compute: (attachment, key): readonly ParentConditions[] => {
-      const stated = rules.get(key);
-      if (stated === undefined) return parentConditions(attachment, () => undefined);
+      const routeRules = rules.get(key);
+      if (routeRules === undefined) return parentConditions(attachment, () => undefined);
       const { parents } = attachment;
       const viewAt = (parent: ParentView) => {
-        const remarks = warningsAtParent(stated, parent, affecting.get(parent.parent), clientSettings);
-        const reported = remarks.length > 0 ? { ...stated, remarks: [...(stated.remarks ?? []), ...remarks] } : stated;
+        const remarks = warningsAtParent(routeRules, parent, affecting.get(parent.parent), clientSettings);
+        const reported =
+          remarks.length > 0 ? { ...routeRules, remarks: [...(routeRules.remarks ?? []), ...remarks] } : routeRules;
         return rulesAt(key, parent, reported);
       };
       const views = new Map(parents.map((parent) => [parent, viewAt(parent)]));
@@ -169,7 +174,7 @@ function createRouteConditions(
         (_, parent) => views.get(parent),
         (parent) => [
           ...closedRuleWarnings(views.get(parent)?.otherCauses ?? []),
-          ...warnings.ofRoute(key, stated, parent, parents),
+          ...warnings.ofRoute(key, routeRules, parent, parents),
         ],
       );
     },
@@ -184,18 +189,21 @@ function createRouteStatuses(
 ): Table<DesiredStatus> {
   const { controllerName } = inputs.settings;
   const objects: Table<StoredKinds[RouteKindName]> = inputs.store.objects[kind];
-  const withLag = createLagNotes(graph, inputs.proxyStates);
+  const withLag = createEnvoyLagAnnotator(graph, inputs.proxyStates);
   return deriveStatuses(graph, kind, {
     from: objects,
     compute: (route, key) => {
       const entries = routes.get(routeKey(kind, key)) ?? [];
       // Remove our entries from a route that is no longer ours. Write nothing for a route that never was.
-      if (entries.length === 0 && !hasEntriesOf(controllerName, route)) return undefined;
+      if (entries.length === 0 && !hasParentStatusOf(controllerName, route)) return undefined;
       const generation = route.metadata.generation ?? 0;
       const parents = entries.map(({ parentRef, gateway, conditions }) => ({
         parentRef,
         controllerName,
-        conditions: observedAt(generation, withEnvoyConditions(gateway, withLag(gateway, conditions), inputs)),
+        conditions: withObservedGeneration(
+          generation,
+          withEnvoyConditions(gateway, withLag(gateway, conditions), inputs),
+        ),
       }));
       const problems = entries.flatMap(({ conditions }) => conditions.flatMap(({ warnings = [] }) => warnings));
       return { generation, status: { parents }, ...(problems.length > 0 && { problems }) };
@@ -211,7 +219,7 @@ function createListenerContexts(
   routes: Table<readonly ParentConditions[]>,
 ): (gateway: string, parent: ParentKey) => ListenerStatusContext {
   const { Gateway } = store.objects;
-  const affected = createAffectedParents(graph, store.objects.HTTPFilter, filterTargets?.selectingParent);
+  const affected = createParentAffectedLookup(graph, store.objects.HTTPFilter, filterTargets?.selectingParent);
   const bucketOf = (parent: string, listener: string) => `${parent} ${listener}`;
   const attached = graph.index("attachedRoutes", routes, (parents) =>
     parents
@@ -226,7 +234,7 @@ function createListenerContexts(
       refusal: (listener) => {
         const refused =
           refusedListeners.get(listenerKeyOf(configuration, listener)) ??
-          refusedListeners.get(routesKeyOf(listener.routeTable ?? ""));
+          refusedListeners.get(routesRejectionKey(listener.routeTable ?? ""));
         // Read the Gateway only if there is a rejection, so that an edit of the Gateway does not recompute the statuses
         // of all its ListenerSets.
         const object = refused && Gateway.get(gateway);
@@ -264,7 +272,7 @@ function createGatewayStatuses(
       if (gateway === undefined) return undefined;
       const attachedListenerSets = sets.get(key)?.size ?? 0;
       const hasRoutability = unavailable?.get("Gateway.status.addresses.routability")?.kind !== "absent";
-      const behindBalancer = clientSettings?.get(key)?.httpsPorts && proxies.get(key);
+      const proxyWithHttpsPorts = clientSettings?.get(key)?.httpsPorts && proxies.get(key);
       const context = {
         ...contextOf(key, parentKey("Gateway", key)),
         costly: costly?.get(key),
@@ -272,7 +280,7 @@ function createGatewayStatuses(
         hasRoutability,
         ports: () => proxies.get(key)?.ports ?? [],
         warnings: [
-          behindBalancer ? ineffectiveHttpsPorts(behindBalancer) : [],
+          proxyWithHttpsPorts ? ineffectiveHttpsPorts(proxyWithHttpsPorts) : [],
           memory.ofGateway(key),
           sources.warnings.ofParent(parentKey("Gateway", key)),
         ].flat(),
@@ -303,8 +311,8 @@ function createMeshConfigStatuses(
   { classes, mesh, telemetry, rateLimitService }: StatusSources,
   unused: UnusedSettings,
 ): Table<DesiredStatus> {
-  const fetching = graph.index("classesWithDatabases", classes, (view) =>
-    view.mesh && namesDatabases(view.mesh) ? [storeKeyOf(view.mesh)] : [],
+  const classesWithDatabases = graph.index("classesWithDatabases", classes, (view) =>
+    view.mesh && hasGeoIpDatabases(view.mesh) ? [storeKeyOf(view.mesh)] : [],
   );
   const affected = graph.index("telemetryWithProblems", telemetry, ({ problems }) =>
     problems.map(({ object }) => object),
@@ -320,24 +328,32 @@ function createMeshConfigStatuses(
   return deriveStatuses(graph, "MeshConfig", {
     from: MeshConfig,
     compute: (object, key) => {
-      const ofTelemetry = telemetryProblems(statusKey("MeshConfig", key));
+      const telemetryIssues = telemetryProblems(statusKey("MeshConfig", key));
       const problem =
         meshConfigProblem(object, settings.rootNamespace) ??
-        ignoredPart(object, quarantine) ??
-        unusedServiceProblem(object, rateLimitService) ??
-        ofTelemetry.find(({ isWarning }) => !isWarning);
-      const ofDatabases = databaseConditions(databaseKinds, [...(fetching.get(key) ?? [])], classes, inputs.databases);
+        ignoredSettingsProblem(object, quarantine) ??
+        ignoredRateLimitService(object, rateLimitService) ??
+        telemetryIssues.find(({ isWarning }) => !isWarning);
+      const databaseFreshness = databaseConditions(
+        databaseKinds,
+        [...(classesWithDatabases.get(key) ?? [])],
+        classes,
+        inputs.databases,
+      );
       if (problem !== undefined)
-        return statusWithConditions(object, [falseCondition(MeshConfigConditionAccepted, problem), ...ofDatabases]);
+        return statusWithConditions(object, [
+          falseCondition(MeshConfigConditionAccepted, problem),
+          ...databaseFreshness,
+        ]);
       const conditions = [
         trueCondition(MeshConfigConditionAccepted, MeshConfigReasonAccepted, [
           ...unused.ofConfig(object),
-          ...overriddenFields(object),
-          ...unusableFetchAuthorities(object),
-          ...ofTelemetry,
+          ...overriddenFieldWarnings(object),
+          ...fetchCaWarnings(object),
+          ...telemetryIssues,
           ...peerBundleProblems(object, store),
         ]),
-        ...ofDatabases,
+        ...databaseFreshness,
       ];
       const inEffect = meshSettingsOf(mesh)?.config;
       return statusWithConditions(
@@ -351,7 +367,7 @@ function createMeshConfigStatuses(
 /** Lets the condition `Accepted` name the fields that are in effect although the cluster no longer shows them. */
 function withPrunedFields(desired: DesiredStatus, { objects }: Store): DesiredStatus {
   const { kind, key, status } = desired;
-  const pruned = guardingKinds.includes(kind) ? prunedFieldsOf(objects[kind].get(key)) : [];
+  const pruned = kindsWithGuardFields.includes(kind) ? prunedFieldsOf(objects[kind].get(key)) : [];
   // A route has conditions only for each of its parents.
   if (pruned.length === 0 || status["conditions"] === undefined) return desired;
   const conditions = listOf(status["conditions"]).map((each) => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { features } from "@gatewright/crd-types/gateway/features";
-import { featuresWhere, supportedFeatures } from "./supported-features.ts";
+import { availableFeatures, supportedFeatures } from "./supported-features.ts";
 
 describe("supportedFeatures", () => {
   it("are sorted, each once, and no more than the API keeps", () => {
@@ -17,25 +17,25 @@ describe("supportedFeatures", () => {
   });
 });
 
-describe("featuresWhere()", () => {
+describe("availableFeatures()", () => {
   it("leaves out what needs a kind or a field that is not there, and nothing else", () => {
     assert.deepEqual(
-      featuresWhere(() => false),
+      availableFeatures(() => false),
       supportedFeatures,
     );
     assert.deepEqual(
-      featuresWhere((kind) => kind === "ClusterTrustBundle"),
+      availableFeatures((kind) => kind === "ClusterTrustBundle"),
       supportedFeatures.filter((feature) => feature !== "ClusterTrustBundle"),
     );
     assert.deepEqual(
-      featuresWhere((field) => field === "Gateway.status.addresses.routability"),
+      availableFeatures((field) => field === "Gateway.status.addresses.routability"),
       supportedFeatures.filter((feature) => !feature.startsWith("GatewayAddressRoutability")),
     );
     assert.deepEqual(
-      featuresWhere((field) => field === "Gateway.spec.listeners.filters"),
+      availableFeatures((field) => field === "Gateway.spec.listeners.filters"),
       supportedFeatures.filter((feature) => feature !== "GatewayListenerFilters"),
     );
-    const withoutAuth = featuresWhere((field) => field === "HTTPRoute.spec.rules.filters.externalAuth");
+    const withoutAuth = availableFeatures((field) => field === "HTTPRoute.spec.rules.filters.externalAuth");
     assert.deepEqual(
       supportedFeatures.filter((feature) => !withoutAuth.includes(feature)),
       ["HTTPRouteExternalAuth", "HTTPRouteExternalAuthForwardBody", "HTTPRouteExternalAuthHTTP"],

@@ -1,6 +1,6 @@
 import type { FeatureName } from "@gatewright/crd-types/gateway/features";
 import { backendKinds, type OptionalField, type StoredKind } from "../../core/store/index.ts";
-import { definitionOf } from "../backends/index.ts";
+import { backendDefinitionOf } from "../backends/index.ts";
 
 /**
  * The features of the Gateway API that work here: a name is added when the tests of its feature pass. In ascending
@@ -67,7 +67,7 @@ export const supportedFeatures: readonly FeatureName[] = [
 ];
 
 /** Features that depend on an optional kind or field. */
-const needs: Readonly<Partial<Record<FeatureName, StoredKind | OptionalField>>> = {
+const featureRequirements: Readonly<Partial<Record<FeatureName, StoredKind | OptionalField>>> = {
   BackendTLSPolicy: "BackendTLSPolicy",
   BackendTLSPolicySANValidation: "BackendTLSPolicy",
   ClusterTrustBundle: "ClusterTrustBundle",
@@ -98,15 +98,15 @@ const needs: Readonly<Partial<Record<FeatureName, StoredKind | OptionalField>>> 
 };
 
 /** The features that work in a cluster without some kinds and fields. */
-export const featuresWhere = (isAbsent: (what: StoredKind | OptionalField) => boolean): readonly FeatureName[] =>
+export const availableFeatures = (isAbsent: (what: StoredKind | OptionalField) => boolean): readonly FeatureName[] =>
   supportedFeatures.filter((feature) => {
-    const what = needs[feature];
+    const what = featureRequirements[feature];
     return what === undefined || !isAbsent(what);
   });
 
 /** The features that other APIs define for their kinds of backends, if the cluster has that kind. */
-export const backendFeaturesWhere = (isAbsent: (kind: StoredKind) => boolean): readonly string[] =>
-  backendKinds.flatMap((kind) => (isAbsent(kind) ? [] : definitionOf(kind).features));
+export const availableBackendFeatures = (isAbsent: (kind: StoredKind) => boolean): readonly string[] =>
+  backendKinds.flatMap((kind) => (isAbsent(kind) ? [] : backendDefinitionOf(kind).features));
 
 /** The features that an XMesh reports, in ascending order. */
 export const meshFeatures: readonly FeatureName[] = [

@@ -48,14 +48,14 @@ function conditionsAt(policy: XTelemetryPolicy, gateway: string, view: Telemetry
   if (problem?.reason === PolicyReasonInvalid) return [falseCondition(PolicyConditionAccepted, problem)];
   return [
     trueCondition(PolicyConditionAccepted, PolicyReasonAccepted, [
-      ...otherTargets(policy),
+      ...nonGatewayTargetWarnings(policy),
       ...own.filter(({ isWarning }) => isWarning),
     ]),
     conditionFor("ResolvedRefs", problem),
   ];
 }
 
-const otherTargets = ({ spec }: XTelemetryPolicy): readonly Problem[] =>
+const nonGatewayTargetWarnings = ({ spec }: XTelemetryPolicy): readonly Problem[] =>
   spec.targetRefs.flatMap((ref, index) => {
     const message = `has no effect: ${formatKind(ref)} is not a Gateway`;
     return isGateway(ref) ? [] : { reason: "no-effect", field: `spec.targetRefs[${index}]`, message };

@@ -7,26 +7,26 @@ import type { TranslationInputs } from "../inputs.ts";
 import { formatKind, formatList } from "../messages.ts";
 import type { CauseSubject, Problem } from "../problem.ts";
 import { caQuarantineKey, describeRejection } from "../rejections.ts";
-import { whyUnwatched } from "../unwatched.ts";
+import { unwatchedNamespaceReason } from "../unwatched.ts";
 import type { ParsedCertificates } from "./certificates.ts";
 import { encodedNamesOf } from "./encoding.ts";
 import { readRevocationLists, type RevocationList } from "./revocation-lists.ts";
 import { distributionPointsOf } from "./revocation-scope.ts";
 import {
-  ageOfLists,
-  datesOfLists,
-  deadlinesOfLists,
-  type ListDates,
+  crlDeadlines,
+  type CrlExpiryDates,
+  crlExpiryDatesOf,
+  crlValidityWarning,
+  decideRevocationScope,
   type NamedAuthority,
   type Revocation,
-  revocationOf,
 } from "./revocation.ts";
 import { type AuthoritySource, authoritySources, sourceKey } from "./sources.ts";
 import {
   authoritiesInUse,
+  caValidityOf,
+  createCaExpiryDescriber,
   type DatedAuthority,
-  datesOf,
-  describeAges,
   isValidNow,
   phaseOf,
   phaseStartsOf,
@@ -86,7 +86,7 @@ export type Authorities = {
   /** The validity periods of each object's CAs, by `authorityKey`. */
   readonly dates?: Table<readonly DatedAuthority[]>;
   /** When each object's revocation lists expire, by `authorityKey`. */
-  readonly listDates?: Table<ListDates>;
+  readonly listDates?: Table<CrlExpiryDates>;
 };
 
 type UsableAuthority = {
@@ -110,8 +110,8 @@ export function authorityKey(ref: Omit<AuthorityRef, "field">): string {
 }
 
 /**
- * Reads the CAs that objects refer to. `named` indexes their ConfigMaps, Secrets and bundles by `authorityKey`. Each is
- * parsed once for all referrers.
+ * Reads the CAs that objects refer to. `refIndexes` indexes their ConfigMaps, Secrets and bundles by `authorityKey`.
+ * Each is parsed once for all referrers.
  */
 export function createAuthorities(
   graph: Graph,
@@ -123,16 +123,18 @@ export function createAuthorities(
     quarantine,
   }: Pick<TranslationInputs, "store" | "unavailable"> &
     Partial<Pick<TranslationInputs, "settings" | "clock" | "quarantine">>,
-  named: readonly Table<ReadonlySet<string>>[],
+  refIndexes: readonly Table<ReadonlySet<string>>[],
 ): Authorities {
   const views = graph.join<AuthorityView>("authorities", {
-    keysOf: named,
+    keysOf: refIndexes,
     compute: (key) => {
-      const blank = key.indexOf(" ");
-      const source = authoritySources.get(key.slice(0, blank));
-      const of = [store.objects, key.slice(blank + 1)] as const;
-      const parsed = source?.read(...of);
-      return parsed && viewOf(parsed, source?.readLists?.(...of), source?.findStrayLists?.(...of));
+      const spaceIndex = key.indexOf(" ");
+      const source = authoritySources.get(key.slice(0, spaceIndex));
+      const readArgs = [store.objects, key.slice(spaceIndex + 1)] as const;
+      const parsed = source?.read(...readArgs);
+      return (
+        parsed && parseAuthorityView(parsed, source?.readLists?.(...readArgs), source?.findStrayLists?.(...readArgs))
+      );
     },
   });
   const dates = graph.map("authorityDates", {
@@ -141,7 +143,7 @@ export function createAuthorities(
     equal: Object.is,
   });
   // Only these tables read the time, so that the passing of time recomputes a referrer only if a result changes.
-  const byTime = <T>(name: string, compute: (view: UsableAuthority, nowMs: number) => T | undefined) =>
+  const timeDependentTable = <T>(name: string, compute: (view: UsableAuthority, nowMs: number) => T | undefined) =>
     graph.map(name, {
       from: views,
       compute: (view) => {
@@ -149,10 +151,12 @@ export function createAuthorities(
         return nowMs === undefined || view.kind !== "usable" ? undefined : compute(view, nowMs);
       },
     });
-  const phases = byTime("authorityPhases", (view, nowMs) => view.certificates.map((each) => phaseOf(each, nowMs)));
-  const ages = byTime("revocationListAges", (view, nowMs) => ageOfLists(listsOf(view), nowMs));
-  const deadlines = byTime("authorityDeadlines", (view, nowMs) =>
-    [...view.certificates.flatMap(phaseStartsOf), ...deadlinesOfLists(listsOf(view))].reduce(
+  const phases = timeDependentTable("authorityPhases", (view, nowMs) =>
+    view.certificates.map((each) => phaseOf(each, nowMs)),
+  );
+  const ages = timeDependentTable("revocationListAges", (view, nowMs) => crlValidityWarning(crlsOf(view), nowMs));
+  const deadlines = timeDependentTable("authorityDeadlines", (view, nowMs) =>
+    [...view.certificates.flatMap(phaseStartsOf), ...crlDeadlines(crlsOf(view))].reduce(
       (next, ms) => (ms > nowMs ? Math.min(next, ms) : next),
       Infinity,
     ),
@@ -165,34 +169,34 @@ export function createAuthorities(
     gateway: string | undefined,
   ): UsableAuthority | AuthorityProblem {
     const source = authoritySources.get(formatKind(ref));
-    const what = authorityKey(ref);
+    const refKey = authorityKey(ref);
     const { field } = ref;
     const subject = (trouble: CauseSubject["trouble"]): CauseSubject => ({
       kind: ref.kind,
-      key: what.slice(what.indexOf(" ") + 1),
+      key: refKey.slice(refKey.indexOf(" ") + 1),
       trouble,
     });
-    if (source === undefined) return { kind: "unknown-kind", field, message: `${what} is not a ${supportedKinds}` };
-    const problem = unavailability(source, ref);
+    if (source === undefined) return { kind: "unknown-kind", field, message: `${refKey} is not a ${supportedKinds}` };
+    const problem = unavailableKindProblem(source, ref);
     if (problem !== undefined) return problem;
     // Check the grant first, so that the message does not reveal whether the object exists.
     if (source.isNamespaced && !permits(ref)) {
-      const unwatched = whyUnwatched(store, settings, ref.namespace);
+      const unwatched = unwatchedNamespaceReason(store, settings, ref.namespace);
       return {
         kind: "not-permitted",
         field,
         subject: subject("not-granted"),
         message:
           unwatched === undefined
-            ? `no ReferenceGrant in namespace ${ref.namespace} permits ${what}`
-            : `${what}: ${unwatched}`,
+            ? `no ReferenceGrant in namespace ${ref.namespace} permits ${refKey}`
+            : `${refKey}: ${unwatched}`,
       };
     }
-    const view = views.get(what);
+    const view = views.get(refKey);
     if (view === undefined)
-      return { kind: "invalid", field, subject: subject("missing"), message: `${what} does not exist` };
+      return { kind: "invalid", field, subject: subject("missing"), message: `${refKey} does not exist` };
     const invalid = (message: string) =>
-      ({ kind: "invalid", field, subject: subject("invalid"), message: `${what}: ${message}` }) as const;
+      ({ kind: "invalid", field, subject: subject("invalid"), message: `${refKey}: ${message}` }) as const;
     if (view.kind !== "usable") return invalid(view.message);
     const user = gateway === undefined ? { namespace: ref.namespace } : { proxy: configurationOf(gateway) };
     const rejectionKey = caQuarantineKey(`${source.kind} ${subject("invalid").key}`, user);
@@ -204,7 +208,7 @@ export function createAuthorities(
   }
 
   /** Why a kind of CA cannot be used. Cached objects are not trusted once their kind becomes unreadable. */
-  function unavailability({ kind }: AuthoritySource, ref: AuthorityRef): AuthorityProblem | undefined {
+  function unavailableKindProblem({ kind }: AuthoritySource, ref: AuthorityRef): AuthorityProblem | undefined {
     const state = unavailable?.get(kind);
     switch (state?.kind) {
       case undefined:
@@ -224,7 +228,7 @@ export function createAuthorities(
   /**
    * The CAs of usable references that Envoy gets now. If none of them is valid, that is an error, not just a warning.
    */
-  function currentOf(refs: readonly AuthorityRef[]) {
+  function currentCasOf(refs: readonly AuthorityRef[]) {
     const objects = refs.map((ref) => {
       const key = authorityKey(ref);
       const now = phases.get(key);
@@ -232,7 +236,7 @@ export function createAuthorities(
       return { field: ref.field, key, own: own ?? [] };
     });
     const all = objects.flatMap(({ own }) => own);
-    const describe = describeAges(all);
+    const describe = createCaExpiryDescriber(all);
     const reported = objects.flatMap(({ field, key, own }) => {
       const message = describe(own);
       return message === "" ? [] : [{ field, message: `${key}: ${message}` }];
@@ -248,7 +252,7 @@ export function createAuthorities(
   return {
     deadlines,
     dates,
-    listDates: graph.map("revocationListDates", { from: views, compute: (view) => datesOfLists(listsOf(view)) }),
+    listDates: graph.map("revocationListDates", { from: views, compute: (view) => crlExpiryDatesOf(crlsOf(view)) }),
     resolve: (refs, permits = () => true, peers, gateway) => {
       const isOfClients = peers === "clients";
       const problems: AuthorityProblem[] = [];
@@ -271,14 +275,14 @@ export function createAuthorities(
           if (warning !== undefined)
             warnings.push({ reason: "certificate", field: ref.field, message: `${key}: ${warning}` });
       }
-      const lists = isOfClients ? usable.flatMap(listsOf) : [];
-      const current = currentOf(read);
+      const lists = isOfClients ? usable.flatMap(crlsOf) : [];
+      const current = currentCasOf(read);
       problems.push(...current.problems);
       warnings.push(...current.warnings);
       const blocks = [...current.certificates, ...lists].map(({ pem }) => pem);
       const bundle = [...new Set(blocks)].join("");
       if (lists.length === 0) return { bundle, problems, warnings };
-      const { scope, warnings: gaps } = revocationOf(
+      const { scope, warnings: gaps } = decideRevocationScope(
         usable.flatMap(({ names }) => names),
         lists,
       );
@@ -289,7 +293,7 @@ export function createAuthorities(
   };
 }
 
-const listsOf = (view: AuthorityView | undefined): readonly RevocationList[] =>
+const crlsOf = (view: AuthorityView | undefined): readonly RevocationList[] =>
   view?.kind === "usable" && typeof view.lists !== "string" ? view.lists : [];
 
 const supportedKinds = [...authoritySources.keys()].join(", ").replace(/, (?=[^,]*$)/, " or ");
@@ -298,16 +302,20 @@ const supportedKinds = [...authoritySources.keys()].join(", ").replace(/, (?=[^,
  * The CAs and revocation lists of one object. Certificates are encoded again, so that Envoy parses nothing that was not
  * parsed here.
  */
-function viewOf(parsed: ParsedCertificates, lists: string | undefined, stray: readonly string[] = []): AuthorityView {
+function parseAuthorityView(
+  parsed: ParsedCertificates,
+  lists: string | undefined,
+  strayCrlEntries: readonly string[] = [],
+): AuthorityView {
   if (parsed.kind === "unusable") return parsed;
   const { certificates, hasPrivateKey, hasRevocationList } = parsed;
   const positions = [
     ...(hasRevocationList ? ["among its certificates"] : []),
-    ...stray.map((name) => `in ${JSON.stringify(name)}`),
+    ...strayCrlEntries.map((name) => `in ${JSON.stringify(name)}`),
   ];
   return {
     kind: "usable",
-    certificates: certificates.map((each) => ({ ...datesOf(each), pem: String(each) })),
+    certificates: certificates.map((each) => ({ ...caValidityOf(each), pem: String(each) })),
     names: certificates.map((each) => ({
       ...encodedNamesOf(each),
       title: subjectTitleOf(each),

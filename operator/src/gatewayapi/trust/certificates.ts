@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { parsePem } from "../../core/lib/index.ts";
-import { encodingProblem } from "./encoding.ts";
-import { describeMissingPem, strictPem } from "./pem-forms.ts";
+import { derEncodingProblem } from "./encoding.ts";
+import { describeMissingPem, normalizePemBlock } from "./pem-forms.ts";
 
 export type ParsedCertificates =
   | {
@@ -25,7 +25,7 @@ export function readCertificates(text: string | undefined, field: string): Parse
   if (cut !== -1) return unusable(`${field} is truncated: PEM block ${cut + 1} has no end`);
   const certificates: X509Certificate[] = [];
   for (const [index, block] of blocks.filter(({ label }) => labels.has(label)).entries()) {
-    const read = readCertificate(strictPem(block));
+    const read = readCertificate(normalizePemBlock(block));
     if (typeof read === "string") return unusable(`certificate ${index + 1} of ${field} ${read}`);
     certificates.push(read);
   }
@@ -49,5 +49,5 @@ export function readCertificate(block: string): X509Certificate | string {
     // OpenSSL's messages are about ASN.1 and do not help users.
     return "cannot be read";
   }
-  return encodingProblem(certificate) ?? certificate;
+  return derEncodingProblem(certificate) ?? certificate;
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { X509Certificate } from "node:crypto";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
 import { refusedByEnvoy, type StaticConfig } from "../../../../test/support/envoy-validate.ts";
-import { encodingProblem } from "./encoding.ts";
+import { derEncodingProblem } from "./encoding.ts";
 
 const made = makeCertificate({
   dnsNames: ["authority"],
@@ -37,14 +37,14 @@ const cases: Readonly<Record<string, readonly [X509Certificate, RegExp | undefin
   "a fraction of a second": [changed("20611231000000Z", "206112310000.5Z"), /an invalid date/],
 };
 
-describe("encodingProblem()", function () {
+describe("derEncodingProblem()", function () {
   this.timeout(60_000);
 
   for (const [title, [certificate, problem]] of Object.entries(cases))
     it(`${problem === undefined ? "takes" : "refuses"} ${title}`, () =>
       problem === undefined
-        ? assert.equal(encodingProblem(certificate), undefined)
-        : assert.match(encodingProblem(certificate) ?? "", problem));
+        ? assert.equal(derEncodingProblem(certificate), undefined)
+        : assert.match(derEncodingProblem(certificate) ?? "", problem));
 
   it("agrees with Envoy", async () => {
     const configs = new Map<string, StaticConfig>();

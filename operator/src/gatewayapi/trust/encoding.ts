@@ -6,7 +6,7 @@ import { type DerElement, derElements } from "../../core/lib/index.ts";
 // 1.40.2. https://www.rfc-editor.org/rfc/rfc5280#section-4.1
 
 /** Why Envoy would reject a certificate that Node accepts, or undefined. */
-export function encodingProblem({ raw }: X509Certificate): string | undefined {
+export function derEncodingProblem({ raw }: X509Certificate): string | undefined {
   const [certificate] = derElements(raw);
   const [toBeSigned] = derElements(certificate?.content);
   const fields = derElements(toBeSigned?.content);
@@ -36,7 +36,7 @@ function versionOf([first]: readonly DerElement[]): number {
 const utcTimeTag = 0x17;
 const utcTime = /^(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)(Z|[+-]\d{4})$/;
 const generalizedTime = /^(\d{4})(\d\d)(\d\d)(\d\d)(\d\d)(\d\d)Z$/;
-const timeForms = new Map([
+const timePatterns = new Map([
   [utcTimeTag, utcTime],
   [0x18, generalizedTime],
 ]);
@@ -48,7 +48,7 @@ const timeForms = new Map([
 export function parseDerTime(element: DerElement | undefined): number | undefined {
   if (element === undefined) return undefined;
   const { tag, content } = element;
-  const parts = timeForms.get(tag)?.exec(content.toString("latin1"));
+  const parts = timePatterns.get(tag)?.exec(content.toString("latin1"));
   if (!parts) return undefined;
   const [year = 0, month = 0, day = 0, hours = 0, minutes = 0, seconds = 0] = parts.slice(1, 7).map(Number);
   const century = tag === utcTimeTag ? (year < 50 ? 2000 : 1900) : 0;

@@ -9,7 +9,7 @@ export {
 } from "./authorities.ts";
 export { readCertificates } from "./certificates.ts";
 export { keyUsageProblem, serverCertificateProblem } from "./leaf.ts";
-export { currentBundle, deadlineOfBundle, faultsOfBundle } from "./loose-bundle.ts";
-export { describeMissingPem, strictPem } from "./pem-forms.ts";
+export { currentCaBundle, deadlineOfBundle, unloadableCaMessages } from "./loose-bundle.ts";
+export { describeMissingPem, normalizePemBlock } from "./pem-forms.ts";
 export { subjectTitleOf, warningMs, warningTimeOf } from "./validity.ts";
 export { readClusterTrustBundle } from "./sources.ts";

@@ -2,7 +2,7 @@
 // repair it, so a certificate that Envoy would reject or could not use is dropped, and the others stay.
 import { splitCertificates } from "../../core/lib/index.ts";
 import { readCertificate } from "./certificates.ts";
-import { authoritiesInUse, type DatedAuthority, datesOf, phaseOf, phaseStartsOf } from "./validity.ts";
+import { authoritiesInUse, caValidityOf, type DatedAuthority, phaseOf, phaseStartsOf } from "./validity.ts";
 
 type ParsedAuthority = (DatedAuthority & { readonly pem: string }) | string;
 
@@ -10,42 +10,43 @@ type ParsedAuthority = (DatedAuthority & { readonly pem: string }) | string;
 const cache = new Map<string, ParsedAuthority>();
 const maxCached = 2_000;
 
-function read(pem: string): ParsedAuthority {
+function parseCaCached(pem: string): ParsedAuthority {
   const known = cache.get(pem);
   if (known !== undefined) return known;
   const certificate = readCertificate(pem);
-  const parsed = typeof certificate === "string" ? certificate : { ...datesOf(certificate), pem: String(certificate) };
+  const parsed =
+    typeof certificate === "string" ? certificate : { ...caValidityOf(certificate), pem: String(certificate) };
   if (cache.size >= maxCached) cache.clear();
   cache.set(pem, parsed);
   return parsed;
 }
 
-const usableIn = (bundle: string) =>
+const loadableCasIn = (bundle: string) =>
   splitCertificates(bundle)
-    .map(read)
+    .map(parseCaCached)
     .filter((each) => typeof each !== "string");
 
 /** The CAs of a bundle that Envoy gets now, as for a BackendTLSPolicy. Without a time, all count as valid. */
-export function currentBundle(bundle: string, nowMs: number | undefined): string {
-  const all = usableIn(bundle).map(
+export function currentCaBundle(bundle: string, nowMs: number | undefined): string {
+  const all = loadableCasIn(bundle).map(
     (each) => ({ ...each, phase: nowMs === undefined ? "valid" : phaseOf(each, nowMs) }) as const,
   );
   // If no CA is usable, the bundle is passed on, so that Envoy's rejection reports the problem.
   return all.length === 0 ? bundle : [...new Set(authoritiesInUse(all).map(({ pem }) => pem))].join("");
 }
 
-/** When `currentBundle` may next change. */
+/** When `currentCaBundle` may next change. */
 export const deadlineOfBundle = (bundle: string, nowMs: number): number =>
   Math.min(
-    ...usableIn(bundle)
+    ...loadableCasIn(bundle)
       .flatMap(phaseStartsOf)
       .filter((ms) => ms > nowMs),
   );
 
-/** Names each certificate that `currentBundle` leaves out because Envoy cannot load it. */
-export const faultsOfBundle = (bundle: string): readonly string[] =>
+/** Names each certificate that `currentCaBundle` leaves out because Envoy cannot load it. */
+export const unloadableCaMessages = (bundle: string): readonly string[] =>
   splitCertificates(bundle)
-    .map(read)
+    .map(parseCaCached)
     .flatMap((each, index) =>
       typeof each === "string" ? `certificate ${index + 1} ${each}, so it is not sent to Envoy` : [],
     );

@@ -1,13 +1,13 @@
 import type { PemBlock } from "../../core/lib/index.ts";
 
 /** Restores the lines of a block that a template has indented, or that YAML or a secret store has put on one line. */
-export function strictPem({ label, text }: PemBlock): string {
+export function normalizePemBlock({ label, text }: PemBlock): string {
   const [begin, end] = [`-----BEGIN ${label}-----`, `-----END ${label}-----`];
   const base64 = text.slice(begin.length, -end.length).replaceAll(/\s|\\[rn]/g, "");
   return [begin, ...(base64.match(/.{1,64}/g) ?? []), end].join("\n");
 }
 
-const otherForms: readonly (readonly [RegExp, string])[] = [
+const nonPemFormats: readonly (readonly [RegExp, string])[] = [
   [/^\s*LS0tLS1CRUdJTi/, "it is base64-encoded twice"],
   [/-BEGIN PKCS7-/, "it is PKCS #7, which openssl pkcs7 -print_certs converts"],
   [/CERTIFICATE REQUEST-/, "it is a signing request"],
@@ -15,7 +15,7 @@ const otherForms: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Says that a text lacks a PEM block, and what it has instead. Never quotes the text. */
-export function describeMissingPem(text: string, wanted: string): string {
-  const [, instead] = otherForms.find(([form]) => form.test(text)) ?? [];
-  return `contains no PEM ${wanted}${instead === undefined ? "" : `: ${instead}`}`;
+export function describeMissingPem(text: string, expectedKind: string): string {
+  const [, actualFormat] = nonPemFormats.find(([form]) => form.test(text)) ?? [];
+  return `contains no PEM ${expectedKind}${actualFormat === undefined ? "" : `: ${actualFormat}`}`;
 }

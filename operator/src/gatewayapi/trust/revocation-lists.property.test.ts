@@ -11,7 +11,7 @@ import { fuzzSettings } from "../../../../test/support/fuzz.ts";
 import { readRevocationLists } from "./revocation-lists.ts";
 import { encodedNamesOf } from "./encoding.ts";
 import { distributionPointsOf } from "./revocation-scope.ts";
-import { ageOfLists, deadlinesOfLists, revocationOf } from "./revocation.ts";
+import { crlDeadlines, crlValidityWarning, decideRevocationScope } from "./revocation.ts";
 
 const issuer = makeCertificate({ dnsNames: ["ca"], authority: true, key: { kind: "rsa", bits: 2048 } });
 const day = (number: number) => new Date(Date.UTC(2030, 0, number));
@@ -66,10 +66,10 @@ describe("readRevocationLists()", () => {
     const lists = read(pem);
     assert.ok(typeof lists !== "string");
     assert.deepEqual(
-      deadlinesOfLists(lists),
+      crlDeadlines(lists),
       [1, 7, 9].map((number) => day(number).getTime()),
     );
-    const ages = [0, 1, 6, 7, 9].map((number) => ageOfLists(lists, day(number).getTime())?.split(" 2030")[0]);
+    const ages = [0, 1, 6, 7, 9].map((number) => crlValidityWarning(lists, day(number).getTime())?.split(" 2030")[0]);
     const [early, ending, expired] = ["is not valid before", "expires at", "expired at"].map(
       (age) => `list 1 of ca.crl ${age}`,
     );
@@ -89,7 +89,7 @@ describe("readRevocationLists()", () => {
   });
 });
 
-describe("revocationOf()", () => {
+describe("decideRevocationScope()", () => {
   function outcomeOf(authorities: readonly Certificate[], text: string) {
     const certificates = authorities.map(({ certificate }) => new X509Certificate(certificate));
     const lists = readRevocationLists(text, certificates);
@@ -99,7 +99,7 @@ describe("revocationOf()", () => {
       title: each.subject,
       points: distributionPointsOf(each),
     }));
-    return revocationOf(named, lists);
+    return decideRevocationScope(named, lists);
   }
 
   it("warns of a CA whose list is signed by the other key of its name", () => {

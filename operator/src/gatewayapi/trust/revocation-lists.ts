@@ -4,9 +4,9 @@ import { isUtf8 } from "node:buffer";
 import type { X509Certificate } from "node:crypto";
 import { type DerElement, derElements, extensionsIn, parsePem } from "../../core/lib/index.ts";
 import { encodedNamesOf, parseDerTime } from "./encoding.ts";
-import { describeMissingPem, strictPem } from "./pem-forms.ts";
-import { type ListScope, listScopeOf, maySignLists } from "./revocation-scope.ts";
-import { isSignedBy, publicKeyOf, readAlgorithm } from "./revocation-signature.ts";
+import { describeMissingPem, normalizePemBlock } from "./pem-forms.ts";
+import { type CrlScope, crlScopeOf, maySignCrls } from "./revocation-scope.ts";
+import { isSignedBy, publicKeyOf, readSignatureAlgorithm } from "./revocation-signature.ts";
 
 export type RevocationList = {
   readonly pem: string;
@@ -14,13 +14,13 @@ export type RevocationList = {
   readonly issuer: string;
   /** The key of the CA that has signed it, if we can tell. */
   readonly signer?: string;
-  readonly scope: ListScope;
+  readonly scope: CrlScope;
   readonly thisUpdateMs: number;
   /** When the list expires. Undefined: never. */
   readonly nextUpdateMs: number | undefined;
 };
 
-export const listsField = "ca.crl";
+export const crlEntryName = "ca.crl";
 
 /**
  * Parses the revocation lists in `text`, or says why they cannot be used. `authorities` are the CA certificates of the
@@ -32,14 +32,14 @@ export function readRevocationLists(
 ): readonly RevocationList[] | string {
   const blocks = parsePem(text);
   const cut = blocks.findIndex(({ isCut }) => isCut);
-  if (cut !== -1) return `${listsField} is truncated: PEM block ${cut + 1} has no end`;
+  if (cut !== -1) return `${crlEntryName} is truncated: PEM block ${cut + 1} has no end`;
   const lists: RevocationList[] = [];
   for (const [index, block] of blocks.filter(({ label }) => label === "X509 CRL").entries()) {
-    const list = readList(strictPem(block), authorities);
-    if (typeof list === "string") return `list ${index + 1} of ${listsField} ${list}`;
+    const list = parseCrl(normalizePemBlock(block), authorities);
+    if (typeof list === "string") return `list ${index + 1} of ${crlEntryName} ${list}`;
     lists.push(list);
   }
-  return lists.length > 0 ? lists : `${listsField} ${describeMissingPem(text, "revocation list")}`;
+  return lists.length > 0 ? lists : `${crlEntryName} ${describeMissingPem(text, "revocation list")}`;
 }
 
 const tags = { integer: 0x02, bitString: 0x03, identifier: 0x06, sequence: 0x30, set: 0x31, extensions: 0xa0 } as const;
@@ -47,22 +47,24 @@ const tags = { integer: 0x02, bitString: 0x03, identifier: 0x06, sequence: 0x30,
 const childrenOf = (element: DerElement | undefined): readonly DerElement[] =>
   element?.tag === tags.sequence ? derElements(element.content) : [];
 
-function readList(pem: string, authorities: readonly X509Certificate[]): RevocationList | string {
+function parseCrl(pem: string, authorities: readonly X509Certificate[]): RevocationList | string {
   const base64 = pem.split("\n").slice(1, -1).join("");
   const der = Buffer.from(base64, "base64");
   const [whole, ...beyond] = derElements(der);
   const [toBeSigned, algorithm, signature, ...more] = childrenOf(whole);
-  const fields = fieldsOf(toBeSigned);
-  const isWhole = der.toString("base64") === base64 && beyond.length + more.length === 0;
-  if (!isWhole || !whole || !toBeSigned || !fields || signature?.tag !== tags.bitString) return "cannot be read";
+  const fields = parseCrlFields(toBeSigned);
+  const isFullyParsed = der.toString("base64") === base64 && beyond.length + more.length === 0;
+  if (!isFullyParsed || !whole || !toBeSigned || !fields || signature?.tag !== tags.bitString) return "cannot be read";
   const { content } = toBeSigned;
   if (!isWellFormed(whole) || signature.content[0] !== 0 || childrenOf(algorithm)[0]?.tag !== tags.identifier)
     return "cannot be read";
   const signed = whole.content.subarray(0, content.byteOffset - whole.content.byteOffset + content.length);
-  const known = readAlgorithm(algorithm);
-  if (typeof known === "string") return known;
+  const signatureAlgorithm = readSignatureAlgorithm(algorithm);
+  if (typeof signatureAlgorithm === "string") return signatureAlgorithm;
   const issuers = authorities.filter((each) => encodedNamesOf(each).subject === fields.issuer);
-  const signer = signerAmong(issuers, (each) => isSignedBy(each, known, signed, signature.content.subarray(1)));
+  const signer = findCrlSigner(issuers, (each) =>
+    isSignedBy(each, signatureAlgorithm, signed, signature.content.subarray(1)),
+  );
   if (typeof signer === "string") return signer;
   const { scope } = fields;
   return typeof scope === "string" ? scope : { pem: `${pem}\n`, ...fields, scope, ...signer };
@@ -72,7 +74,7 @@ function readList(pem: string, authorities: readonly X509Certificate[]): Revocat
  * Finds which CA has signed a list, among the `issuers` that have the name which it states. Returns the signer if it
  * is among them, or why none of them can have signed it.
  */
-function signerAmong(
+function findCrlSigner(
   issuers: readonly X509Certificate[],
   hasSigned: (authority: X509Certificate) => boolean,
 ): Pick<RevocationList, "signer"> | string {
@@ -82,16 +84,16 @@ function signerAmong(
     return issuers.every((each) => publicKeyOf(each)?.asymmetricKeyType === "rsa-pss")
       ? "is from a CA with an RSA-PSS key, which Envoy cannot use"
       : "is not signed by the CA that it names";
-  const signer = signers.find(maySignLists);
+  const signer = signers.find(maySignCrls);
   return signer ? { signer: encodedNamesOf(signer).key } : "is from a CA whose key usage lacks cRLSign";
 }
 
 /** Envoy loads a list whose dates have an offset from UTC, but then rejects every client of its CA. */
 const isInUtc = (time: DerElement | undefined): boolean => time?.content.toString("latin1").endsWith("Z") === true;
 
-type ListFields = Omit<RevocationList, "pem" | "scope"> & { readonly scope: ListScope | string };
+type CrlFields = Omit<RevocationList, "pem" | "scope"> & { readonly scope: CrlScope | string };
 
-function fieldsOf(toBeSigned: DerElement | undefined): ListFields | undefined {
+function parseCrlFields(toBeSigned: DerElement | undefined): CrlFields | undefined {
   const rest = [...childrenOf(toBeSigned)];
   const take = (tag: number) => (rest[0]?.tag === tag ? rest.shift() : undefined);
   const takeTime = () =>
@@ -105,13 +107,14 @@ function fieldsOf(toBeSigned: DerElement | undefined): ListFields | undefined {
     serial?.tag === tags.integer &&
     parseDerTime(date) !== undefined &&
     more.length <= Number(isSecondVersion) &&
-    more.every(areExtensions);
+    more.every(areValidExtensions);
   const hasEntries = (entries.length > 0 || !revoked?.content.length) && entries.every(isEntry);
   const isOfVersion = isSecondVersion || (version ?? extensions) === undefined;
-  const [ofList, ...surplus] = derElements(extensions?.content);
-  if ((extensions && !areExtensions(ofList)) || surplus.length > 0 || !isName(issuer)) return undefined;
-  const scope = listScopeOf(
-    extensionsIn(ofList),
+  const [crlExtensions, ...surplus] = derElements(extensions?.content);
+  if ((extensions && !areValidExtensions(crlExtensions)) || surplus.length > 0 || !isValidX509Name(issuer))
+    return undefined;
+  const scope = crlScopeOf(
+    extensionsIn(crlExtensions),
     entries.map(([, , own]) => extensionsIn(own)),
   );
   return childrenOf(algorithm)[0]?.tag === tags.identifier &&
@@ -147,7 +150,7 @@ const characterBytes = new Map([
 ]);
 
 /** Whether an element is a valid string, in one of the types that a name may have. */
-function isText({ tag, content }: DerElement): boolean {
+function isValidNameString({ tag, content }: DerElement): boolean {
   const size = characterBytes.get(tag);
   // These are NumericString, PrintableString, TeletexString and IA5String, whose bytes BoringSSL does not check.
   if (size === undefined) return tag === 0x0c ? isUtf8(content) : [0x12, 0x13, 0x14, 0x16].includes(tag);
@@ -157,13 +160,14 @@ function isText({ tag, content }: DerElement): boolean {
   );
 }
 
-function isName(name: DerElement | undefined): boolean {
+function isValidX509Name(name: DerElement | undefined): boolean {
   const sets = childrenOf(name);
   const attributes = sets.flatMap(({ content }) => derElements(content)).map(childrenOf);
   return (
     sets.every(({ tag }) => tag === tags.set) &&
     attributes.every(
-      ([type, value, more]) => type?.tag === tags.identifier && value !== undefined && isText(value) && !more,
+      ([type, value, more]) =>
+        type?.tag === tags.identifier && value !== undefined && isValidNameString(value) && !more,
     )
   );
 }
@@ -179,13 +183,13 @@ const valueTags = new Map([
   ["551d23", tags.sequence],
 ]);
 
-function areExtensions(list: DerElement | undefined): boolean {
+function areValidExtensions(list: DerElement | undefined): boolean {
   const all = childrenOf(list).map(childrenOf);
   const names = all.map(([name]) => name?.content.toString("hex") ?? "");
   const isExtension = (parts: readonly DerElement[], index: number): boolean => {
     const [value, more] = derElements(parts.at(-1)?.content);
-    const wanted = valueTags.get(names[index] ?? "");
-    const isValue = wanted === undefined || (value?.tag === wanted && isWellFormed(value) && !more);
+    const expectedTag = valueTags.get(names[index] ?? "");
+    const isValue = expectedTag === undefined || (value?.tag === expectedTag && isWellFormed(value) && !more);
     // An extension consists of an identifier, optionally whether it is critical, and the value.
     return isValue && ["6,4", "6,1,4"].includes(parts.map(({ tag }) => tag).join());
   };

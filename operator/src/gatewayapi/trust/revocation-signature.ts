@@ -26,7 +26,7 @@ const algorithms = new Map<string, SignatureAlgorithm>([
   ["2b6570", { key: "ed25519" }],
 ]);
 
-const pss = "2a864886f70d01010a";
+const rsaPssOid = "2a864886f70d01010a";
 
 /** The hash functions of RSA-PSS, by their identifiers. The salt must be as long as the hash. */
 const pssAlgorithms = new Map<string, SignatureAlgorithm>([
@@ -39,14 +39,14 @@ const childrenOf = (element: DerElement | undefined) => derElements(element?.con
 const idOf = (algorithm: DerElement | undefined): string => childrenOf(algorithm)[0]?.content.toString("hex") ?? "";
 
 /** Reads the algorithm of a list's signature, or says why Envoy cannot check it. */
-export function readAlgorithm(stated: DerElement | undefined): SignatureAlgorithm | string {
-  if (idOf(stated) !== pss)
+export function readSignatureAlgorithm(algorithmElement: DerElement | undefined): SignatureAlgorithm | string {
+  if (idOf(algorithmElement) !== rsaPssOid)
     return (
-      algorithms.get(idOf(stated)) ??
+      algorithms.get(idOf(algorithmElement)) ??
       "has a signature that Envoy cannot check: sign it with RSA or ECDSA and SHA-256, SHA-384 or SHA-512, or with Ed25519"
     );
   // https://www.rfc-editor.org/rfc/rfc4055#section-3.1
-  const parameters = childrenOf(childrenOf(stated)[1]);
+  const parameters = childrenOf(childrenOf(algorithmElement)[1]);
   const [hash, mask, salt] = [0xa0, 0xa1, 0xa2].map(
     (tag) => childrenOf(parameters.find((each) => each.tag === tag))[0],
   );

@@ -7,7 +7,7 @@
 // certificates. We parse lists ourselves, so that `@gatewright/check` need not include `@peculiar/x509`.
 import type { ClientValidation } from "../../core/ir/index.ts";
 import { formatList, formatTime } from "../messages.ts";
-import { listsField, type RevocationList } from "./revocation-lists.ts";
+import { crlEntryName, type RevocationList } from "./revocation-lists.ts";
 
 export type NamedAuthority = {
   /** The CA's subject, for messages. The other names are encoded as by `encodedNamesOf`. */
@@ -29,7 +29,10 @@ export type Revocation = {
  * rejects any checked certificate that no list covers, even a root. So we let it check the whole chain only if there
  * are lists that cover the CAs too.
  */
-export function revocationOf(authorities: readonly NamedAuthority[], lists: readonly RevocationList[]): Revocation {
+export function decideRevocationScope(
+  authorities: readonly NamedAuthority[],
+  lists: readonly RevocationList[],
+): Revocation {
   const byIssuer = Map.groupBy(lists, ({ issuer }) => issuer);
   const hasListOfClients = ({ subject, key }: NamedAuthority) =>
     byIssuer.get(subject)?.some(({ signer = key, scope }) => signer === key && scope.only !== "authorities");
@@ -55,7 +58,7 @@ export function revocationOf(authorities: readonly NamedAuthority[], lists: read
     scope: withList.length > 0 && uncovered.length === 0 ? "chain" : "leaf",
     warnings: [
       withoutList.length > 0 &&
-        `no ${listsField} has a revocation list from ${titles(withoutList)}, so client certificates from that CA are rejected`,
+        `no ${crlEntryName} has a revocation list from ${titles(withoutList)}, so client certificates from that CA are rejected`,
       couldRevokeAuthority &&
         uncovered.length > 0 &&
         `revoked intermediate CAs are still accepted: the issuer of ${titles(uncovered)} is missing, or has no list whose scope includes that certificate`,
@@ -72,36 +75,36 @@ const weekMs = 7 * 86_400_000;
 const warningTimeOf = ({ thisUpdateMs, nextUpdateMs = Infinity }: RevocationList): number =>
   nextUpdateMs - Math.min(weekMs, Math.floor((nextUpdateMs - thisUpdateMs) / 4));
 
-/** The times at which `ageOfLists` changes. */
-export const deadlinesOfLists = (lists: readonly RevocationList[]): readonly number[] =>
+/** The times at which `crlValidityWarning` changes. */
+export const crlDeadlines = (lists: readonly RevocationList[]): readonly number[] =>
   lists.flatMap((list) => [list.thisUpdateMs, warningTimeOf(list), list.nextUpdateMs ?? Infinity]);
 
-const endOf = ({ nextUpdateMs = Infinity }: RevocationList): number => nextUpdateMs;
+const expiryOf = ({ nextUpdateMs = Infinity }: RevocationList): number => nextUpdateMs;
 
 /** The lists of each CA and scope. */
-const groupsOf = (lists: readonly RevocationList[]): readonly (readonly RevocationList[])[] => [
+const groupByCaAndScope = (lists: readonly RevocationList[]): readonly (readonly RevocationList[])[] => [
   ...Map.groupBy(lists, ({ issuer, signer, scope }) => JSON.stringify([issuer, signer, scope])).values(),
 ];
 
-export type ListDates = { readonly warningMs: number; readonly expiryMs: number };
+export type CrlExpiryDates = { readonly warningMs: number; readonly expiryMs: number };
 
 /**
  * The earliest time at which a CA is left without a valid list, and when statuses begin to warn of that. Undefined if
  * no list expires.
  */
-export function datesOfLists(lists: readonly RevocationList[]): ListDates | undefined {
-  const newest = groupsOf(lists).map((group) =>
-    group.reduce((last, each) => (endOf(each) > endOf(last) ? each : last)),
+export function crlExpiryDatesOf(lists: readonly RevocationList[]): CrlExpiryDates | undefined {
+  const newest = groupByCaAndScope(lists).map((group) =>
+    group.reduce((last, each) => (expiryOf(each) > expiryOf(last) ? each : last)),
   );
-  const expiryMs = Math.min(...newest.map(endOf));
+  const expiryMs = Math.min(...newest.map(expiryOf));
   return expiryMs === Infinity ? undefined : { warningMs: Math.min(...newest.map(warningTimeOf)), expiryMs };
 }
 
-export function ageOfLists(lists: readonly RevocationList[], nowMs: number): string | undefined {
-  const idle = idleAmong(lists, nowMs);
+export function crlValidityWarning(lists: readonly RevocationList[], nowMs: number): string | undefined {
+  const superseded = supersededCrls(lists, nowMs);
   const ages = lists.flatMap((list, index) => {
-    const age = idle.has(list) ? undefined : ageOf(list, nowMs);
-    return age === undefined ? [] : `list ${index + 1} of ${listsField} ${age}`;
+    const age = superseded.has(list) ? undefined : describeCrlValidity(list, nowMs);
+    return age === undefined ? [] : `list ${index + 1} of ${crlEntryName} ${age}`;
   });
   return ages.length === 0 ? undefined : formatList(ages, "; ");
 }
@@ -110,18 +113,18 @@ export function ageOfLists(lists: readonly RevocationList[], nowMs: number): str
  * The lists whose age does not matter. Of the lists of one CA and scope, Envoy needs only one that is valid, so the one
  * that lasts longest makes the others superfluous.
  */
-function idleAmong(lists: readonly RevocationList[], nowMs: number): ReadonlySet<RevocationList> {
+function supersededCrls(lists: readonly RevocationList[], nowMs: number): ReadonlySet<RevocationList> {
   return new Set(
-    groupsOf(lists).flatMap((group) => {
-      const valid = group.filter((list) => list.thisUpdateMs <= nowMs && nowMs < endOf(list));
-      const lastEnd = Math.max(...valid.map(endOf));
-      const last = valid.find((list) => endOf(list) === lastEnd);
+    groupByCaAndScope(lists).flatMap((group) => {
+      const valid = group.filter((list) => list.thisUpdateMs <= nowMs && nowMs < expiryOf(list));
+      const lastEnd = Math.max(...valid.map(expiryOf));
+      const last = valid.find((list) => expiryOf(list) === lastEnd);
       return last === undefined ? [] : group.filter((list) => list !== last);
     }),
   );
 }
 
-function ageOf(list: RevocationList, nowMs: number): string | undefined {
+function describeCrlValidity(list: RevocationList, nowMs: number): string | undefined {
   const { thisUpdateMs, nextUpdateMs = Infinity } = list;
   const rejected = "all clients of its CA are rejected";
   if (nowMs < thisUpdateMs) return `is not valid before ${formatTime(thisUpdateMs)}, and until then ${rejected}`;

@@ -4,9 +4,9 @@ import { objectKey, type Store, type StoredKind, storedKinds } from "../../core/
 import { entryNames, entryText } from "../entry-text.ts";
 import { formatKind, formatList } from "../messages.ts";
 import { type ParsedCertificates, readCertificates } from "./certificates.ts";
-import { listsField } from "./revocation-lists.ts";
+import { crlEntryName } from "./revocation-lists.ts";
 
-/** A kind of object that can hold CA certificates. To support another, add it to `rows`. */
+/** A kind of object that can hold CA certificates. To support another, add it to `sourceDefinitions`. */
 export type AuthoritySource = {
   readonly kind: StoredKind;
   readonly isNamespaced: boolean;
@@ -18,20 +18,21 @@ export type AuthoritySource = {
   readonly findStrayLists?: (objects: Store["objects"], key: string) => readonly string[];
 };
 
-const field = "ca.crt";
+const caEntryName = "ca.crt";
 
 /** Reads the CA entry of a Secret or ConfigMap, which may contain more than certificates. */
-const readField = (object: Secret | ConfigMap | undefined): ParsedCertificates | undefined =>
-  object && readCertificates(entryText(object, field), field);
+const readCaEntry = (object: Secret | ConfigMap | undefined): ParsedCertificates | undefined =>
+  object && readCertificates(entryText(object, caEntryName), caEntryName);
 
-const listsOf = (object: Secret | ConfigMap | undefined): string | undefined => object && entryText(object, listsField);
+const crlTextOf = (object: Secret | ConfigMap | undefined): string | undefined =>
+  object && entryText(object, crlEntryName);
 
 /** The entries besides `ca.crt` and `ca.crl` with a list that `ca.crl` lacks. A list in DER is known only by its entry's name. */
-function strayListsOf(object: Secret | ConfigMap | undefined): readonly string[] {
+function strayCrlEntriesOf(object: Secret | ConfigMap | undefined): readonly string[] {
   if (object === undefined) return [];
-  const used = listsOf(object);
+  const used = crlTextOf(object);
   return entryNames(object).filter((name) => {
-    const text = name === field || name === listsField ? "" : (entryText(object, name) ?? "").trim();
+    const text = name === caEntryName || name === crlEntryName ? "" : (entryText(object, name) ?? "").trim();
     if (text.includes("BEGIN X509 CRL")) return used?.includes(text) !== true;
     return used === undefined && text !== "" && /(^|[^a-z])crls?($|[^a-z])/i.test(name);
   });
@@ -50,25 +51,25 @@ export function readClusterTrustBundle(objects: Store["objects"], key: string): 
     : { kind: "unusable", message: `spec.trustBundle cannot be used: ${formatList(parsed.problems, "; ")}` };
 }
 
-const rows = [
+const sourceDefinitions = [
   {
     kind: "ConfigMap",
-    read: (objects, key) => readField(objects.ConfigMap.get(key)),
-    readLists: (objects, key) => listsOf(objects.ConfigMap.get(key)),
-    findStrayLists: (objects, key) => strayListsOf(objects.ConfigMap.get(key)),
+    read: (objects, key) => readCaEntry(objects.ConfigMap.get(key)),
+    readLists: (objects, key) => crlTextOf(objects.ConfigMap.get(key)),
+    findStrayLists: (objects, key) => strayCrlEntriesOf(objects.ConfigMap.get(key)),
   },
   {
     kind: "Secret",
-    read: (objects, key) => readField(objects.Secret.get(key)),
-    readLists: (objects, key) => listsOf(objects.Secret.get(key)),
-    findStrayLists: (objects, key) => strayListsOf(objects.Secret.get(key)),
+    read: (objects, key) => readCaEntry(objects.Secret.get(key)),
+    readLists: (objects, key) => crlTextOf(objects.Secret.get(key)),
+    findStrayLists: (objects, key) => strayCrlEntriesOf(objects.Secret.get(key)),
   },
   { kind: "ClusterTrustBundle", read: readClusterTrustBundle },
 ] as const satisfies readonly Pick<AuthoritySource, "kind" | "read" | "readLists" | "findStrayLists">[];
 
 /** Keyed by `group/kind`, as `formatKind` writes it. */
 export const authoritySources: ReadonlyMap<string, AuthoritySource> = new Map(
-  rows.map((row) => {
+  sourceDefinitions.map((row) => {
     const { kind } = row;
     const { group, namespaced } = storedKinds[kind];
     return [formatKind({ group, kind }), { ...row, isNamespaced: namespaced }];

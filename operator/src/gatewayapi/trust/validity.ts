@@ -40,7 +40,7 @@ export const warningTimeOf = ({ notBeforeMs, notAfterMs, endingIssuer }: Certifi
 
 export const subjectTitleOf = ({ subject }: X509Certificate): string => (subject ?? "").replaceAll("\n", ", ");
 
-export function datesOf(certificate: X509Certificate): DatedAuthority {
+export function caValidityOf(certificate: X509Certificate): DatedAuthority {
   const title = subjectTitleOf(certificate);
   return {
     title,
@@ -71,7 +71,7 @@ export const isValidNow = ({ phase }: PhasedAuthority): boolean => phase !== "ea
 /**
  * Returns a test for whether `all` has a valid certificate that has the same `field` as a given CA, and expires later.
  */
-function isOutlastedAmong(all: readonly PhasedAuthority[], field: "title" | "identity") {
+function createRenewalTest(all: readonly PhasedAuthority[], field: "title" | "identity") {
   const ends = new Map<string, number>();
   for (const each of all.filter(isValidNow))
     ends.set(each[field], Math.max(ends.get(each[field]) ?? 0, each.notAfterMs));
@@ -84,14 +84,14 @@ function isOutlastedAmong(all: readonly PhasedAuthority[], field: "title" | "ide
  * A renewed CA is left out shortly before it expires.
  */
 export function authoritiesInUse<T extends PhasedAuthority>(all: readonly T[]): readonly T[] {
-  const isRenewed = isOutlastedAmong(all, "identity");
+  const isRenewed = createRenewalTest(all, "identity");
   const valid = all.filter((each) => isValidNow(each) && !(each.phase === "ending" && isRenewed(each)));
   return valid.length > 0 ? valid : all;
 }
 
 /** Returns a function that describes which CAs need attention. A CA needs none if `all` has a timely renewal of it. */
-export function describeAges(all: readonly PhasedAuthority[]): (some: readonly PhasedAuthority[]) => string {
-  const isRenewed = isOutlastedAmong(all, "title");
+export function createCaExpiryDescriber(all: readonly PhasedAuthority[]): (some: readonly PhasedAuthority[]) => string {
+  const isRenewed = createRenewalTest(all, "title");
   const hasValid = all.some(isValidNow);
   function describe(authority: PhasedAuthority): readonly string[] {
     const { title, phase, notBeforeMs, notAfterMs } = authority;

@@ -12,15 +12,15 @@ export function createCertificateWarnings(graph: Graph, { virtualHosts, listener
   const unverified = graph.index("tablesWithUnverifiedClients", listenerGroups, ({ listeners }) =>
     listeners.flatMap(({ clients, routeTable }) => (clients?.accept === "any" ? (routeTable ?? []) : [])),
   );
-  const copying = graph.index("hostsCopyingCertificates", virtualHosts, (host) =>
+  const hostsByFilter = graph.index("hostsCopyingCertificates", virtualHosts, (host) =>
     filtersOfHost(host).flatMap((each) =>
-      traitsOf(each).changesMessages && names.some((name) => headerUseOf(each)?.reads(name))
+      traitsOf(each).changesMessages && peerCertificateVariables.some((name) => headerUseOf(each)?.reads(name))
         ? keyOfOrigin(each.origin)
         : [],
     ),
   );
   return (filter: string): readonly Problem[] => {
-    const [parent] = [...(copying.get(filter) ?? [])]
+    const [parent] = [...(hostsByFilter.get(filter) ?? [])]
       .flatMap((host) => [...(unverified.get(parseVirtualHostKey(host).routeTable) ?? [])])
       .toSorted();
     if (parent === undefined) return [];
@@ -30,7 +30,7 @@ export function createCertificateWarnings(graph: Graph, { virtualHosts, listener
 }
 
 /** The certificate fields that a backend cannot verify. It can verify the whole certificate or its fingerprint. */
-const names = [
+const peerCertificateVariables = [
   "subject",
   "issuer",
   "serial",

@@ -2,7 +2,7 @@
 import { virtualHostKey } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";
 import { anyHost, normalizeHostname } from "../attach/index.ts";
-import { compareCandidates } from "../gateway/index.ts";
+import { compareL4Routes } from "../gateway/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { ParentView } from "../views.ts";
@@ -33,7 +33,7 @@ export function createConnectionWarnings(graph: Graph, { attachments, rules }: W
         const hosts = (tcp ?? udp) ? (attachments.get(key)?.parents.flatMap(hostsAt) ?? []) : [];
         return hosts.flatMap(({ virtualHost, stated }) => (virtualHost === at ? { key, stated, createdAt } : []));
       });
-      return candidates.toSorted(compareCandidates)[0]?.key;
+      return candidates.toSorted(compareL4Routes)[0]?.key;
     },
   });
 

@@ -4,11 +4,11 @@ import { parseIpRange } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
 import { coversHostname } from "../attach/index.ts";
 import type { Problem } from "../problem.ts";
-import { misreadPath } from "./misread-paths.ts";
+import { pathSyntaxWarnings } from "./misread-paths.ts";
 
 export const exceptionMistakes = (filter: HTTPFilter, store: Store): readonly Problem[] => [
   ...ineffectiveEntries(filter, store),
-  ...misreadExceptions(filter),
+  ...pathSyntaxMistakes(filter),
 ];
 
 const noEffect = { reason: "no-effect", isWarning: true } as const;
@@ -20,7 +20,7 @@ function ineffectiveEntries(filter: HTTPFilter, store: Store): readonly Problem[
     const { type = "PathPrefix", value = "" } = path ?? {};
     const isRegex = type === "RegularExpression";
     const takesAllPaths = isRegex ? /^\^?\/?\.\*\$?$/.test(value) : type === "PathPrefix" && value === "/";
-    const family = clientCIDRs && wholeFamilyIn(clientCIDRs);
+    const family = clientCIDRs && fullyCoveredIpFamily(clientCIDRs);
     if (family && (path === undefined || takesAllPaths) && (hostnames ?? methods ?? routes) === undefined) {
       const message = `it matches every ${family} address, so all these clients skip the filter`;
       return [
@@ -50,7 +50,7 @@ function ineffectiveEntries(filter: HTTPFilter, store: Store): readonly Problem[
 }
 
 /** The IP family whose whole address space these ranges cover together. */
-function wholeFamilyIn(cidrs: readonly string[]): string | undefined {
+function fullyCoveredIpFamily(cidrs: readonly string[]): string | undefined {
   const ranges = cidrs.map(parseIpRange).toSorted((left, right) => Number(left.first - right.first));
   const isWhole = (bits: 32 | 128) =>
     ranges
@@ -75,12 +75,12 @@ function hostsOfTargets(
   return isKnown ? [...new Set(hosts.flat())] : undefined;
 }
 
-function misreadExceptions({ spec: { except = [], oidc } }: HTTPFilter): readonly Problem[] {
+function pathSyntaxMistakes({ spec: { except = [], oidc } }: HTTPFilter): readonly Problem[] {
   const paths = [
     ...except.map(({ path }, index) => [`spec.except[${index}].path.value`, path] as const),
     ...(oidc?.publicPaths ?? []).map((path, index) => [`spec.oidc.publicPaths[${index}].value`, path] as const),
   ];
   return paths.flatMap(([field, path]) =>
-    path ? misreadPath(path.value, path.type === "RegularExpression", field) : [],
+    path ? pathSyntaxWarnings(path.value, path.type === "RegularExpression", field) : [],
   );
 }

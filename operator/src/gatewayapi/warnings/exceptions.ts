@@ -18,16 +18,16 @@ import { objectKey, type Store, storeKeyOf } from "../../core/store/index.ts";
 import { restrictsAccess } from "../../filters/index.ts";
 import { coversHostname, widerHostnames } from "../attach/index.ts";
 import { isDeclaredGuard } from "../extensions/index.ts";
-import { kindsOfExcepted, mayHaveTrait } from "../filters/index.ts";
+import { exceptedRouteKindsOf, mayHaveTrait } from "../filters/index.ts";
 import { formatList } from "../messages.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { routeKey } from "../route-objects.ts";
 import { publicLabel } from "../routes/index.ts";
-import { isUsersRule, reachableRoutes } from "./host-warning.ts";
-import { isForChallenges } from "./refusals.ts";
+import { isUserWrittenRule, reachableRoutes } from "./host-warning.ts";
+import { isForAcmeChallenges } from "./refusals.ts";
 import type { WarningSources } from "./sources.ts";
 
-const label = `the label ${publicLabel}: "true"`;
+const publicLabelText = `the label ${publicLabel}: "true"`;
 
 type ExceptionOwner = HTTPFilter | TrafficExtension;
 
@@ -61,7 +61,7 @@ export function createExceptionWarnings(
       .flatMap((parent) => guards?.accessAt(routeKey(kind, key), parent) ?? [])
       .find((each) => each.kind === "excepted");
     if (open)
-      yield `${kind} ${key} has no guard of its own in spec.rules[${open.rule}], so unauthenticated clients reach its backends; give it a guard, or ${label}`;
+      yield `${kind} ${key} has no guard of its own in spec.rules[${open.rule}], so unauthenticated clients reach its backends; give it a guard, or ${publicLabelText}`;
     const hosts = parents.flatMap(({ listeners }) => listeners.flatMap((each) => each.hosts));
     if (
       route.metadata.namespace !== metadata.namespace &&
@@ -84,7 +84,7 @@ export function createExceptionWarnings(
 
   /** Whether a route serves an exempt host only because it also serves guarded ones, and has no other guard there. */
   function isExposed(route: Route, host: VirtualHost, excepted: readonly string[], filter: string): boolean {
-    if (!isUsersRule(route) || route.action.kind !== "forward" || isForChallenges(route)) return false;
+    if (!isUserWrittenRule(route) || route.action.kind !== "forward" || isForAcmeChallenges(route)) return false;
     const [kind, key] = [
       route.origin.kind === "GRPCRoute" ? "GRPCRoute" : "HTTPRoute",
       keyOfOrigin(route.origin),
@@ -111,7 +111,7 @@ export function createExceptionWarnings(
     );
     const names = [...new Set(opened.map(({ origin }) => exceptedRouteKey(origin)))].toSorted();
     if (names.length > 0)
-      yield `unauthenticated requests for ${hostname} reach routes that do not list that hostname: ${formatList(names)}; give each its own hostnames, or ${label}`;
+      yield `unauthenticated requests for ${hostname} reach routes that do not list that hostname: ${formatList(names)}; give each its own hostnames, or ${publicLabelText}`;
   }
 
   return function* (filter: ExceptionOwner): Generator<Problem> {
@@ -124,7 +124,7 @@ export function createExceptionWarnings(
       const at = (field: string) => (message: string) =>
         warningOf("open-exception", message, `spec.except[${entry}].${field}`);
       for (const [index, ref] of routes.entries())
-        for (const kind of kindsOfExcepted(ref))
+        for (const kind of exceptedRouteKindsOf(ref))
           yield* routeWarnings(kind, objectKey(ref.namespace ?? filter.metadata.namespace ?? "", ref.name), filter).map(
             at(`routes[${index}]`),
           );

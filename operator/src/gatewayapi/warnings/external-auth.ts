@@ -11,7 +11,7 @@ const hint = "list the headers that the backend needs, or write [] for none";
  * Warns of an ExternalAuth without `allowedResponseHeaders` in the list at `field`. Until Gateway API v1.7.0 it copied
  * all headers, and backends may rely on them.
  */
-export const uncopiedHeaders = (field: string, filters: readonly StatedFilter[] = []): readonly Problem[] =>
+export const uncopiedHeaderWarnings = (field: string, filters: readonly StatedFilter[] = []): readonly Problem[] =>
   filters.flatMap(({ externalAuth }, index) => {
     if (externalAuth?.protocol !== "HTTP" || externalAuth.http?.allowedResponseHeaders !== undefined) return [];
     const at = `${field}[${index}].externalAuth.http.allowedResponseHeaders`;

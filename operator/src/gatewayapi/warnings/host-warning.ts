@@ -23,19 +23,22 @@ export const hostWarning = (origin: Origin, problem: Problem): HostWarning => ({
 });
 
 /** Whether a user has written the route, so that it is neither a copy nor a path of an OIDC filter. */
-export const isUsersRule = ({ origin, skips }: Route): boolean => skips === undefined && origin.kind.endsWith("Route");
+export const isUserWrittenRule = ({ origin, skips }: Route): boolean =>
+  skips === undefined && origin.kind.endsWith("Route");
 
 /** Whether the route is a rule with the match that its author wrote, and not the replacement of an invalid match. */
-export const isStatedMatch = (route: Route): boolean => isUsersRule(route) && !route.match.isWidened;
+export const isUserWrittenMatch = (route: Route): boolean => isUserWrittenRule(route) && !route.match.isWidened;
 
 export const fieldOfMatch = ({ origin, name }: Route): string =>
   `${origin.field}.matches[${name.slice(name.lastIndexOf("/") + 1)}]`;
 
 /** Names what takes the requests of a route. Of another namespace's object, a status gives only the name. */
-export function describeWinner(winner: Route, { origin }: Route): string {
+export function describeWinningRoute(winner: Route, { origin }: Route): string {
   const name = exceptedRouteKey(winner.origin);
   if (name === exceptedRouteKey(origin)) return fieldOfMatch(winner);
-  return isUsersRule(winner) && winner.origin.namespace === origin.namespace ? `${name} ${fieldOfMatch(winner)}` : name;
+  return isUserWrittenRule(winner) && winner.origin.namespace === origin.namespace
+    ? `${name} ${fieldOfMatch(winner)}`
+    : name;
 }
 
 /** The routes of a host up to the first that matches all requests. */

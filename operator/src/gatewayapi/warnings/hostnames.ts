@@ -10,9 +10,9 @@ import {
   anyHost,
   intersectHostnames,
   type ListenersForHost,
-  lostHostnames,
   normalizeHostname,
   type ServedHosts,
+  shadowedHostnameWarnings,
   widerHostnames,
 } from "../attach/index.ts";
 import { formatList } from "../messages.ts";
@@ -28,7 +28,7 @@ export function createHostnameWarnings(groups: Table<ListenerGroup>, served: Ser
       .flatMap((hostname) => [...served.at(gateway, port, hostname)])
       .flatMap((parent) => groups.get(parent)?.listeners.map((listener) => ({ ...listener, parent })) ?? []);
 
-  function unmatched({ hostnames = [], parentRefs = [] }: RouteSpec, parents: readonly ParentView[]) {
+  function unmatchedHostWarnings({ hostnames = [], parentRefs = [] }: RouteSpec, parents: readonly ParentView[]) {
     // The condition reports a single hostname. A parent of another controller may have any listener.
     if (hostnames.length < 2 || parents.length < parentRefs.length) return [];
     const attached = parents.flatMap(({ parent, listeners }) => listeners.map((each) => ({ ...each, parent })));
@@ -44,13 +44,16 @@ export function createHostnameWarnings(groups: Table<ListenerGroup>, served: Ser
     });
   }
 
-  function unserved({ hostnames = [] }: RouteSpec, { parent, listeners }: ParentView): readonly Problem[] {
+  function unservedListenerWarnings(
+    { hostnames = [] }: RouteSpec,
+    { parent, listeners }: ParentView,
+  ): readonly Problem[] {
     const stated = hostnames.length === 0 ? [anyHost] : hostnames.map(normalizeHostname);
     const lost = stated.filter((host) => !listeners.some(({ statedHosts }) => statedHosts.includes(host)));
     if (lost.length === 0) return [];
     return listeners.flatMap(({ listener: name }) => {
       const listener = groups.get(parent)?.listeners.find((each) => each.name === name);
-      const fault = listener && faultOf(listener);
+      const fault = listener && notServingReason(listener);
       const hosts = lost.filter((host) => intersectHostnames(host, listener?.hostname ?? anyHost));
       if (fault === undefined || hosts.length === 0) return [];
       const which = hostnames.length === 0 ? "" : ` for ${formatList(hosts)}`;
@@ -60,17 +63,20 @@ export function createHostnameWarnings(groups: Table<ListenerGroup>, served: Ser
   }
 
   return (spec: RouteSpec, parent: ParentView, parents: readonly ParentView[]): readonly Problem[] => [
-    ...lostHostnames(groups, listenersFor, { parent, parents }, spec.hostnames ?? []),
-    ...unmatched(spec, parents),
-    ...unserved(spec, parent),
+    ...shadowedHostnameWarnings(groups, listenersFor, { parent, parents }, spec.hostnames ?? []),
+    ...unmatchedHostWarnings(spec, parents),
+    ...unservedListenerWarnings(spec, parent),
   ];
 }
 
-/** Why a listener serves no route. It names no Secret, which may be another team's. `lostHostnames` reports conflicts. */
-function faultOf(listener: ListenerView): string | undefined {
+/**
+ * Why a listener serves no route. It names no Secret, which may be another team's. `shadowedHostnameWarnings` reports
+ * conflicts.
+ */
+function notServingReason(listener: ListenerView): string | undefined {
   const { programmable, isCopy, conditions, accepted, protocol, passthrough, certificates } = listener;
   const hasConflict = conditions.some(({ type, status }) => type === ListenerConditionConflicted && status === "True");
   if (programmable || isCopy || hasConflict) return undefined;
-  const endsTls = (protocol === HTTPSProtocolType || protocol === TLSProtocolType) && !passthrough;
-  return accepted && endsTls && certificates.length === 0 ? "has no usable certificate" : "is not served";
+  const terminatesTls = (protocol === HTTPSProtocolType || protocol === TLSProtocolType) && !passthrough;
+  return accepted && terminatesTls && certificates.length === 0 ? "has no usable certificate" : "is not served";
 }

@@ -1,6 +1,6 @@
 // Warns if a listener takes a host from a wildcard listener, but lacks its guards (authentication, authorization, rate
 // limits). A host passes only the filters of its most specific listener: docs/reference/isolation.md
-import { onlyChanges } from "../../access/index.ts";
+import { isNonRefusingScript } from "../../access/index.ts";
 import { keyOfOrigin, type Origin, type RequestFilter } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
 import { restrictsAccess, shortNameOf, traitsOf } from "../../filters/index.ts";
@@ -11,7 +11,10 @@ import { type Problem, warningOf } from "../problem.ts";
 import type { ListenerGroup, ListenerView } from "../views.ts";
 
 type ListenerGuard = {
-  /** Guards with the same purpose replace each other: who gives a listener another login has not forgotten it. */
+  /**
+   * Guards with the same purpose replace each other: a listener with another authentication filter does not lack
+   * authentication.
+   */
   readonly purpose: string;
   readonly title: string;
   /** The hostnames whose requests all skip it. */
@@ -37,7 +40,7 @@ const guardsOf = ({ clients, filters = [], addressLists = [] }: ListenerView): r
   ...(clients?.accept === "valid"
     ? [{ purpose: "authentication", title: "its check of client certificates", exceptedHosts: [] }]
     : []),
-  ...filters.filter((each) => restrictsAccess(traitsOf(each)) && !onlyChanges(each)).map(guardOf),
+  ...filters.filter((each) => restrictsAccess(traitsOf(each)) && !isNonRefusingScript(each)).map(guardOf),
   ...addressLists.map(({ origin }) => ({ purpose: "rbac", title: titleOf(origin, "rbac"), exceptedHosts: [] })),
 ];
 
@@ -71,7 +74,7 @@ export function createListenerGuardWarnings(graph: Graph, groups: Table<Listener
   });
 
   /** The listener that would get the hosts of this one without it, if that has guards. */
-  function guardedBehind(gateway: string, { port, hostname = anyHost }: ListenerView) {
+  function guardedWiderListener(gateway: string, { port, hostname = anyHost }: ListenerView) {
     const wider = widerHostnames(hostname).find((each) => served.at(gateway, port, each).size > 0);
     return [...(wider === undefined ? [] : served.at(gateway, port, wider))].toSorted().flatMap((parent) => {
       const found = guarded.get(parent)?.find((each) => each.port === port && each.hostname === wider);
@@ -83,16 +86,18 @@ export function createListenerGuardWarnings(graph: Graph, groups: Table<Listener
     from: groups,
     compute: ({ gateway, listeners }, parent) => {
       const found = listeners.flatMap((listener, index): ListenerGap | [] => {
-        const behind =
-          listener.programmable && !listener.blocked && !listener.isCopy ? guardedBehind(gateway, listener) : undefined;
-        if (behind === undefined) return [];
+        const widerListener =
+          listener.programmable && !listener.blocked && !listener.isCopy
+            ? guardedWiderListener(gateway, listener)
+            : undefined;
+        if (widerListener === undefined) return [];
         const { name, hostname = anyHost } = listener;
         const own = guardsOf(listener).map(({ purpose }) => purpose);
-        const lost = behind.guards.filter(
+        const lost = widerListener.guards.filter(
           ({ purpose, exceptedHosts }) =>
             !own.includes(purpose) && !exceptedHosts.some((each) => coversHostname(each, hostname)),
         );
-        const wide = { parent: behind.parent, index: behind.index, name: behind.name };
+        const wide = { parent: widerListener.parent, index: widerListener.index, name: widerListener.name };
         return lost.length === 0 ? [] : { narrow: { parent, index, name }, wide, hostname, lost };
       });
       return found.length === 0 ? undefined : found;
@@ -108,18 +113,18 @@ export function createListenerGuardWarnings(graph: Graph, groups: Table<Listener
       .flatMap((narrow) => gaps.get(narrow) ?? [])
       .filter(({ wide }) => wide.parent === parent);
     return [
-      ...(gaps.get(parent) ?? []).map(ofNarrowListener),
+      ...(gaps.get(parent) ?? []).map(narrowListenerWarning),
       ...Map.groupBy(toOthers, ({ wide }) => wide.index)
         .entries()
-        .map(ofWideListener),
+        .map(wideListenerWarning),
     ];
   };
 }
 
 const namespaceOfParent = ({ parent }: ListenerRef): string => namespaceOf(parseParentKey(parent).key);
-const distinct = (names: readonly string[]): string => formatList([...new Set(names)]);
+const formatDistinct = (names: readonly string[]): string => formatList([...new Set(names)]);
 
-function ofNarrowListener({ narrow, wide, hostname, lost }: ListenerGap): Problem {
+function narrowListenerWarning({ narrow, wide, hostname, lost }: ListenerGap): Problem {
   const isOwn = namespaceOfParent(narrow) === namespaceOfParent(wide);
   // A team learns what kind of guard it lacks, but not the names of another team's filters or ListenerSets.
   const from =
@@ -129,8 +134,8 @@ function ofNarrowListener({ narrow, wide, hostname, lost }: ListenerGap): Proble
         ? `listener ${wide.name} of ${wide.parent}`
         : "a listener of another ListenerSet";
   const guards = isOwn
-    ? distinct(lost.map(({ title }) => title))
-    : `its ${distinct(lost.map(({ purpose }) => purpose))}`;
+    ? formatDistinct(lost.map(({ title }) => title))
+    : `its ${formatDistinct(lost.map(({ purpose }) => purpose))}`;
   const message = `listener ${narrow.name} takes ${hostname} from ${from}, and serves it without ${guards}`;
   const hint = isOwn
     ? "give this listener the guard too, for example with another entry in the filter's spec.targetRefs"
@@ -138,9 +143,9 @@ function ofNarrowListener({ narrow, wide, hostname, lost }: ListenerGap): Proble
   return { ...warningOf("lost-listener-guard", message, `spec.listeners[${narrow.index}]`), hint };
 }
 
-function ofWideListener([index, gaps]: readonly [number, readonly ListenerGap[]]): Problem {
-  const narrower = distinct(gaps.map(({ hostname, narrow }) => `${hostname} at ${narrow.parent}`));
-  const guards = distinct(gaps.flatMap(({ lost }) => lost.map(({ title }) => title)));
+function wideListenerWarning([index, gaps]: readonly [number, readonly ListenerGap[]]): Problem {
+  const narrower = formatDistinct(gaps.map(({ hostname, narrow }) => `${hostname} at ${narrow.parent}`));
+  const guards = formatDistinct(gaps.flatMap(({ lost }) => lost.map(({ title }) => title)));
   const message = `more specific listeners take hosts from this one, and serve them without ${guards}: ${narrower}`;
   const hint = "an HTTPFilter that targets the Gateway without sectionName guards all its listeners and ListenerSets";
   return { ...warningOf("lost-listener-guard", message, `spec.listeners[${index}]`), hint };

@@ -23,29 +23,29 @@ import { routeKey } from "../route-objects.ts";
 import { publicLabel, type RuleAccess, type RuleAffectingFilters } from "../routes/index.ts";
 import type { AttachedListener, ParentView, RulesView } from "../views.ts";
 import { hostWarning, type HostWarning, isPlainHttp, reachableRoutes } from "./host-warning.ts";
-import { isForChallenges } from "./refusals.ts";
+import { isForAcmeChallenges } from "./refusals.ts";
 import type { WarningSources } from "./sources.ts";
 
 const redirectsToHttps = ({ action }: Route): boolean => action.kind === "redirect" && action.scheme === "https";
 
-const passwordsOf = (host: Pick<VirtualHost, "filters">, route: Route): readonly RequestFilter[] =>
+const basicAuthFiltersOf = (host: Pick<VirtualHost, "filters">, route: Route): readonly RequestFilter[] =>
   filterPathsOf(host, route)
     .flatMap(filtersInOrder)
     .filter((each) => shortNameOf(each.filter) === "basicAuth" && !isSkippedOnRule(each));
 
 /** Warns if a browser is asked for a password over plain HTTP, and is then redirected to HTTPS. */
-export function* plainPasswords(host: VirtualHost): Generator<HostWarning> {
+export function* plaintextPasswordWarnings(host: VirtualHost): Generator<HostWarning> {
   for (const route of reachableRoutes(host).filter(redirectsToHttps))
-    for (const { origin } of isPlainHttp(host) ? passwordsOf(host, route) : []) {
+    for (const { origin } of isPlainHttp(host) ? basicAuthFiltersOf(host, route) : []) {
       const message = `asks for the password over plain HTTP, before ${exceptedRouteKey(route.origin)} redirects to HTTPS; apply it only to the HTTPS listeners, for example with sectionName in spec.targetRefs`;
       if (origin) yield hostWarning(origin, warningOf("plain-password", message, "spec.basicAuth"));
     }
 }
 
 /** The end of a host's routes: the redirect to HTTPS that matches all other requests, and the rules that it shadows. */
-type HostEnding = { readonly redirect?: Origin; readonly unreached: readonly string[] };
+type CatchAllSummary = { readonly redirect?: Origin; readonly unreached: readonly string[] };
 
-function endingOf(host: VirtualHost): HostEnding | undefined {
+function catchAllSummaryOf(host: VirtualHost): CatchAllSummary | undefined {
   const last = host.routes.find(({ match }) => matchesAllRequests(match));
   if (last === undefined || (last === host.routes.at(-1) && !redirectsToHttps(last))) return undefined;
   const reached = new Set(reachableRoutes(host).map(({ origin }) => formatOrigin(origin)));
@@ -53,7 +53,7 @@ function endingOf(host: VirtualHost): HostEnding | undefined {
   return { ...(redirectsToHttps(last) && { redirect: last.origin }), unreached };
 }
 
-const attachOnlyTo = ({ listener }: { readonly listener: string }): string =>
+const attachOnlyAdvice = ({ listener }: { readonly listener: string }): string =>
   `attach the route only to ${listener}, with sectionName in spec.parentRefs`;
 const labelAdvice = `give the route the label ${publicLabel}: "true"`;
 
@@ -61,24 +61,24 @@ const labelAdvice = `give the route the label ${publicLabel}: "true"`;
 export function createListenerWarnings(
   graph: Graph,
   { virtualHosts, attachments, guards }: WarningSources,
-  logins: Table<RuleAffectingFilters>,
+  listenerFilters: Table<RuleAffectingFilters>,
 ) {
-  const endings = graph.join<HostEnding>("endingsOfHosts", {
-    keysOf: [graph.index("hostsWithEndings", virtualHosts, (host, key) => (endingOf(host) ? [key] : []))],
+  const catchAlls = graph.join<CatchAllSummary>("endingsOfHosts", {
+    keysOf: [graph.index("hostsWithEndings", virtualHosts, (host, key) => (catchAllSummaryOf(host) ? [key] : []))],
     compute: (key) => {
       const host = virtualHosts.get(key);
-      return host && endingOf(host);
+      return host && catchAllSummaryOf(host);
     },
   });
 
   const hostsReaching = ({ origin }: Route, { routeTable, hosts }: AttachedListener): readonly string[] =>
-    hosts.filter((host) => !endings.get(virtualHostKey(routeTable, host))?.unreached.includes(formatOrigin(origin)));
+    hosts.filter((host) => !catchAlls.get(virtualHostKey(routeTable, host))?.unreached.includes(formatOrigin(origin)));
 
   /** The redirect to HTTPS that would get the requests of a rule, if the rule were not attached to this listener. */
-  const redirectBehind = (route: Route, at: AttachedListener): Origin | undefined =>
+  const shadowedHttpsRedirect = (route: Route, at: AttachedListener): Origin | undefined =>
     hostsReaching(route, at)
       .flatMap((host) => [host, ...widerHostnames(host)])
-      .flatMap((host) => endings.get(virtualHostKey(at.routeTable, host))?.redirect ?? [])
+      .flatMap((host) => catchAlls.get(virtualHostKey(at.routeTable, host))?.redirect ?? [])
       .find((origin) => {
         const own =
           attachments.get(routeKey("HTTPRoute", keyOfOrigin(origin)))?.parents.flatMap(({ listeners }) => listeners) ??
@@ -92,11 +92,11 @@ export function createListenerWarnings(
     if (secure === undefined) return;
     for (const at of listeners.filter(isPlainHttp))
       for (const route of routes) {
-        const redirect = isForChallenges(route) ? undefined : redirectBehind(route, at);
+        const redirect = isForAcmeChallenges(route) ? undefined : shadowedHttpsRedirect(route, at);
         if (redirect === undefined) continue;
-        const message = `the route is served over plain HTTP at listener ${at.listener}, where it takes precedence over the redirect of ${exceptedRouteKey(redirect)}; ${attachOnlyTo(secure)}`;
+        const message = `the route is served over plain HTTP at listener ${at.listener}, where it takes precedence over the redirect of ${exceptedRouteKey(redirect)}; ${attachOnlyAdvice(secure)}`;
         yield warningOf("skipped-redirect", message, "spec.parentRefs");
-        for (const { origin } of passwordsOf({ filters: loginsAt(parent, at) }, route))
+        for (const { origin } of basicAuthFiltersOf({ filters: listenerFiltersAt(parent, at) }, route))
           yield warningOf(
             "plain-password",
             `HTTPFilter ${keyOfOrigin(origin)} asks for the password over plain HTTP at listener ${at.listener}`,
@@ -105,18 +105,18 @@ export function createListenerWarnings(
       }
   }
 
-  const loginsAt = (parent: string, { listener }: AttachedListener): readonly RequestFilter[] =>
-    Object.entries(logins.get(parent) ?? {}).flatMap(([name, own]) => (name === listener ? own : []));
+  const listenerFiltersAt = (parent: string, { listener }: AttachedListener): readonly RequestFilter[] =>
+    Object.entries(listenerFilters.get(parent) ?? {}).flatMap(([name, own]) => (name === listener ? own : []));
 
   function* forgedMatches(routes: readonly Route[], { parent, listeners }: ParentView): Generator<Problem> {
     for (const route of routes)
       for (const { name } of route.match.headers) {
         const isSet = (at: AttachedListener) =>
-          loginsAt(parent, at).flatMap(identityHeadersOf).includes(name.toLowerCase());
+          listenerFiltersAt(parent, at).flatMap(identityHeadersOf).includes(name.toLowerCase());
         const safe = listeners.find(isSet);
         const open = safe && listeners.find((at) => !isSet(at) && hostsReaching(route, at).length > 0);
         if (safe === undefined || open === undefined) continue;
-        const message = `the rule matches on ${name}, which a filter sets at listener ${safe.listener}, but which any client can send at listener ${open.listener}; ${attachOnlyTo(safe)}`;
+        const message = `the rule matches on ${name}, which a filter sets at listener ${safe.listener}, but which any client can send at listener ${open.listener}; ${attachOnlyAdvice(safe)}`;
         yield warningOf("open-at-listener", message, route.origin.field);
       }
   }
@@ -138,14 +138,15 @@ export function createListenerWarnings(
       const at = parent.listeners.find(({ listener }) => listener === open.listener);
       if (route === undefined || at === undefined || hostsReaching(route, at).length === 0) continue;
       const { field } = route.origin;
-      const isGuarded = (each: RuleAccess) => each.kind === "guarded" && each.rule === open.rule && !isBroken(each);
+      const isGuarded = (each: RuleAccess) =>
+        each.kind === "guarded" && each.rule === open.rule && !hasUnusableFilter(each);
       const overHttps = isPlainHttp(open)
         ? everywhere.find((each) => isGuarded(each) && !isPlainHttp(each))
         : undefined;
       // An author who names each listener explicitly has chosen them on purpose.
       const guarded = overHttps ?? own.find(isGuarded);
       if (guarded) {
-        const message = `has a guard at listener ${guarded.listener} of Gateway ${parent.gateway}, but unauthenticated clients reach its backends ${overHttps ? "over plain HTTP " : ""}at listener ${open.listener}; ${attachOnlyTo(guarded)}, or guard both listeners, or ${labelAdvice}`;
+        const message = `has a guard at listener ${guarded.listener} of Gateway ${parent.gateway}, but unauthenticated clients reach its backends ${overHttps ? "over plain HTTP " : ""}at listener ${open.listener}; ${attachOnlyAdvice(guarded)}, or guard both listeners, or ${labelAdvice}`;
         yield warningOf(overHttps ? "open-over-http" : "open-at-listener", message, field);
       }
       for (const { origin } of credentialsOf(route))
@@ -183,5 +184,5 @@ const credentialsOf = (route: Route): readonly RequestFilter[] =>
   filtersOfRoute(route).filter((each) => traitsOf(each).runsInCluster);
 
 /** Whether a listener refuses everybody because one of its filters is unusable. */
-const isBroken = ({ passages = [] }: RuleAccess): boolean =>
+const hasUnusableFilter = ({ passages = [] }: RuleAccess): boolean =>
   passages.some(({ passed }) => passed.some(({ filter }) => filter?.filter === refuseAll.filter));

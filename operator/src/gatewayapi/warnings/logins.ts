@@ -33,7 +33,7 @@ const warning = (field: string, message: string, hint: string): Problem => ({
   hint,
 });
 
-function wrongIssuers({ spec: { oidc, jwt } }: HTTPFilter): readonly Problem[] {
+function wrongIssuerWarnings({ spec: { oidc, jwt } }: HTTPFilter): readonly Problem[] {
   const issuers = [
     ["spec.oidc.issuer", oidc?.issuer],
     ...(jwt?.providers ?? []).map(({ issuer }, index) => [`spec.jwt.providers[${index}].issuer`, issuer] as const),
@@ -62,17 +62,17 @@ type LoginProblems = {
 };
 
 const keyOfFilter = ({ origin }: RequestFilter): string => keyOfOrigin(origin);
-const isLogin = (filter: RequestFilter): boolean => shortNameOf(filter.filter) === "oidc";
+const isOidcFilter = (filter: RequestFilter): boolean => shortNameOf(filter.filter) === "oidc";
 
 /** A listener's filters also see the hosts without routes, where nobody logs in. */
-const loginsOn = ({ filters = [], routes }: VirtualHost): readonly RequestFilter[] =>
-  routes.length === 0 ? [] : [...filters, ...routes.flatMap(filtersOfRoute)].filter(isLogin);
+const oidcFiltersOn = ({ filters = [], routes }: VirtualHost): readonly RequestFilter[] =>
+  routes.length === 0 ? [] : [...filters, ...routes.flatMap(filtersOfRoute)].filter(isOidcFilter);
 
 /** Returns the warnings of an HTTPFilter. An edit of a host without problems recomputes no status. */
 export function createLoginWarnings(graph: Graph, store: Store, { virtualHosts, clientSettings }: WarningSources) {
   const specOf = (key: string) => store.objects.HTTPFilter.get(key)?.spec ?? {};
 
-  function tokenFiltersBeside(login: string, { filters = [], routes }: VirtualHost): readonly string[] {
+  function jwtFiltersBeside(login: string, { filters = [], routes }: VirtualHost): readonly string[] {
     const requiresToken = (filter: RequestFilter) =>
       shortNameOf(filter.filter) === "jwt" && specOf(keyOfFilter(filter)).jwt?.optional !== true;
     if (specOf(login).oidc?.forwardAccessToken === true) return [];
@@ -82,7 +82,7 @@ export function createLoginWarnings(graph: Graph, store: Store, { virtualHosts, 
     return [...new Set(beside.map(keyOfFilter))];
   }
 
-  function withoutTls({ host, routeTable }: VirtualHost): readonly string[] {
+  function plaintextAddressesOf({ host, routeTable }: VirtualHost): readonly string[] {
     const { proxy, port, httpsListener } = parseRouteTableKey(routeTable);
     if (httpsListener !== undefined || !configurationTraits(proxy).isAtEdge || isLocal(host)) return [];
     if (clientSettings?.get(gatewayOf(proxy))?.trustedProxies) return [];
@@ -90,15 +90,17 @@ export function createLoginWarnings(graph: Graph, store: Store, { virtualHosts, 
   }
 
   const problemsOn = (host: VirtualHost): readonly LoginProblems[] =>
-    [...new Set(loginsOn(host).map(keyOfFilter))].flatMap((filter) => {
+    [...new Set(oidcFiltersOn(host).map(keyOfFilter))].flatMap((filter) => {
       const domain = specOf(filter).oidc?.cookieDomain;
       const outside = domain === undefined || acceptsCookie(host.host, domain) ? [] : [host.host];
-      const found = { plain: withoutTls(host), tokens: tokenFiltersBeside(filter, host), outside };
+      const found = { plain: plaintextAddressesOf(host), tokens: jwtFiltersBeside(filter, host), outside };
       return Object.values(found).flat().length === 0 ? [] : { filter, gateway: gatewayOf(host.proxy), ...found };
     });
 
   const byHost = graph.join<readonly LoginProblems[]>("obstaclesToLogins", {
-    keysOf: [graph.index("hostsWithLogins", virtualHosts, (host, key) => (loginsOn(host).length > 0 ? [key] : []))],
+    keysOf: [
+      graph.index("hostsWithLogins", virtualHosts, (host, key) => (oidcFiltersOn(host).length > 0 ? [key] : [])),
+    ],
     compute: (key) => {
       const host = virtualHosts.get(key);
       const found = host ? problemsOn(host) : [];
@@ -112,7 +114,7 @@ export function createLoginWarnings(graph: Graph, store: Store, { virtualHosts, 
     const all = [...(hostsOf.get(key) ?? [])]
       .toSorted()
       .flatMap((host) => byHost.get(host)?.filter((each) => each.filter === key) ?? []);
-    return [...wrongIssuers(filter), ...(all.length === 0 ? [] : loginWarnings(all))];
+    return [...wrongIssuerWarnings(filter), ...(all.length === 0 ? [] : loginWarnings(all))];
   };
 }
 

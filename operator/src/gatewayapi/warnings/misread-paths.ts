@@ -1,7 +1,7 @@
 // Warns of paths in the wrong syntax for their type of match, such as `/api/*` or `/users/:id` in a prefix.
 import { type Problem, warningOf } from "../problem.ts";
 
-export function misreadPath(value: string, isRegex: boolean, field: string): readonly Problem[] {
+export function pathSyntaxWarnings(value: string, isRegex: boolean, field: string): readonly Problem[] {
   const found = isRegex ? globInRegex(value) : patternInPath(value);
   return found ? [{ ...warningOf("literal-path", found.message, field), ...found }] : [];
 }

@@ -7,22 +7,22 @@ import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { isStoredKind, objectKey, type Store, type StoredKind } from "../../core/store/index.ts";
 import { hasGuardPhase } from "../extensions/index.ts";
-import { isMeantToKeepOut, selectsLabels } from "../filters/index.ts";
+import { isMeantToRefuseClients, selectsLabels } from "../filters/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 
 type PruningMetadata = Pick<ObjectMeta, "name" | "namespace" | "labels" | "annotations">;
 type GuardObject = HTTPFilter | TrafficExtension;
 
-function argo(option: string) {
+function argoNoPruneMarker(option: string) {
   const pattern = new RegExp(`\\b${option}=(false|confirm)`);
   const keeps = ({ annotations }: PruningMetadata) => pattern.test(annotations?.[argoSyncOptions] ?? "");
   return { name: argoSyncOptions, value: `${option}=false`, keeps };
 }
 
 /** The markers that protect an object from pruning. Each applies in a different situation. */
-const marks = [
-  argo("Prune"),
-  argo("Delete"),
+const noPruneMarkers = [
+  argoNoPruneMarker("Prune"),
+  argoNoPruneMarker("Delete"),
   {
     name: fluxPrune,
     value: "disabled",
@@ -62,23 +62,23 @@ export function guardedTargetsOf(guard: GuardObject): readonly GuardTarget[] {
     kind: selector.kind,
     fits: (each: PruningMetadata) => isInNamespace(each) && selectsLabels(selector, each.labels),
   }));
-  return isMeantToKeepOut(guard.spec) ? [...named, ...selected] : [];
+  return isMeantToRefuseClients(guard.spec) ? [...named, ...selected] : [];
 }
 
 /**
- * Warns if a guard lacks a marker that protects one of its targets. `marked` has the objects for which
+ * Warns if a guard lacks a marker that protects one of its targets. `protectedObjects` has the objects for which
  * `isProtectedFromPruning` holds.
  */
 export function prunedGuardWarning(
   guard: GuardObject,
-  marked: readonly { readonly kind: string; readonly metadata: PruningMetadata }[],
+  protectedObjects: readonly { readonly kind: string; readonly metadata: PruningMetadata }[],
 ): { readonly message: string; readonly remedy: string } | undefined {
-  const targets = marked.length > 0 ? guardedTargetsOf(guard) : [];
-  for (const { kind, metadata } of marked) {
+  const targets = protectedObjects.length > 0 ? guardedTargetsOf(guard) : [];
+  for (const { kind, metadata } of protectedObjects) {
     if (!targets.some((target) => target.kind === kind && target.fits(metadata))) continue;
-    const ofTarget = marks.filter(({ keeps }) => keeps(metadata));
-    if (ofTarget.every(({ keeps }) => keeps(guard.metadata))) continue;
-    const annotations = [...Map.groupBy(ofTarget, ({ name }) => name)].map(
+    const targetMarkers = noPruneMarkers.filter(({ keeps }) => keeps(metadata));
+    if (targetMarkers.every(({ keeps }) => keeps(guard.metadata))) continue;
+    const annotations = [...Map.groupBy(targetMarkers, ({ name }) => name)].map(
       ([name, same]) => `${name}: ${same.map(({ value }) => value).join(",")}`,
     );
     const target = `${kind} ${[metadata.namespace, metadata.name].filter(Boolean).join("/")}`;
@@ -91,7 +91,7 @@ export function prunedGuardWarning(
 }
 
 export const isProtectedFromPruning = (metadata: PruningMetadata): boolean =>
-  marks.some(({ keeps }) => keeps(metadata));
+  noPruneMarkers.some(({ keeps }) => keeps(metadata));
 
 const selectableKinds = [
   "Gateway",
@@ -107,7 +107,7 @@ const selectableKinds = [
 /** Returns the warnings of a guard. A guard that names its targets reads no other object. */
 export function createPruningWarnings(graph: Graph, { objects }: Store) {
   const tableOf = (kind: StoredKind): Table<{ readonly metadata: PruningMetadata }> => objects[kind];
-  const keptIn = new Map<string, Table<ReadonlySet<string>>>(
+  const protectedByKind = new Map<string, Table<ReadonlySet<string>>>(
     selectableKinds.map((kind) => [
       kind,
       graph.index(`${kind} kept from pruning`, tableOf(kind), ({ metadata }) =>
@@ -116,21 +116,21 @@ export function createPruningWarnings(graph: Graph, { objects }: Store) {
     ]),
   );
   return (guard: GuardObject): readonly Problem[] => {
-    // A guard with all marks is safe, whatever its targets have.
-    if (marks.every(({ keeps }) => keeps(guard.metadata))) return [];
+    // A guard with all markers is safe, whatever its targets have.
+    if (noPruneMarkers.every(({ keeps }) => keeps(guard.metadata))) return [];
     const { namespace = "" } = guard.metadata;
-    const marked = guardedTargetsOf(guard).flatMap(({ kind, name }) => {
+    const protectedObjects = guardedTargetsOf(guard).flatMap(({ kind, name }) => {
       if (!isStoredKind(kind)) return [];
       const keys =
         name === undefined
-          ? [...(keptIn.get(kind)?.get(namespace) ?? [])].toSorted()
+          ? [...(protectedByKind.get(kind)?.get(namespace) ?? [])].toSorted()
           : [kind === "GatewayClass" ? name : objectKey(namespace, name)];
       return keys.flatMap((key) => {
         const metadata = tableOf(kind).get(key)?.metadata;
         return metadata && isProtectedFromPruning(metadata) ? { kind, metadata } : [];
       });
     });
-    const found = prunedGuardWarning(guard, marked);
+    const found = prunedGuardWarning(guard, protectedObjects);
     return found ? [{ ...warningOf("pruned-guard", found.message, "metadata"), hint: found.remedy }] : [];
   };
 }

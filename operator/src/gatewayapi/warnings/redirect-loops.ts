@@ -8,13 +8,13 @@ import type { WarningSources } from "./sources.ts";
 const hint = "sectionName in parentRefs attaches the route to one listener";
 
 /** Warns if a match redirects requests to their own URL at a listener of this parent. */
-export function redirectLoops(
+export function redirectLoopWarnings(
   { route, rank }: RankedRoute,
   { parent, gateway, listeners }: ParentView,
   { clientSettings, virtualHosts }: WarningSources,
 ): readonly Problem[] {
   const { action, match } = route;
-  if (action.kind !== "redirect" || !matchesAgain(action, match)) return [];
+  if (action.kind !== "redirect" || !redirectMatchesAgain(action, match)) return [];
   return listeners.flatMap((at) => {
     const { listener, port, hosts, routeTable } = at;
     const targetPort = action.port ?? (action.scheme === undefined ? port : { http: 80, https: 443 }[action.scheme]);
@@ -32,7 +32,7 @@ export function redirectLoops(
   });
 }
 
-function matchesAgain({ path, query, status }: RedirectAction, match: RouteMatch): boolean {
+function redirectMatchesAgain({ path, query, status }: RedirectAction, match: RouteMatch): boolean {
   // The redirected request may not match again: except after 307 and 308, clients switch to GET, and headers such as
   // x-forwarded-proto may differ the second time.
   if ((status < 307 && (match.method ?? "GET") !== "GET") || match.headers.length > 0 || match.marks) return false;

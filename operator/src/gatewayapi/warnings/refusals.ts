@@ -15,10 +15,10 @@ import {
   type VirtualHost,
 } from "../../core/ir/index.ts";
 import { coversPaths, guardContextOf, guardEffectsOf, weakestEffect } from "../../access/index.ts";
-import { preflight } from "../../core/conditions/index.ts";
+import { corsPreflightCondition } from "../../core/conditions/index.ts";
 import { authenticates, decidesByClaims, traitsOf } from "../../filters/index.ts";
 import { warningOf } from "../problem.ts";
-import { hostWarning, type HostWarning, isPlainHttp, isUsersRule, reachableRoutes } from "./host-warning.ts";
+import { hostWarning, type HostWarning, isPlainHttp, isUserWrittenRule, reachableRoutes } from "./host-warning.ts";
 
 const guardContext = guardContextOf(undefined, {});
 
@@ -35,19 +35,19 @@ const isExcepted = ({ except = [] }: RequestFilter, { path, method = "" }: Route
       (entry.path === undefined || entry.path.kind === "regex" || coversPaths(entry.path, path)),
   );
 
-const challenges = "/.well-known/acme-challenge";
+const acmeChallengePath = "/.well-known/acme-challenge";
 
-export const isForChallenges = ({ match }: Route): boolean =>
-  coversPaths({ kind: "prefix", value: challenges }, match.path);
+export const isForAcmeChallenges = ({ match }: Route): boolean =>
+  coversPaths({ kind: "prefix", value: acmeChallengePath }, match.path);
 
 /** A solver's route cannot be exempt by its label, since any route's author could then get past the Gateway's guard. */
-export function* refusedChallenges(host: VirtualHost): Generator<HostWarning> {
+export function* refusedAcmeWarnings(host: VirtualHost): Generator<HostWarning> {
   if (host.filters === undefined || !isPlainHttp(host)) return;
-  for (const route of host.routes.filter(isForChallenges)) {
+  for (const route of host.routes.filter(isForAcmeChallenges)) {
     const match = { ...route.match, method: "GET" };
     for (const guard of filterPathOf(host, route).listener) {
       if (guard.origin === undefined || isExcepted(guard, match) || !refusesAnonymous(guard, match)) continue;
-      const effect = `so no certificate is issued or renewed; add {path: {value: ${challenges}}} to the filter's except`;
+      const effect = `so no certificate is issued or renewed; add {path: {value: ${acmeChallengePath}}} to the filter's except`;
       yield hostWarning(
         guard.origin,
         warningOf(
@@ -69,18 +69,18 @@ export function* refusedChallenges(host: VirtualHost): Generator<HostWarning> {
 
 const isCors = (filter: RequestFilter): boolean => traitsOf(filter).isCors === true;
 
-export function* refusedPreflights(host: VirtualHost): Generator<HostWarning> {
+export function* refusedPreflightWarnings(host: VirtualHost): Generator<HostWarning> {
   if (!host.filters?.some(authenticates)) return;
   for (const route of host.routes) {
-    if (!isUsersRule(route) || (route.cors === undefined && !filtersOfRoute(route).some(isCors))) continue;
+    if (!isUserWrittenRule(route) || (route.cors === undefined && !filtersOfRoute(route).some(isCors))) continue;
     const match = { ...route.match, method: "OPTIONS" };
     // An authorization server decides for itself whether preflights pass.
-    const refuses = (login: RequestFilter) =>
-      authenticates(login) &&
-      (login.servers === undefined || traitsOf(login).provides === "claims") &&
-      !isExcepted(login, match) &&
-      refusesAnonymous(login, match) &&
-      !guardEffectsOf(login, guardContext).cases.some(({ shown }) => shown === preflight);
+    const refuses = (authFilter: RequestFilter) =>
+      authenticates(authFilter) &&
+      (authFilter.servers === undefined || traitsOf(authFilter).provides === "claims") &&
+      !isExcepted(authFilter, match) &&
+      refusesAnonymous(authFilter, match) &&
+      !guardEffectsOf(authFilter, guardContext).cases.some(({ shown }) => shown === corsPreflightCondition);
     const first = filterPathOf(host, route).listener.find((each) => isCors(each) || refuses(each));
     if (first === undefined || isCors(first)) continue;
     const message = `the rule's CORS policy cannot answer preflights, which have no credentials: the listener's authentication filter, HTTPFilter ${keyOfOrigin(first.origin)}, refuses them first; give the listener a cors filter before that filter`;
@@ -89,37 +89,38 @@ export function* refusedPreflights(host: VirtualHost): Generator<HostWarning> {
 }
 
 const givesClaims = (filter: RequestFilter): boolean => traitsOf(filter).provides === "claims";
-const isSkippedLogin = (filter: RequestFilter): boolean => filter.except !== undefined && givesClaims(filter);
+const isSkippableClaimsSource = (filter: RequestFilter): boolean => filter.except !== undefined && givesClaims(filter);
 
 export function* ineffectiveExceptions(host: VirtualHost): Generator<HostWarning> {
-  const isConcerned = host.filters?.some(isSkippedLogin) === true;
+  const isConcerned = host.filters?.some(isSkippableClaimsSource) === true;
   for (const route of reachableRoutes(host))
-    if (isUsersRule(route) && (isConcerned || filtersOfRoute(route).some(isSkippedLogin)))
-      for (const path of filterPathsOf(host, route)) yield* refusalsAmong(filtersInOrder(path), route);
+    if (isUserWrittenRule(route) && (isConcerned || filtersOfRoute(route).some(isSkippableClaimsSource)))
+      for (const path of filterPathsOf(host, route)) yield* futileExceptionWarnings(filtersInOrder(path), route);
 }
 
-function* refusalsAmong(filters: FilterList, { match, origin }: Route): Generator<HostWarning> {
+function* futileExceptionWarnings(filters: FilterList, { match, origin }: Route): Generator<HostWarning> {
   for (const [index, policy] of filters.entries()) {
     const traits = traitsOf(policy);
     if (policy.origin === undefined || !decidesByClaims(traits) || traits.opensWithoutClaims) continue;
-    const [login, ...others] = filters.slice(0, index).filter(givesClaims);
+    const [authFilter, ...others] = filters.slice(0, index).filter(givesClaims);
     const isRefused = (entry: FilterException) => {
       const path = entry.path === undefined || coversPaths(entry.path, match.path) ? match.path : entry.path;
       // The policy may admit the exempt clients by their addresses.
       if (entry.clients || !coversPaths(match.path, path)) return false;
-      const skips = ({ except = [] }: RequestFilter) => except.some((each) => includes(each, { ...entry, path }));
+      const skips = ({ except = [] }: RequestFilter) =>
+        except.some((each) => coversException(each, { ...entry, path }));
       const [method = match.method] = entry.methods ?? [];
       return (
         others.every(skips) && !skips(policy) && refusesAnonymous(policy, { ...match, path, ...(method && { method }) })
       );
     };
-    if (!login?.except?.some(isRefused)) continue;
-    const message = `requests to ${formatOrigin(origin)} that skip HTTPFilter ${keyOfOrigin(login.origin)} have no claims, so this filter refuses them; give both filters the same exceptions`;
+    if (!authFilter?.except?.some(isRefused)) continue;
+    const message = `requests to ${formatOrigin(origin)} that skip HTTPFilter ${keyOfOrigin(authFilter.origin)} have no claims, so this filter refuses them; give both filters the same exceptions`;
     yield hostWarning(policy.origin, warningOf("futile-exception", message));
   }
 }
 
-const includes = (outer: FilterException, inner: FilterException): boolean =>
+const coversException = (outer: FilterException, inner: FilterException): boolean =>
   outer.clients === undefined &&
   (outer.path === undefined ||
     outer.path.kind === "regex" ||

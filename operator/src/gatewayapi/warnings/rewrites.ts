@@ -2,12 +2,12 @@
 import {
   checksRewrittenPath,
   createBypassFinder,
+  guardsBypassedBy,
   type HostRule,
   hostRulesOf,
-  lostGuards,
   mayDecideByPath,
+  pathAndMethodTestsOf,
   type RewriteBypass,
-  testsDecidingAt,
   uncheckedRewritesOf,
 } from "../../access/index.ts";
 import {
@@ -23,15 +23,15 @@ import { warningOf } from "../problem.ts";
 import { hostWarning, type HostWarning } from "./host-warning.ts";
 
 /** Whether the guards of `target` would decide in the same way on a rule that has the rewrite of `own`. */
-function worksAfterRewrite(own: HostRule, target: HostRule): boolean {
+function guardsWorkAfterRewrite(own: HostRule, target: HostRule): boolean {
   const holds = (filter: RequestFilter) =>
     mayDecideByPath(filter)
       ? checksRewrittenPath(filter, target.route)
-      : testsDecidingAt(filter).every(({ on }) => on !== "path");
-  return lostGuards(own.guards, target.guards).every(({ filter }) => filter !== undefined && holds(filter));
+      : pathAndMethodTestsOf(filter).every(({ on }) => on !== "path");
+  return guardsBypassedBy(own.guards, target.guards).every(({ filter }) => filter !== undefined && holds(filter));
 }
 
-function effectOf({ paths, remedy, borrowed, isOpen }: RewriteBypass): string {
+function describeBypassEffect({ paths, remedy, borrowed, isOpen }: RewriteBypass): string {
   if (paths === undefined) return "and serves them without that guard";
   return remedy === "refuse" && !(isOpen && borrowed)
     ? "so it returns 403 for these requests"
@@ -43,7 +43,7 @@ function adviceFor(own: HostRule, { guarded, borrowed, isOpen }: RewriteBypass):
   // The guards of an open rule already decide on these requests as they do on its own.
   if (isOpen && borrowed) return "acknowledge this warning if you intend that";
   if (guarded.guards.certain === undefined) return redirect;
-  return worksAfterRewrite(own, guarded)
+  return guardsWorkAfterRewrite(own, guarded)
     ? "give these paths a rule with that guard and a rewrite to the guarded ones"
     : `a copy of that guard would check the path before the rewrite, so ${redirect}`;
 }
@@ -57,7 +57,7 @@ function nameRules(bypasses: readonly RewriteBypass[]): string {
 }
 
 /** Warns about rules that rewrite to guarded paths, with a sentence for each effect and advice. What stays open comes first. */
-export function* guardedRewrites(host: VirtualHost): Generator<HostWarning> {
+export function* rewriteBypassWarnings(host: VirtualHost): Generator<HostWarning> {
   if (!host.routes.some(pathChangeOf)) return;
   const rules = hostRulesOf(host);
   const bypassesOf = createBypassFinder(rules);
@@ -67,7 +67,7 @@ export function* guardedRewrites(host: VirtualHost): Generator<HostWarning> {
       .filter(({ isUnusual }) => !isUnusual)
       .toSorted((left, right) => Number(left.paths !== undefined) - Number(right.paths !== undefined));
     if (usual.length === 0) continue;
-    const parts = [...Map.groupBy(usual, (each) => `${effectOf(each)}; ${adviceFor(rule, each)}`)].map(
+    const parts = [...Map.groupBy(usual, (each) => `${describeBypassEffect(each)}; ${adviceFor(rule, each)}`)].map(
       ([ending, alike]) => `paths that ${nameRules(alike)} at the same backend, ${ending}, or narrow the rewrite`,
     );
     const message = `this rule can rewrite requests to ${parts.join(". It also reaches ")}`;
@@ -76,7 +76,7 @@ export function* guardedRewrites(host: VirtualHost): Generator<HostWarning> {
 }
 
 /** Warns about a script or a server that guards two rules, of which one rewrites to the paths of the other. */
-export function* uncheckedRewrites(host: VirtualHost): Generator<HostWarning> {
+export function* unseenRewriteWarnings(host: VirtualHost): Generator<HostWarning> {
   if (!host.routes.some(pathChangeOf)) return;
   const isWarned = (filter: RequestFilter) => mayDecideByPath(filter) && !isFilterOf(forwardAuth, filter);
   if (host.pathScripts === undefined && !filtersOfHost(host).some(isWarned)) return;

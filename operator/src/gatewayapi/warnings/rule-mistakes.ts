@@ -1,13 +1,13 @@
 // Rules that are valid, but cannot do what their authors intended.
 import type { GRPCRouteRule, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
-import { type Cause, causesOf } from "../../core/ir/index.ts";
+import { type Cause, failClosedCausesOf } from "../../core/ir/index.ts";
 import { type Graph, namespaceOf } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
-import { respondingFilters } from "../../filters/index.ts";
+import { directResponseFilters } from "../../filters/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import type { RankedRoute, RulesView } from "../views.ts";
-import { uncopiedHeaders } from "./external-auth.ts";
-import { misreadPath } from "./misread-paths.ts";
+import { uncopiedHeaderWarnings } from "./external-auth.ts";
+import { pathSyntaxWarnings } from "./misread-paths.ts";
 
 type RuleSpec = HTTPRouteRule | GRPCRouteRule;
 
@@ -22,43 +22,53 @@ export function createRuleWarnings(graph: Graph, { objects }: Store) {
     // A policy without conditions matches every request.
     if (spec.rbac?.action === "DENY" && spec.rbac.policies.some((each) => !each.principals && !each.permissions))
       return true;
-    if (respondingFilters.some(({ name }) => name in spec)) return true;
+    if (directResponseFilters.some(({ name }) => name in spec)) return true;
     return (spec.lua ?? spec.externalProcessor ?? spec.oidc ?? spec.filter) !== undefined;
   }
 
-  function withoutResponse(ranked: RankedRoute, stated: readonly RuleSpec[], key: string): readonly Problem[] {
+  function noResponseWarnings(ranked: RankedRoute, specRules: readonly RuleSpec[], key: string): readonly Problem[] {
     const [{ action }, index] = [ranked.route, ranked.rank.rule];
-    const rule = stated[index];
-    const [cause] = action.kind === "respond" ? causesOf(action) : [];
+    const rule = specRules[index];
+    const [cause] = action.kind === "respond" ? failClosedCausesOf(action) : [];
     if (rule === undefined || cause?.reason !== "NoBackend") return [];
     const filters = (rule.filters ?? []).flatMap(({ extensionRef }) =>
       extensionRef ? objectKey(namespaceOf(key), extensionRef.name) : [],
     );
     // The code of a TrafficExtension may respond to any request.
     if (filters.some(mayRespond) || extensions.get("any") !== undefined) return [];
-    return [{ ...noBackend(ranked, stated, cause), dependsOn: filters.map((filter) => `HTTPFilter ${filter}`) }];
+    return [
+      { ...noBackendWarning(ranked, specRules, cause), dependsOn: filters.map((filter) => `HTTPFilter ${filter}`) },
+    ];
   }
 
   return (kind: "HTTPRoute" | "GRPCRoute", key: string, view: RulesView): readonly Problem[] => {
-    const stated: readonly RuleSpec[] = objects[kind].get(key)?.spec.rules ?? [];
-    if (stated.length === 0) return [noRule];
+    const specRules: readonly RuleSpec[] = objects[kind].get(key)?.spec.rules ?? [];
+    if (specRules.length === 0) return [noRuleWarning];
     return [
       ...view.rules
         .flatMap((rule) => rule.routes)
         .flatMap((ranked) => [
-          ...withoutResponse(ranked, stated, key),
-          ...(kind === "HTTPRoute" ? misreadMatch(ranked) : []),
+          ...noResponseWarnings(ranked, specRules, key),
+          ...(kind === "HTTPRoute" ? matchSyntaxWarnings(ranked) : []),
         ]),
-      ...stated.flatMap(({ filters }, index) =>
-        filters ? uncopiedHeaders(`spec.rules[${index}].filters`, filters) : [],
+      ...specRules.flatMap(({ filters }, index) =>
+        filters ? uncopiedHeaderWarnings(`spec.rules[${index}].filters`, filters) : [],
       ),
     ];
   };
 }
 
-const noRule = warningOf("no-backend", "the route has no rule, so it sends no request to a backend", "spec.rules");
+const noRuleWarning = warningOf(
+  "no-backend",
+  "the route has no rule, so it sends no request to a backend",
+  "spec.rules",
+);
 
-function noBackend({ route: { action, match }, rank }: RankedRoute, rules: readonly RuleSpec[], cause: Cause): Problem {
+function noBackendWarning(
+  { route: { action, match }, rank }: RankedRoute,
+  rules: readonly RuleSpec[],
+  cause: Cause,
+): Problem {
   const { backendRefs = [], filters = [] } = rules[rank.rule] ?? {};
   // The API server gives an HTTPRoute without rules one for all paths.
   const mayBeDefault = rules.length === 1 && filters.length === 0 && match.path.value === "/";
@@ -73,16 +83,16 @@ function noBackend({ route: { action, match }, rank }: RankedRoute, rules: reado
 }
 
 /** Matches the characters that a client must encode in the value of a query parameter. */
-const unsendable = /[^!-~]+|[&#]/gu;
+const mustEncodePattern = /[^!-~]+|[&#]/gu;
 
-function misreadMatch({ route: { match }, rank }: RankedRoute): readonly Problem[] {
+function matchSyntaxWarnings({ route: { match }, rank }: RankedRoute): readonly Problem[] {
   const field = `spec.rules[${rank.rule}].matches[${rank.match}]`;
   const queries = match.queryParams.flatMap(({ kind, name, value }) => {
-    const encoded = value.toWellFormed().replaceAll(unsendable, encodeURIComponent);
+    const encoded = value.toWellFormed().replaceAll(mustEncodePattern, encodeURIComponent);
     if (kind !== "exact" || encoded === value) return [];
     const message = `parameter ${name} never equals ${JSON.stringify(value)}: Envoy compares values without decoding them`;
     const hint = `write ${encoded}${value.includes(" ") ? "; HTML forms send + for a space" : ""}`;
     return { ...warningOf("unencoded-query", message, `${field}.queryParams`), hint };
   });
-  return [...misreadPath(match.path.value, match.path.kind === "regex", `${field}.path.value`), ...queries];
+  return [...pathSyntaxWarnings(match.path.value, match.path.kind === "regex", `${field}.path.value`), ...queries];
 }

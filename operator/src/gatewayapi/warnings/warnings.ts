@@ -15,25 +15,25 @@ import type { ClassView, ParentView, RulesView } from "../views.ts";
 import { createCertificateWarnings } from "./certificates.ts";
 import { createClientSettingWarnings } from "./client-settings.ts";
 import { createConnectionWarnings } from "./connections.ts";
-import { guardedRewrites, uncheckedRewrites } from "./rewrites.ts";
-import { duplicateMatches } from "./duplicates.ts";
-import { earlyHashes } from "./early-hashes.ts";
+import { rewriteBypassWarnings, unseenRewriteWarnings } from "./rewrites.ts";
+import { duplicateMatchWarnings } from "./duplicates.ts";
+import { earlyHashWarnings } from "./early-hashes.ts";
 import { exceptionMistakes } from "./exception-mistakes.ts";
 import { createExceptionWarnings } from "./exceptions.ts";
-import { uncopiedHeaders } from "./external-auth.ts";
+import { uncopiedHeaderWarnings } from "./external-auth.ts";
 import { createFingerprintWarnings } from "./fingerprints.ts";
-import { forgedIdentities } from "./forged-identities.ts";
-import { hiddenRules } from "./hidden-rules.ts";
+import { forgedIdentityWarnings } from "./forged-identities.ts";
+import { shadowedRuleWarnings } from "./hidden-rules.ts";
 import type { HostWarning } from "./host-warning.ts";
 import { createHostnameWarnings } from "./hostnames.ts";
 import { createListenerGuardWarnings } from "./listener-guards.ts";
-import { createListenerWarnings, plainPasswords } from "./listeners.ts";
+import { createListenerWarnings, plaintextPasswordWarnings } from "./listeners.ts";
 import { createLoginWarnings } from "./logins.ts";
 import { warningsOnHosts } from "./lost-matches.ts";
-import { unexpectedCases } from "./path-case.ts";
+import { pathCaseWarnings } from "./path-case.ts";
 import { createPruningWarnings } from "./pruned-guards.ts";
-import { redirectLoops } from "./redirect-loops.ts";
-import { ineffectiveExceptions, refusedChallenges, refusedPreflights } from "./refusals.ts";
+import { redirectLoopWarnings } from "./redirect-loops.ts";
+import { ineffectiveExceptions, refusedAcmeWarnings, refusedPreflightWarnings } from "./refusals.ts";
 import { createRuleWarnings } from "./rule-mistakes.ts";
 import type { WarningSources } from "./sources.ts";
 
@@ -51,40 +51,42 @@ export type WarningFinder = {
   readonly ofExtension: (extension: TrafficExtension) => readonly Problem[];
 };
 
-const finders = [
-  hiddenRules,
-  duplicateMatches,
-  guardedRewrites,
-  uncheckedRewrites,
-  forgedIdentities,
-  unexpectedCases,
-  plainPasswords,
-  refusedChallenges,
-  refusedPreflights,
+const hostChecks = [
+  shadowedRuleWarnings,
+  duplicateMatchWarnings,
+  rewriteBypassWarnings,
+  unseenRewriteWarnings,
+  forgedIdentityWarnings,
+  pathCaseWarnings,
+  plaintextPasswordWarnings,
+  refusedAcmeWarnings,
+  refusedPreflightWarnings,
   ineffectiveExceptions,
-  earlyHashes,
+  earlyHashWarnings,
 ];
 
-const findOn = (host: VirtualHost): readonly HostWarning[] => finders.flatMap((find) => [...find(host)]);
+const warningsOfHost = (host: VirtualHost): readonly HostWarning[] => hostChecks.flatMap((find) => [...find(host)]);
 
 export function createWarnings(
   graph: Graph,
   store: Store,
   sources: WarningSources,
-  logins: Table<RuleAffectingFilters>,
+  listenerFilters: Table<RuleAffectingFilters>,
 ): WarningFinder {
   const { virtualHosts } = sources;
   // Statuses read this table and not the hosts, so that an edit which changes no warning recomputes no other status.
   const byHost = graph.join("warningsOfHosts", {
-    keysOf: [graph.index("hostsWithWarnings", virtualHosts, (host, key) => (findOn(host).length > 0 ? [key] : []))],
+    keysOf: [
+      graph.index("hostsWithWarnings", virtualHosts, (host, key) => (warningsOfHost(host).length > 0 ? [key] : [])),
+    ],
     compute: (key) => {
       const host = virtualHosts.get(key);
-      return host && Object.groupBy(findOn(host), ({ about }) => about);
+      return host && Object.groupBy(warningsOfHost(host), ({ about }) => about);
     },
   });
   const hostsOf = graph.index("hostsWarningObject", byHost, (found) => Object.keys(found));
   const foundAt = (host: string, about: string) => byHost.get(host)?.[about] ?? [];
-  const ofListeners = createListenerWarnings(graph, sources, logins);
+  const ofListeners = createListenerWarnings(graph, sources, listenerFilters);
   const ofExceptions = createExceptionWarnings(graph, store, sources);
   const ofFingerprints = createFingerprintWarnings(graph, sources);
   const ofSettings = createClientSettingWarnings(graph, sources);
@@ -103,17 +105,17 @@ export function createWarnings(
     const about = `${kind} ${key}`;
     const spec = store.objects[kind].get(key)?.spec ?? {};
     const hostnames = "hostnames" in spec ? (spec.hostnames ?? []) : [];
-    const { losses = [], others = [] } = hostsOf.get(about)
+    const { losses: shadowWarnings = [], others = [] } = hostsOf.get(about)
       ? warningsOnHosts(parent, (host) => foundAt(host, about), sources.attachments)
       : {};
     return [
       ...ofHostnames(spec, parent, parents),
-      ...losses,
-      ...firstOfEach([
+      ...shadowWarnings,
+      ...dedupeWarnings([
         ...ofConnections(route, parent, hostnames),
         ...others,
         ...ofListeners(route, view, parent, parents),
-        ...view.rules.flatMap(({ routes }) => routes.flatMap((each) => redirectLoops(each, parent, sources))),
+        ...view.rules.flatMap(({ routes }) => routes.flatMap((each) => redirectLoopWarnings(each, parent, sources))),
         ...(kind === "HTTPRoute" || kind === "GRPCRoute" ? ofRules(kind, key, view) : []),
       ]),
     ];
@@ -125,7 +127,7 @@ export function createWarnings(
     return [
       ...ofListenerGuards(parent),
       ...(object?.spec.listeners ?? []).flatMap(({ filters }, index) =>
-        uncopiedHeaders(`spec.listeners[${index}].filters.requests`, filters?.requests),
+        uncopiedHeaderWarnings(`spec.listeners[${index}].filters.requests`, filters?.requests),
       ),
       ...(object?.kind === "Gateway" ? unrestrictedDefaultGateway(object, sources.classes) : []),
     ];
@@ -139,7 +141,7 @@ export function createWarnings(
       const about = `HTTPFilter ${storeKeyOf(filter)}`;
       const onHosts = [...(hostsOf.get(about) ?? [])].toSorted().flatMap((host) => foundAt(host, about));
       return [
-        ...firstOfEach(onHosts.map(({ problem }) => problem)),
+        ...dedupeWarnings(onHosts.map(({ problem }) => problem)),
         ...ofExceptions(filter),
         ...exceptionMistakes(filter, store),
         ...ofLogins(filter),
@@ -153,7 +155,7 @@ export function createWarnings(
 }
 
 /** Keeps one warning for each rule and field, since hosts and listeners repeat them. */
-const firstOfEach = (all: readonly Problem[]): readonly Problem[] =>
+const dedupeWarnings = (all: readonly Problem[]): readonly Problem[] =>
   all.length < 2
     ? all
     : [...Map.groupBy(all, ({ reason, field }) => `${reason} ${field}`).values()].flatMap((same) => same.slice(0, 1));

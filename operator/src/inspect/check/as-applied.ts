@@ -25,7 +25,7 @@ const isEncryptedOrMasked = (entry: unknown): boolean =>
   encryptedOrMasked.test(textOf(entry)) || encryptedOrMasked.test(Buffer.from(textOf(entry), "base64").toString());
 
 /** Outside of a Secret's or ConfigMap's data, an encrypted value is treated as a placeholder. */
-const withPlaceholders = (object: Fields): Fields =>
+const ciphertextAsPlaceholders = (object: Fields): Fields =>
   JSON.parse(JSON.stringify(object), (_, each: unknown) =>
     ciphertext.test(textOf(each)) ? `\${ENCRYPTED_${hash("sha256", textOf(each)).slice(0, 8).toUpperCase()}}` : each,
   );
@@ -34,14 +34,14 @@ export function asApplied(written: Fields, { values, samples }: PlaceholderValue
   const { sops, ...rest } = written;
   const plain = isFields(sops) ? rest : written;
   const kind = storedKindOf(textOf(written["apiVersion"]), textOf(written["kind"]));
-  const { data, stringData, binaryData, type: _, ...shell } = plain;
+  const { data, stringData, binaryData, type: _, ...withoutData } = plain;
   const entries = { ...fieldsOf(data), ...fieldsOf(binaryData), ...fieldsOf(stringData) };
   const withValues = (object: Fields) => (values ? filled(object, givenOrDefault(values, object)) : object);
   const isUnknown =
     (kind === "Secret" || kind === "ConfigMap") &&
     (Object.values(entries).some(isEncryptedOrMasked) || (values !== undefined && hasLateData(withValues(plain))));
-  const known = isUnknown ? shell : plain;
-  const unsampled = withValues(isFields(sops) ? withPlaceholders(known) : known);
+  const known = isUnknown ? withoutData : plain;
+  const unsampled = withValues(isFields(sops) ? ciphertextAsPlaceholders(known) : known);
   const value = samples && kind ? filled(unsampled, lookupIn(samples)) : unsampled;
   const variables = kind && values && usesIn({ name: "", object: known["spec"] }).map(({ name }) => name);
   return {

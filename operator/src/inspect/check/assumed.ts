@@ -3,8 +3,8 @@ import { type Change, objectKey, type StoredKind } from "../../core/store/index.
 import { placeholderUid } from "../../gatewayapi/index.ts";
 
 /**
- * Stand-ins for objects that the files lack, so that the rest can be checked: GatewayClasses, the mesh, and Gateways
- * that accept everything. Their absence is reported elsewhere, and they get no findings.
+ * Creates stubs for objects that the files lack, so that the rest can be checked: GatewayClasses, the mesh, and
+ * Gateways that accept everything. Their absence is reported elsewhere, and they get no findings.
  */
 export type AssumedObjects = {
   readonly changes: readonly Change[];

@@ -1,3 +1,5 @@
+// The core of `gatewright check`: reads manifests, translates them offline as the operator would, and collects the
+// errors and warnings. A stub is a made-up object that replaces one that the files lack.
 import type { DefaultsName } from "@gatewright/crd-types/internal";
 import { type Change, storedKinds } from "../../core/store/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
@@ -15,7 +17,7 @@ import {
   sortAndDeduplicate,
 } from "./finding.ts";
 import type { WrittenObject } from "./documents.ts";
-import { reportWithStandIns } from "./missing-references.ts";
+import { reportAndStubReferences } from "./missing-references.ts";
 import { reportDanglingReferences } from "./report-translation.ts";
 import { checkForeignPolicies } from "./foreign-policies.ts";
 import { type Input, readInputs } from "./read.ts";
@@ -68,23 +70,25 @@ export async function checkWithEnvoy(
   options: CheckOptions,
   validate: Validate,
 ): Promise<CheckResult> {
-  const { result, rendered } = runChecks(inputs, options);
-  if (rendered !== undefined)
-    for (const rejections of await findEnvoyRejections(rendered, validate)) rendered.reporter.report(rejections);
+  const { result, rendered: translationRun } = runChecks(inputs, options);
+  if (translationRun !== undefined)
+    for (const rejections of await findEnvoyRejections(translationRun, validate))
+      translationRun.reporter.report(rejections);
   return result();
 }
 
 /**
- * Translates the objects in these files, so that requests can be followed through them. Stand-ins take the place of
- * missing objects, and modules are assumed to load. Throws if the files are too large, or if a step fails.
+ * Translates the objects in these files, so that requests can be followed through them. Stubs take the place of missing
+ * objects, and modules are assumed to load. Throws if the files are too large, or if a step fails.
  */
 export function translateInputs(inputs: readonly Input[], options: CheckOptions) {
-  const { result, rendered, written } = runChecks(inputs, options, true);
-  if (rendered === undefined) throw new RangeError(result().findings.find(({ rule }) => rule === "file")?.message);
+  const { result, rendered: translationRun, written } = runChecks(inputs, options, true);
+  if (translationRun === undefined)
+    throw new RangeError(result().findings.find(({ rule }) => rule === "file")?.message);
   const { findings, objects } = result();
   const crash = findings.find(({ rule }) => rule === "internal");
   if (crash !== undefined) throw new Error(crash.message);
-  const translated: Translated = rendered.translated;
+  const translated: Translated = translationRun.translated;
   return { translated, objects, fileOf: (kind: string, key: string) => written.get(`${kind} ${key}`)?.document.file };
 }
 
@@ -101,12 +105,14 @@ function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModul
     collector,
     options,
   );
-  const byPosition = new Map(objects.map((each) => [`${each.document.file} ${formatIdentity(each)}`, each.value]));
+  const objectsByIdentity = new Map(
+    objects.map((each) => [`${each.document.file} ${formatIdentity(each)}`, each.value]),
+  );
   const result = (): CheckResult => ({
     findings: sortAndDeduplicate(
       collector
         .findings()
-        .filter((each) => isUnacknowledged(each, byPosition.get(`${each.file} ${formatIdentity(each)}`))),
+        .filter((each) => isUnacknowledged(each, objectsByIdentity.get(`${each.file} ${formatIdentity(each)}`))),
     ),
     objects,
     files: inputs.length - skipped,
@@ -120,22 +126,30 @@ function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModul
     collector.add({ ...unlocatedError, file, rule: "file", message: limitExceeded });
     return { result, written };
   }
-  const mayAllowMore = !isComplete && !hasClassSettings(changes, controllerName);
-  const reporter = createFindingReporter({ collector, written, isComplete, mayAllowMore, existing: options.existing });
+  const mayHaveMeshConfig = !isComplete && !hasClassMeshConfig(changes, controllerName);
+  const reporter = createFindingReporter({
+    collector,
+    written,
+    isComplete,
+    mayAllowMore: mayHaveMeshConfig,
+    existing: options.existing,
+  });
   for (const [name, { kind, value }] of written)
     for (const problem of unknownAcknowledgements(value))
       reporter.reportProblem(kind, name.slice(kind.length + 1), problem);
   const isWritten = (kind: string, key: string) =>
     written.has(`${kind} ${key}`) || (kind === "GatewayClass" && key === gatewayClass);
-  const own = written.has(`GatewayClass ${gatewayClass}`) ? [] : [createGatewayClass(gatewayClass, controllerName)];
-  const present = [...own, ...changes];
-  const assumed = assumeMissingParents(present, {
+  const assumedClass = written.has(`GatewayClass ${gatewayClass}`)
+    ? []
+    : [createGatewayClass(gatewayClass, controllerName)];
+  const presentObjects = [...assumedClass, ...changes];
+  const assumed = assumeMissingParents(presentObjects, {
     controllerName,
     className: gatewayClass,
     isWritten,
-    mayHaveMesh: mayAllowMore,
+    mayHaveMesh: mayHaveMeshConfig,
   });
-  const all = [...present, ...assumed.changes];
+  const allObjects = [...presentObjects, ...assumed.changes];
   const translate = (some: readonly Change[]) =>
     translateOnce(some, {
       controllerName,
@@ -146,22 +160,22 @@ function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModul
       assumesModules,
       onError: (table, key, error) => collector.add(internalErrorFinding(table, key, error)),
     });
-  const translated = translate(all);
+  const translated = translate(allObjects);
   const mayBeAsWritten = defaults === undefined && !changes.some(({ kind }) => kind === "GatewayClass");
   const conditions = { reporter, assumed: assumed.names, isWritten, isComplete, mayBeAsWritten };
-  const standIns = reportWithStandIns(translated, conditions, controllerName);
-  const rendered = { changes: [...all, ...standIns], translated, translate, reporter };
-  if (mayBeAsWritten) reportListenerFilterOrder(rendered);
+  const stubs = reportAndStubReferences(translated, conditions, controllerName);
+  const translationRun = { changes: [...allObjects, ...stubs], translated, translate, reporter };
+  if (mayBeAsWritten) reportListenerFilterOrder(translationRun);
   for (const finding of checkForeignPolicies({ foreign, objects }, translated, assumed.names)) collector.add(finding);
-  reportDanglingReferences(present, { reporter, controllerName, isComplete });
-  return { result, written, rendered };
+  reportDanglingReferences(presentObjects, { reporter, controllerName, isComplete });
+  return { result, written, rendered: translationRun };
 }
 
 /**
  * Whether the files have a MeshConfig that a GatewayClass or XMesh of ours refers to. Only such a MeshConfig can allow
  * more than the defaults do, such as further filters; that of a single Gateway cannot.
  */
-function hasClassSettings(changes: readonly Change[], controllerName: string): boolean {
+function hasClassMeshConfig(changes: readonly Change[], controllerName: string): boolean {
   const configs = new Set(changes.flatMap(({ kind, key }) => (kind === "MeshConfig" ? [key] : [])));
   return changes.some(({ kind, object }) => {
     if ((kind !== "GatewayClass" && kind !== "XMesh") || object?.spec.controllerName !== controllerName) return false;

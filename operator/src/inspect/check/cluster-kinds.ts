@@ -30,19 +30,19 @@ export type KnownKind = { readonly versions: ReadonlyMap<string, CustomKind> };
 /** Says which versions of each kind a cluster serves. `minor` is the minor version of Kubernetes. */
 export function createClusterKinds(channel: Channel, minor: number = kubernetesMinors.newest): ClusterKinds {
   const versionsOf = (kind: StoredKind): readonly string[] => {
-    const isServedIn = builtinVersions[kind];
-    if (isServedIn !== undefined)
-      return allKinds.versionsOf(kind).filter((version) => (isServedIn[version] ?? 0) <= minor);
+    const servedSince = builtinServedSince[kind];
+    if (servedSince !== undefined)
+      return allKinds.versionsOf(kind).filter((version) => (servedSince[version] ?? 0) <= minor);
     const isBuiltIn = channel === "experimental" || !isOfGatewayApi(kind);
-    return isBuiltIn ? allKinds.versionsOf(kind) : [...versionsIn(channel, kind).keys()];
+    return isBuiltIn ? allKinds.versionsOf(kind) : [...servedCrdVersions(channel, kind).keys()];
   };
   return {
     schemaOf: (kind, object) => {
-      const stated = versionOf(isFields(object) ? textOf(object["apiVersion"]) : "");
+      const objectVersion = versionOf(isFields(object) ? textOf(object["apiVersion"]) : "");
       // We have the schema of the experimental channel's main version compiled in. For other versions, and for the
       // standard channel, it is read from the CRD's file.
-      const isBuiltIn = !isOfGatewayApi(kind) || (channel === "experimental" && stated === kinds[kind].version);
-      const custom = isBuiltIn ? undefined : versionsIn(channel, kind).get(stated);
+      const isBuiltIn = !isOfGatewayApi(kind) || (channel === "experimental" && objectVersion === kinds[kind].version);
+      const custom = isBuiltIn ? undefined : servedCrdVersions(channel, kind).get(objectVersion);
       return custom?.schema ?? allKinds.schemaOf(kind, object);
     },
     versionsOf,
@@ -53,7 +53,7 @@ export function createClusterKinds(channel: Channel, minor: number = kubernetesM
   };
 }
 
-const withAnyHeaderValue = new WeakMap<Schema, Schema>();
+const lenientSchemaCache = new WeakMap<Schema, Schema>();
 
 /**
  * What a cluster with either channel accepts. Only the experimental CRDs have a pattern for header values, which
@@ -68,8 +68,8 @@ export function createAnyChannelKinds(): ClusterKinds {
     schemaOf(kind, object) {
       const schema = served.schemaOf(kind, object);
       if (!isOfGatewayApi(kind)) return schema;
-      const lenient: Schema = withAnyHeaderValue.get(schema) ?? JSON.parse(JSON.stringify(schema, withoutPattern));
-      withAnyHeaderValue.set(schema, lenient);
+      const lenient: Schema = lenientSchemaCache.get(schema) ?? JSON.parse(JSON.stringify(schema, withoutPattern));
+      lenientSchemaCache.set(schema, lenient);
       return lenient;
     },
   };
@@ -79,19 +79,19 @@ export function createAnyChannelKinds(): ClusterKinds {
  * The minor release since which a version of a built-in kind is served; unlisted ones are always served.
  * https://kubernetes.io/docs/reference/using-api/deprecation-guide/
  */
-const builtinVersions: Readonly<Partial<Record<StoredKind, Readonly<Record<string, number>>>>> = {
+const builtinServedSince: Readonly<Partial<Record<StoredKind, Readonly<Record<string, number>>>>> = {
   ClusterTrustBundle: { v1beta1: 33, v1: 37 },
 };
 
 const isOfGatewayApi = (kind: StoredKind): boolean => storedKinds[kind].group.startsWith("gateway.networking.");
 
-const definitions = new Map<string, ReadonlyMap<string, CustomKind>>();
+const crdVersionCache = new Map<string, ReadonlyMap<string, CustomKind>>();
 
 /** The served versions in the CRD of a kind. Read on demand. */
-function versionsIn(channel: Channel, kind: StoredKind): ReadonlyMap<string, CustomKind> {
+function servedCrdVersions(channel: Channel, kind: StoredKind): ReadonlyMap<string, CustomKind> {
   const name = `${channel} ${kind}`;
-  const versions = definitions.get(name) ?? readVersions(channel, kind);
-  definitions.set(name, versions);
+  const versions = crdVersionCache.get(name) ?? readVersions(channel, kind);
+  crdVersionCache.set(name, versions);
   return versions;
 }
 

@@ -14,7 +14,7 @@ export type FindingCollector = {
 export function createFindingCollector(maxFindings = 1_000): FindingCollector {
   const reported: Finding[] = [];
   const counts = new Map<string, number>();
-  const hidden = new Map<string, { count: number; severity: Finding["severity"] }>();
+  const omittedByFile = new Map<string, { count: number; severity: Finding["severity"] }>();
   const isUnderLimit = (file: string): boolean => (counts.get(file) ?? 0) < maxFindings;
 
   function add(finding: Finding): void {
@@ -24,8 +24,8 @@ export function createFindingCollector(maxFindings = 1_000): FindingCollector {
       reported.push(finding);
       return;
     }
-    const rest = hidden.get(file) ?? { count: 0, severity };
-    hidden.set(file, { count: rest.count + 1, severity: severity === "error" ? severity : rest.severity });
+    const rest = omittedByFile.get(file) ?? { count: 0, severity };
+    omittedByFile.set(file, { count: rest.count + 1, severity: severity === "error" ? severity : rest.severity });
   }
 
   return {
@@ -33,7 +33,7 @@ export function createFindingCollector(maxFindings = 1_000): FindingCollector {
     isUnderLimit,
     findings: () => [
       ...reported,
-      ...[...hidden].map(([file, { count, severity }]): Finding => {
+      ...[...omittedByFile].map(([file, { count, severity }]): Finding => {
         const message = `… and ${more(count, "problem")} in this file: fix some of these to see ${count === 1 ? "it" : "them"}`;
         return { ...noObject, severity, file, line: 1, column: 1, field: "", rule: "file", message };
       }),

@@ -1,5 +1,5 @@
-// Turns the problems that translation has found into findings of `gatewright check`. A stand-in, or "assumed" object,
-// is made up in place of one that the files lack.
+// Turns the problems that translation has found into findings of `gatewright check`. A stub, or "assumed" object, is
+// made up in place of one that the files lack.
 import { PolicyReasonTargetNotFound } from "@gatewright/crd-types/gateway/v1";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
 import { ruleOfReason } from "../../core/ir/index.ts";
@@ -32,7 +32,7 @@ import type { Translated } from "./translate.ts";
 
 export type ConditionOptions = {
   readonly reporter: FindingReporter;
-  /** The stand-ins, each as `kind key`. */
+  /** The stubs, each as `kind key`. */
   readonly assumed: ReadonlySet<string>;
   readonly isWritten: (kind: StoredKind, key: string) => boolean;
   readonly isComplete: boolean;
@@ -40,10 +40,10 @@ export type ConditionOptions = {
   readonly mayBeAsWritten?: boolean;
 };
 
-export function reportConditions(translated: Translated, options: ConditionOptions): void {
+export function reportObjectProblems(translated: Translated, options: ConditionOptions): void {
   reportRoutes(translated, options);
   reportFilters(translated, options);
-  reportPolicies(translated, options);
+  reportTlsPolicies(translated, options);
   reportExtensions(translated, options.reporter, options.isComplete);
   reportPlainHttpSources(translated, options.reporter);
   reportDatabaseSecrets(translated, options.reporter, options.assumed);
@@ -59,7 +59,7 @@ function reportRoutes(translated: Translated, options: ConditionOptions): void {
     const route = store.objects[kind].get(key);
     if (route === undefined) continue;
     for (const parent of attachments.get(routeKey)?.parents ?? []) {
-      reportParent(kind, key, parent, route.spec.parentRefs ?? [], { ...options, store });
+      reportRejectedParent(kind, key, parent, route.spec.parentRefs ?? [], { ...options, store });
       const view = translated.rulesAt?.(routeKey, parent);
       if (view === undefined) continue;
       for (const problem of problemsOfRules(view)) reporter.reportProblem(kind, key, problem);
@@ -68,11 +68,14 @@ function reportRoutes(translated: Translated, options: ConditionOptions): void {
       for (const { message, field } of [...denials, ...view.causesInFilters])
         reporter.reportProblem(kind, key, warningOf("closed-rule", message, field));
       const group = translated.listenerGroups.get(parent.parent);
-      const ofListeners = group
+      const listenerWarnings = group
         ? warningsAtParent(view, parent, ruleAffectingFiltersOf(group), translated.clientSettings)
         : [];
       // `reportRuleFilterOrder` reports the order of filters.
-      for (const warning of [...(view.remarks ?? []).filter(({ rule }) => rule !== "filter-order"), ...ofListeners])
+      for (const warning of [
+        ...(view.remarks ?? []).filter(({ rule }) => rule !== "filter-order"),
+        ...listenerWarnings,
+      ])
         reporter.report({ kind, key, rule: "no-effect", severity: "warning", ...warning });
     }
   }
@@ -80,7 +83,7 @@ function reportRoutes(translated: Translated, options: ConditionOptions): void {
 
 type ParentRefs = readonly { readonly name: string; readonly sectionName?: string; readonly port?: number }[];
 
-function reportParent(
+function reportRejectedParent(
   kind: StoredKind,
   key: string,
   { accepted, parent, parentRef }: ParentView,
@@ -101,28 +104,30 @@ function reportParent(
   const subject = problemsOfConditions([accepted]).find((problem) => problem.subject?.kind === "Service")?.subject;
   const problem = { reason, field, message, ...(subject && { subject }) };
   const allowed = namespacesAllowedBy(options.store, parent);
-  // The route's Namespace is a stand-in. With its real labels, another listener might admit the route, and that
-  // listener's hostname might match.
-  const mayFit =
+  // The route's Namespace is a stub. With its real labels, another listener might admit the route, and that listener's
+  // hostname might match.
+  const mayMatchOtherListener =
     reason === "NoMatchingListenerHostname" &&
     options.assumed.has(`Namespace ${namespaceOf(key)}`) &&
     allowed.some((each) => !deepEqual(each, allowed[0]));
-  const isByLabels = (reason === "NotAllowedByListeners" || mayFit) && allowed.some(needsLabels);
-  reportAdmission({ kind, key }, problem, isByLabels, options);
+  const dependsOnLabels =
+    (reason === "NotAllowedByListeners" || mayMatchOtherListener) && allowed.some(needsNamespaceLabels);
+  reportNotAdmitted({ kind, key }, problem, dependsOnLabels, options);
 }
 
 /**
  * Reports why a parent does not admit an object. It is only a warning if that depends on the labels of a Namespace that
  * the files lack.
  */
-function reportAdmission(
+function reportNotAdmitted(
   { kind, key }: { readonly kind: string; readonly key: string },
   problem: Problem,
-  isByLabels: boolean,
+  dependsOnLabels: boolean,
   { reporter, isWritten, isComplete }: ConditionOptions,
 ): void {
   const namespace = namespaceOf(key);
-  if (!isByLabels || isComplete || isWritten("Namespace", namespace)) return reporter.reportProblem(kind, key, problem);
+  if (!dependsOnLabels || isComplete || isWritten("Namespace", namespace))
+    return reporter.reportProblem(kind, key, problem);
   const { reason, field = "spec", message } = problem;
   const hint = `Namespace ${namespace} is not in the files, and the result depends on its labels`;
   const subject = { kind: "Namespace", key: namespace, trouble: "missing" } as const;
@@ -132,13 +137,19 @@ function reportAdmission(
 /** Whether the Gateway of this ListenerSet admits ListenerSets by the labels of their namespaces. */
 function selectsListenerSetsByLabel({ objects }: Translated["store"], key: string): boolean {
   const { namespace = namespaceOf(key), name } = objects.ListenerSet.get(key)?.spec.parentRef ?? {};
-  return needsLabels(objects.Gateway.get(`${namespace}/${name}`)?.spec.allowedListeners?.namespaces);
+  return needsNamespaceLabels(objects.Gateway.get(`${namespace}/${name}`)?.spec.allowedListeners?.namespaces);
 }
 
 /**
  * Whether a namespace's labels are needed to decide whether it is selected. A selector on its name works without them.
  */
-function needsLabels({ from, selector }: { readonly from?: string; readonly selector?: LabelSelector } = {}): boolean {
+function needsNamespaceLabels({
+  from,
+  selector,
+}: {
+  readonly from?: string;
+  readonly selector?: LabelSelector;
+} = {}): boolean {
   const keys = [
     ...Object.keys(selector?.matchLabels ?? {}),
     ...(selector?.matchExpressions ?? []).map(({ key }) => key),
@@ -160,7 +171,7 @@ function reportFilters({ filters, store }: Translated, { reporter, assumed }: Co
     if (view?.kind !== "invalid") continue;
     const rule = view.reason === "NotAllowed" ? view.reason : "envoy";
     const object = store.objects.HTTPFilter.get(key);
-    // If `valuesFrom` reads a stand-in for a missing Secret or ConfigMap, the made-up value may be what is invalid. The
+    // If `valuesFrom` reads a stub for a missing Secret or ConfigMap, the made-up value may be what is invalid. The
     // filter is then validated again without those values.
     const hasAssumedValues =
       object?.spec.valuesFrom !== undefined &&
@@ -174,7 +185,7 @@ function reportFilters({ filters, store }: Translated, { reporter, assumed }: Co
   }
 }
 
-function reportPolicies({ tlsPolicies }: Translated, { reporter }: ConditionOptions): void {
+function reportTlsPolicies({ tlsPolicies }: Translated, { reporter }: ConditionOptions): void {
   const kind = "BackendTLSPolicy";
   for (const key of tlsPolicies.keys()) {
     const { conditions = [], unreached = [] } = tlsPolicies.get(key) ?? {};
@@ -199,14 +210,14 @@ function reportStatuses({ statuses, filters, store, attachments }: Translated, o
   // A Gateway that the files lack may have a guard.
   const mayBeGuarded = (route: KindAndKey) => parentsOf(route)?.some(isAssumed);
   // In a cluster, a route whose parents do not exist has no status.
-  const isMadeUp = (object: KindAndKey) =>
+  const isStubOrOrphan = (object: KindAndKey) =>
     options.assumed.has(`${object.kind} ${object.key}`) || (options.isComplete && parentsOf(object)?.every(isAssumed));
   // A mesh that the files lack may fail closed.
   const isCertain = ({ reason }: Problem) =>
     reason !== "mesh-fails-open" || !options.assumed.has(`XMesh ${assumedMesh}`);
   for (const name of statuses.keys()) {
     const desired = statuses.get(name);
-    if (desired === undefined || isMadeUp(desired)) continue;
+    if (desired === undefined || isStubOrOrphan(desired)) continue;
     const { kind, key, problems = [] } = desired;
     if (kind === "TrafficExtension" || kind === "EnvoyFilter") continue;
     if (kind === "HTTPFilter" && filters.get(key)?.kind === "invalid") continue;
@@ -214,10 +225,10 @@ function reportStatuses({ statuses, filters, store, attachments }: Translated, o
       // `reportListenerFilterOrder` reports these.
       if (options.mayBeAsWritten && problem.reason === "filter-order") continue;
       if (problem.reason === "open-credential" && mayBeGuarded(desired)) continue;
-      const isByLabels =
+      const dependsOnLabels =
         kind === "ListenerSet" && problem.reason === "NotAllowed" && selectsListenerSetsByLabel(store, key);
       if (kind !== "HTTPFilter" || !isReportedElsewhere(key, problem))
-        reportAdmission(desired, problem, isByLabels, options);
+        reportNotAdmitted(desired, problem, dependsOnLabels, options);
     }
   }
 }
@@ -257,18 +268,18 @@ function reportExtensions(translated: Translated, reporter: FindingReporter, isC
   for (const kind of ["TrafficExtension", "EnvoyFilter"] as const)
     for (const key of store.objects[kind].keys()) {
       const object = store.objects[kind].get(key);
-      const own =
+      const validation =
         object?.kind === "TrafficExtension" ? validateExtension(object, [object.metadata.namespace ?? ""]) : undefined;
       const problems = statuses.get(statusKey(kind, key))?.problems ?? [];
-      const stated = problems.some(isIrrelevant) ? [] : problems;
+      const statusProblems = problems.some(isIrrelevant) ? [] : problems;
       // The status of an EnvoyFilter that selects nothing says nothing of its patches.
       const isUnvalidated =
-        object?.kind === "EnvoyFilter" && stated.length > 0 && [...sitesSelectedBy(kind, key)].length === 0;
+        object?.kind === "EnvoyFilter" && statusProblems.length > 0 && [...sitesSelectedBy(kind, key)].length === 0;
       const all: readonly Problem[] = [
-        ...(own?.problems ?? []),
-        ...(own?.warnings ?? []).map(asWarning),
+        ...(validation?.problems ?? []),
+        ...(validation?.warnings ?? []).map(asWarning),
         ...(isUnvalidated ? unsupportedPatches(object).map(asWarning) : []),
-        ...stated,
+        ...statusProblems,
       ];
       for (const problem of new Map(all.map((each) => [`${each.field} ${each.message}`, each])).values())
         reporter.reportProblem(kind, key, isOnlyWarning(problem) ? asWarning(problem) : problem);

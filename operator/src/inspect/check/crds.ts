@@ -14,7 +14,7 @@ export type ParsedCrd =
     }
   | { readonly kind: "unusable"; readonly field: string; readonly message: string };
 
-const unusable = (field: string, message: string): ParsedCrd => ({ kind: "unusable", field, message });
+const unusableCrd = (field: string, message: string): ParsedCrd => ({ kind: "unusable", field, message });
 
 /** Reads a CRD; undefined if the value is not one. */
 export function parseCrd(value: unknown): ParsedCrd | undefined {
@@ -22,12 +22,12 @@ export function parseCrd(value: unknown): ParsedCrd | undefined {
   const { apiVersion } = value;
   if (typeof apiVersion !== "string" || !apiVersion.startsWith("apiextensions.k8s.io/")) return undefined;
   if (apiVersion !== "apiextensions.k8s.io/v1")
-    return unusable("apiVersion", `${apiVersion} is no longer served: use apiextensions.k8s.io/v1`);
+    return unusableCrd("apiVersion", `${apiVersion} is no longer served: use apiextensions.k8s.io/v1`);
   const spec = isFields(value["spec"]) ? value["spec"] : {};
   const names = isFields(spec["names"]) ? spec["names"] : {};
-  if (typeof spec["group"] !== "string") return unusable("spec.group", "Required value");
-  if (typeof names["kind"] !== "string") return unusable("spec.names.kind", "Required value");
-  if (!Array.isArray(spec["versions"])) return unusable("spec.versions", "Required value");
+  if (typeof spec["group"] !== "string") return unusableCrd("spec.group", "Required value");
+  if (typeof names["kind"] !== "string") return unusableCrd("spec.names.kind", "Required value");
+  if (!Array.isArray(spec["versions"])) return unusableCrd("spec.versions", "Required value");
   const versions = new Map<string, CustomKind>();
   for (const [index, version] of spec["versions"].entries()) {
     if (!isFields(version) || typeof version["name"] !== "string") continue;
@@ -35,10 +35,10 @@ export function parseCrd(value: unknown): ParsedCrd | undefined {
     const field = `spec.versions[${index}].schema.openAPIV3Schema`;
     const holder = isFields(version["schema"]) ? version["schema"] : {};
     const schema = holder["openAPIV3Schema"];
-    if (!isFields(schema)) return unusable(field, "Required value");
+    if (!isFields(schema)) return unusableCrd(field, "Required value");
     const custom = { schema: schema as Schema, isNamespaced: spec["scope"] !== "Cluster" };
     const problem = schemaProblem(custom);
-    if (problem !== undefined) return unusable(field, problem);
+    if (problem !== undefined) return unusableCrd(field, problem);
     versions.set(version["name"], custom);
   }
   return { kind: "definition", group: spec["group"], of: names["kind"], versions };

@@ -1,3 +1,4 @@
+// Compares the results of `gatewright check` with those of a cluster's API server, by server-side dry runs.
 import { findKindInGroup, groupOf, versionOf } from "@gatewright/crd-types";
 import {
   apiFailure,
@@ -35,7 +36,7 @@ type DiscoveredResource = { readonly plural: string; readonly isNamespaced: bool
  */
 export async function compareByDryRun({ objects, findings }: CheckResult, api: ApiServer): Promise<readonly Finding[]> {
   const resourceOf = createResourceResolver(api);
-  const refused = new Set(
+  const rejectedOffline = new Set(
     findings
       .filter(({ severity, rule }) => severity === "error" && apiServerRules.has(rule))
       .map(({ group, kind, namespace, name }) => identityKey({ group, kind, namespace, name })),
@@ -45,7 +46,7 @@ export async function compareByDryRun({ objects, findings }: CheckResult, api: A
   const work = async () => {
     for (const object of queue) {
       const response = await dryRun(object, api, resourceOf);
-      disagreements.push(...findDisagreements(object, response, refused.has(identityKey(object))));
+      disagreements.push(...findDisagreements(object, response, rejectedOffline.has(identityKey(object))));
     }
   };
   await Promise.all(Array.from({ length: maxParallel }, work));
@@ -65,7 +66,7 @@ async function dryRun(
   const resource = await resourceOf(apiVersion, textOf(value["kind"]));
   if (resource === undefined) return undefined;
   const { status: _, ...body } = value;
-  const at = resource.isNamespaced ? { namespace: namespace === "" ? "default" : namespace } : {};
+  const namespaceField = resource.isNamespaced ? { namespace: namespace === "" ? "default" : namespace } : {};
   return api.request({
     method: "PATCH",
     path: resourcePath({
@@ -73,11 +74,11 @@ async function dryRun(
       version: versionOf(apiVersion),
       plural: resource.plural,
       name,
-      ...at,
+      ...namespaceField,
     }),
     query: { dryRun: "All", fieldManager: "gatewright-check", force: true, fieldValidation: "Strict" },
     contentType: "application/apply-patch+yaml",
-    body: { ...body, metadata: { ...fieldsOf(value["metadata"]), ...at } },
+    body: { ...body, metadata: { ...fieldsOf(value["metadata"]), ...namespaceField } },
   });
 }
 
@@ -85,7 +86,7 @@ async function dryRun(
 function createResourceResolver(
   api: ApiServer,
 ): (apiVersion: string, kind: string) => Promise<DiscoveredResource | undefined> {
-  const known = new Map<string, Promise<ReadonlyMap<string, DiscoveredResource>>>();
+  const resourcesByApiVersion = new Map<string, Promise<ReadonlyMap<string, DiscoveredResource>>>();
 
   async function read(apiVersion: string): Promise<ReadonlyMap<string, DiscoveredResource>> {
     const path = groupOf(apiVersion) === "" ? `/api/${apiVersion}` : `/apis/${apiVersion}`;
@@ -103,8 +104,8 @@ function createResourceResolver(
   }
 
   return async (apiVersion, kind) => {
-    const pending = known.get(apiVersion) ?? read(apiVersion);
-    known.set(apiVersion, pending);
+    const pending = resourcesByApiVersion.get(apiVersion) ?? read(apiVersion);
+    resourcesByApiVersion.set(apiVersion, pending);
     return (await pending).get(kind);
   };
 }
@@ -132,7 +133,7 @@ function findDisagreements(
   const reason = unrelatedFailure(response);
   if (reason !== undefined) return [report("warning", "server-not-asked", reason)];
   if (failsOffline) return [];
-  const causes = [...applyFailures(response.body), ...causesOf(response.body)];
+  const causes = [...parseApplyViolations(response.body), ...statusCausesOf(response.body)];
   return causes.length === 0
     ? [report("error", "server-refuses", apiFailure(response))]
     : causes.map(({ field, message }) => report("error", "server-refuses", message, field));
@@ -143,7 +144,7 @@ function findDisagreements(
  */
 function unrelatedFailure(response: ApiResponse): string | undefined {
   const { status, body } = response;
-  if (applyFailures(body).length > 0) return undefined;
+  if (parseApplyViolations(body).length > 0) return undefined;
   const message = textOf(fieldsOf(body)["message"]);
   const isOfNamespace = status === 404 && /namespaces? "/.test(message);
   const isOfRights =
@@ -155,7 +156,7 @@ function unrelatedFailure(response: ApiResponse): string | undefined {
 type StatusCause = { readonly field: string; readonly message: string };
 
 /** Parses the schema violations of a server-side apply. The server reports them with status 500, one on each line. */
-function applyFailures(body: unknown): readonly StatusCause[] {
+function parseApplyViolations(body: unknown): readonly StatusCause[] {
   const message = textOf(fieldsOf(body)["message"]);
   if (!message.startsWith("failed to create typed patch object")) return [];
   return [...message.matchAll(/^(?:.*\): |\s*)\.([^\s:]+): (.+)$/gm)].map(([, field = "", words = ""]) => ({
@@ -164,7 +165,7 @@ function applyFailures(body: unknown): readonly StatusCause[] {
   }));
 }
 
-function causesOf(body: unknown): readonly StatusCause[] {
+function statusCausesOf(body: unknown): readonly StatusCause[] {
   const { causes } = fieldsOf(fieldsOf(body)["details"]);
   return (Array.isArray(causes) ? causes.filter(isFields) : []).flatMap(({ field, message }): readonly StatusCause[] =>
     textOf(message) === "" ? [] : [{ field: textOf(field).replace(/^<nil>$/, ""), message: textOf(message) }],

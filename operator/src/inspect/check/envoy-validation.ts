@@ -1,5 +1,5 @@
 // Lets a real Envoy validate each Gateway's configuration for `check`, and bisects to find the objects it rejects.
-import { type ConfigurationKey, configurationTraits, gatewayOf, parseUseKey } from "../../core/ir/index.ts";
+import { type ConfigurationKey, configurationTraits, gatewayOf, parseResourceUseKey } from "../../core/ir/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { reportedBackendKinds } from "../../gatewayapi/index.ts";
 import { staticConfig } from "../../xds/index.ts";
@@ -19,7 +19,7 @@ export type EnvoyValidationInput = {
  * The order in which objects are added to a configuration to find the one that makes Envoy reject it. A kind takes
  * effect only through earlier ones, so a bad filter is added after its route, and the route is not blamed.
  */
-const candidateKinds = [
+const bisectionKindOrder = [
   "ListenerSet",
   "HTTPRoute",
   "GRPCRoute",
@@ -44,7 +44,7 @@ export async function findEnvoyRejections(
 ): Promise<readonly TranslationFinding[]> {
   const { xds } = input.translated;
   const findings: TranslationFinding[] = [];
-  for (const proxy of new Set([...xds.listener.keys()].map((key) => parseUseKey(key).proxy))) {
+  for (const proxy of new Set([...xds.listener.keys()].map((key) => parseResourceUseKey(key).proxy))) {
     if (
       configurationTraits(proxy).parentKind === "Gateway" &&
       input.translated.gateways.get(gatewayOf(proxy)) === undefined
@@ -61,35 +61,37 @@ async function findRejectedObjects(
   { changes, translate, translated }: EnvoyValidationInput,
   validate: Validate,
 ): Promise<readonly TranslationFinding[]> {
-  const others = changes.filter(({ kind }) => !candidateKinds.includes(kind));
-  const candidates = candidateKinds.flatMap((wanted) => changes.filter(({ kind }) => kind === wanted));
-  const withFirst = (count: number) =>
-    validate(staticConfig(translate([...others, ...candidates.slice(0, count)]).xds, proxy));
+  const baseObjects = changes.filter(({ kind }) => !bisectionKindOrder.includes(kind));
+  const candidates = bisectionKindOrder.flatMap((candidateKind) =>
+    changes.filter(({ kind }) => kind === candidateKind),
+  );
+  const validatePrefix = (count: number) =>
+    validate(staticConfig(translate([...baseObjects, ...candidates.slice(0, count)]).xds, proxy));
   const findings: TranslationFinding[] = [];
   while (findings.length < maxRejections) {
-    const rejection = await firstRejection(candidates.length, withFirst);
+    const rejection = await bisectRejection(candidates.length, validatePrefix);
     if (rejection === undefined) break;
     const [culprit] = rejection.count === 0 ? [] : candidates.splice(rejection.count - 1, 1);
-    const { kind, key } = culprit ?? ownerOf(proxy, translated);
+    const { kind, key } = culprit ?? configurationOwnerOf(proxy, translated);
     findings.push({ kind, key, field: "spec", rule: "envoy", message: `Envoy rejects it: ${rejection.reason}` });
     if (culprit === undefined) break;
   }
   return findings;
 }
 
-const ownerOf = (proxy: ConfigurationKey, { mesh }: Translated) =>
+const configurationOwnerOf = (proxy: ConfigurationKey, { mesh }: Translated) =>
   configurationTraits(proxy).parentKind === "Service"
     ? { kind: "GatewayClass", key: mesh.get(proxy)?.className ?? "" }
     : { kind: "Gateway", key: gatewayOf(proxy) };
 
 /** Bisects for the smallest number of candidates with which Envoy rejects the configuration. */
-async function firstRejection(total: number, withFirst: (count: number) => ReturnType<Validate>) {
-  let reason = await withFirst(total);
+async function bisectRejection(total: number, validatePrefix: (count: number) => ReturnType<Validate>) {
+  let reason = await validatePrefix(total);
   if (reason === undefined) return undefined;
   let [accepted, rejected] = [-1, total];
   while (rejected - accepted > 1) {
     const middle = Math.floor((accepted + rejected) / 2);
-    const rejection = await withFirst(middle);
+    const rejection = await validatePrefix(middle);
     if (rejection === undefined) accepted = middle;
     else [rejected, reason] = [middle, rejection];
   }

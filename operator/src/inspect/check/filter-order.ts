@@ -1,12 +1,14 @@
-// Reports the rules and listeners whose filters do not run as they are written: docs/reference/filter-laws.md
+// Warns of rules and listeners whose filters are written in another order than they run. A GatewayClass either sorts
+// filters into a fixed order, or, with `ordering: AsWritten`, runs them as written and rejects an invalid order. If the
+// files lack the class (`mayBeAsWritten`), either may apply. See docs/reference/filter-laws.md
 import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/internal";
 import type { Change } from "../../core/store/index.ts";
-import { misordersOf, parseRouteKey, swapsOf } from "../../gatewayapi/index.ts";
+import { filterOrderErrorsOf, parseRouteKey, reorderingWarningsOf } from "../../gatewayapi/index.ts";
 import type { ConditionOptions } from "./conditions.ts";
 import { type FindingReporter, orderHint } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
-const newInstallation = "a new installation, whose class has ordering: AsWritten,";
+const newInstallationPhrase = "a new installation, whose class has ordering: AsWritten,";
 const classHint =
   "write the filters in the order in which they run; if your class has the fixed order, add it to the files";
 
@@ -18,9 +20,10 @@ export function reportRuleFilterOrder(translated: Translated, { reporter, mayBeA
     if (view === undefined) continue;
     const parents = attachments.get(routeKey)?.parents ?? [];
     for (const settings of new Set(parents.map(({ gateway }) => classFilters.get(gateway)))) {
-      const refusals = mayBeAsWritten && settings ? misordersOf(view, { ...settings, isAsWritten: true }) : [];
-      for (const { field = "spec", message } of refusals) {
-        const reported = `${newInstallation} answers 500 for this rule: ${message}`;
+      const asWrittenErrors =
+        mayBeAsWritten && settings ? filterOrderErrorsOf(view, { ...settings, isAsWritten: true }) : [];
+      for (const { field = "spec", message } of asWrittenErrors) {
+        const reported = `${newInstallationPhrase} answers 500 for this rule: ${message}`;
         reporter.report({
           kind,
           key,
@@ -34,8 +37,10 @@ export function reportRuleFilterOrder(translated: Translated, { reporter, mayBeA
       // The hint for reordered filters recommends `ordering: AsWritten`, which is no help for a rule that this ordering
       // rejects.
       const ruleOf = ({ field = "" }: { readonly field?: string | undefined }) => field.split("]")[0];
-      for (const swap of swapsOf(view, settings).filter((each) => !refusals.map(ruleOf).includes(ruleOf(each))))
-        reporter.report({ kind, key, ...swap, severity: "warning", rule: "filter-order", hint: orderHint });
+      for (const reordering of reorderingWarningsOf(view, settings).filter(
+        (each) => !asWrittenErrors.map(ruleOf).includes(ruleOf(each)),
+      ))
+        reporter.report({ kind, key, ...reordering, severity: "warning", rule: "filter-order", hint: orderHint });
     }
   }
 }
@@ -52,14 +57,16 @@ type ListenerOrderInput = {
  * filters of the other listeners.
  */
 export function reportListenerFilterOrder({ changes, translated, translate, reporter }: ListenerOrderInput): void {
-  const hasList = changes.some(
+  const hasSeveralFilters = changes.some(
     ({ kind, object }) =>
       (kind === "Gateway" || kind === "ListenerSet") &&
       object?.spec.listeners.some(({ filters }) => (filters?.requests?.length ?? 0) > 1),
   );
-  const refusals = hasList ? problemsFor(translate(withLatestDefaults(changes)), "InvalidListenerFilterOrder") : [];
-  for (const { kind, key, field, message } of refusals) {
-    const reported = `${newInstallation} does not accept this listener: ${message}`;
+  const asWrittenErrors = hasSeveralFilters
+    ? statusProblemsWithReason(translate(withLatestDefaults(changes)), "InvalidListenerFilterOrder")
+    : [];
+  for (const { kind, key, field, message } of asWrittenErrors) {
+    const reported = `${newInstallationPhrase} does not accept this listener: ${message}`;
     reporter.report({
       kind,
       key,
@@ -70,13 +77,14 @@ export function reportListenerFilterOrder({ changes, translated, translate, repo
       hint: classHint,
     });
   }
-  const listenerOf = ({ kind, key, field }: (typeof refusals)[number]) => `${kind} ${key} ${field.split("]")[0]}`;
-  const refused = new Set(refusals.map(listenerOf));
-  for (const swap of problemsFor(translated, "filter-order"))
-    if (!refused.has(listenerOf(swap))) reporter.reportProblem(swap.kind, swap.key, swap);
+  const listenerOf = ({ kind, key, field }: (typeof asWrittenErrors)[number]) =>
+    `${kind} ${key} ${field.split("]")[0]}`;
+  const refused = new Set(asWrittenErrors.map(listenerOf));
+  for (const reordering of statusProblemsWithReason(translated, "filter-order"))
+    if (!refused.has(listenerOf(reordering))) reporter.reportProblem(reordering.kind, reordering.key, reordering);
 }
 
-const problemsFor = ({ statuses }: Translated, reason: string) =>
+const statusProblemsWithReason = ({ statuses }: Translated, reason: string) =>
   [...statuses.keys()]
     .flatMap((name) => statuses.get(name) ?? [])
     .flatMap(({ kind, key, problems = [] }) =>

@@ -17,27 +17,31 @@ export type ClassifiedFiles = {
   readonly isKustomized: (file: string) => boolean;
 };
 
-const ownGroup = /\b(?:gateway\.networking\.(?:x-)?k8s\.io|config\.aether\.io|extensions\.istio\.io)\//;
-const storedKind = new RegExp(String.raw`\bkind["']?\s*:\s*["']?(?:${Object.keys(storedKinds).join("|")})\b`, "i");
+const ownApiGroupPattern = /\b(?:gateway\.networking\.(?:x-)?k8s\.io|config\.aether\.io|extensions\.istio\.io)\//;
+const storedKindPattern = new RegExp(
+  String.raw`\bkind["']?\s*:\s*["']?(?:${Object.keys(storedKinds).join("|")})\b`,
+  "i",
+);
 
 /** Skips those files of folders that are not manifests. A file that the user has named always counts as a manifest. */
 export function classifyFiles(inputs: readonly Input[]): ClassifiedFiles {
-  const named = (pattern: RegExp) => inputs.filter(({ name, isFound }) => isFound && pattern.test(basename(name)));
-  const templates = named(/^Chart\.yaml$/).map(({ name }) => join(dirname(name), "templates") + sep);
-  const kustomizations = named(/^kustomization\.ya?ml$/);
+  const filesMatching = (pattern: RegExp) =>
+    inputs.filter(({ name, isFound }) => isFound && pattern.test(basename(name)));
+  const templates = filesMatching(/^Chart\.yaml$/).map(({ name }) => join(dirname(name), "templates") + sep);
+  const kustomizations = filesMatching(/^kustomization\.ya?ml$/);
   const kustomized = new Set(kustomizations.map(({ name }) => dirname(name)));
-  const patches = new Set(kustomizations.flatMap(patchesOf));
+  const patches = new Set(kustomizations.flatMap(patchFilesOf));
   const warnings: Finding[] = [];
 
   const manifests = inputs.filter((input) => {
     const { name: file, isFound } = input;
-    const text = isFound ? textIn(input) : undefined;
+    const text = isFound ? decodedTextOf(input) : undefined;
     if (text === undefined) return true;
     const isTemplate = text.includes("{{") && templates.some((folder) => file.startsWith(folder));
     if (!isTemplate && !patches.has(file)) return isManifest(text);
     const [what, command] = isTemplate ? ["chart template", "helm template"] : ["patch", "kustomize build"];
     const message = `this ${what} is not checked: pipe the output of \`${command}\` into \`gatewright check -\``;
-    if (ownGroup.test(text))
+    if (ownApiGroupPattern.test(text))
       warnings.push({
         ...noObject,
         severity: "warning",
@@ -54,7 +58,7 @@ export function classifyFiles(inputs: readonly Input[]): ClassifiedFiles {
   return { manifests, skipped: inputs.length - manifests.length, warnings, isKustomized };
 }
 
-function textIn(input: Input): string | undefined {
+function decodedTextOf(input: Input): string | undefined {
   const text = "bytes" in input ? decode(input.bytes) : undefined;
   return typeof text === "string" ? text : undefined;
 }
@@ -67,7 +71,7 @@ function isManifest(text: string): boolean {
   if (isStoredKind(/^kind: (\w+)$/m.exec(text)?.[1] ?? "")) return true;
   const documents = splitDocuments(text).map((part) => parseDocument(part, true));
   const values = documents.flatMap((parsed) => (parsed.kind === "value" ? [parsed.value] : []));
-  if (values.length < documents.length) return ownGroup.test(text) || storedKind.test(text);
+  if (values.length < documents.length) return ownApiGroupPattern.test(text) || storedKindPattern.test(text);
   return values.flat().some(isMeantAsObject);
 }
 
@@ -77,12 +81,16 @@ function isManifest(text: string): boolean {
  */
 function isMeantAsObject(value: unknown): boolean {
   if (!isFields(value)) return false;
-  const stated = Object.keys(value).filter((field) => /^(?:apiVersion|kind|metadata)$/i.test(field));
-  return stated.length > 1 || ownGroup.test(textOf(value["apiVersion"])) || isStoredKind(textOf(value["kind"]));
+  const identifyingFields = Object.keys(value).filter((field) => /^(?:apiVersion|kind|metadata)$/i.test(field));
+  return (
+    identifyingFields.length > 1 ||
+    ownApiGroupPattern.test(textOf(value["apiVersion"])) ||
+    isStoredKind(textOf(value["kind"]))
+  );
 }
 
-function patchesOf(kustomization: Input): readonly string[] {
-  const [part] = splitDocuments(textIn(kustomization) ?? "");
+function patchFilesOf(kustomization: Input): readonly string[] {
+  const [part] = splitDocuments(decodedTextOf(kustomization) ?? "");
   const parsed = part && parseDocument(part, true);
   const value = parsed?.kind === "value" ? parsed.value : undefined;
   return ["patches", "patchesStrategicMerge", "patchesJson6902"]

@@ -5,7 +5,7 @@ import type { Finding } from "./finding.ts";
 import type { ReadObjects } from "./read.ts";
 import type { Translated } from "./translate.ts";
 
-const envoyGateway = "gateway.envoyproxy.io";
+const envoyGatewayGroup = "gateway.envoyproxy.io";
 const importHint = "gatewright import converts it";
 
 /** The Middlewares that an Ingress or an IngressRoute uses, as Traefik names them: `namespace-name`. */
@@ -35,17 +35,22 @@ export function checkForeignPolicies(
   const isOurs = (key: string) =>
     gateways.get(key) !== undefined &&
     !assumed.has(`GatewayClass ${store.objects.Gateway.get(key)?.spec.gatewayClassName}`);
-  const hasOurs = [...gateways.keys()].some((key) => isOurs(key) && !assumed.has(`Gateway ${key}`));
-  const used = new Set(objects.flatMap(({ kind, value }) => (kind.startsWith("Ingress") ? middlewaresOf(value) : [])));
-  const ofEnvoyGateway = foreign.flatMap(({ finding, policy }) => (finding.group === envoyGateway ? policy : []));
+  const hasOwnGateway = [...gateways.keys()].some((key) => isOurs(key) && !assumed.has(`Gateway ${key}`));
+  const usedMiddlewares = new Set(
+    objects.flatMap(({ kind, value }) => (kind.startsWith("Ingress") ? middlewaresOf(value) : [])),
+  );
+  const envoyGatewayPolicies = foreign.flatMap(({ finding, policy }) =>
+    finding.group === envoyGatewayGroup ? policy : [],
+  );
   return foreign.flatMap(({ finding, policy }): readonly Finding[] => {
     // All patches apply, whatever their age.
-    const isConverted = finding.group === envoyGateway && policy.kind !== "EnvoyPatchPolicy";
-    const applied = isConverted ? withoutOverriddenTargets(policy, ofEnvoyGateway, store) : policy;
-    const { message, isGuardLost } = describePolicyLoss(finding.message, applied, translated, isOurs);
+    const isConverted = finding.group === envoyGatewayGroup && policy.kind !== "EnvoyPatchPolicy";
+    const effectivePolicy = isConverted ? withoutOverriddenTargets(policy, envoyGatewayPolicies, store) : policy;
+    const { message, isGuardLost } = describePolicyLoss(finding.message, effectivePolicy, translated, isOurs);
     // Traefik goes on serving its Ingresses and IngressRoutes. A rule that names a Middleware has an error of its own.
-    const isKept = policy.isNamedByRules === true && used.has(policy.key?.replace("/", "-") ?? "");
-    const isError = isGuardLost && hasOurs && !isKept;
+    const isStillServedByTraefik =
+      policy.isNamedByRules === true && usedMiddlewares.has(policy.key?.replace("/", "-") ?? "");
+    const isError = isGuardLost && hasOwnGateway && !isStillServedByTraefik;
     if (policy.isForAllPods && !isError) return [];
     const canImport = isConverted && message !== finding.message;
     return [

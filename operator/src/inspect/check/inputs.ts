@@ -33,18 +33,18 @@ export async function collectInputs(
       for (const input of await readPath(normalize(path)))
         if (!input.isFound || !inputs.has(input.name)) inputs.set(input.name, input);
   }
-  const empty = paths.filter(isStream).map((path) => inputs.get(isStdin(path) ? "-" : path));
-  const [first] = empty.filter((input) => input !== undefined && "bytes" in input && isBlank(input.bytes));
-  return first === undefined
+  const streamInputs = paths.filter(isStream).map((path) => inputs.get(isStdin(path) ? "-" : path));
+  const [blankStream] = streamInputs.filter((input) => input !== undefined && "bytes" in input && isBlank(input.bytes));
+  return blankStream === undefined
     ? { kind: "inputs", inputs: [...inputs.values()] }
-    : { kind: "unreadable", message: `no input from ${first.name}` };
+    : { kind: "unreadable", message: `no input from ${blankStream.name}` };
 }
 
 async function readPath(path: string): Promise<readonly Input[]> {
-  if (statSync(path).isFile()) return [await readInput(path, readWhole)];
+  if (statSync(path).isFile()) return [await readInput(path, readFileWithinLimit)];
   const { files, failures } = await listFolder(path);
   const inputs: Input[] = failures.map(({ path: name, message }) => ({ name, message }));
-  for (const file of files) inputs.push({ ...(await readInput(file, readWhole)), isFound: true });
+  for (const file of files) inputs.push({ ...(await readInput(file, readFileWithinLimit)), isFound: true });
   return inputs;
 }
 
@@ -53,14 +53,14 @@ async function readInput(name: string, read: (path: string) => Promise<Uint8Arra
     const content = await read(name);
     // Reading a stream stops once it exceeds the limit, so a result above the limit is incomplete.
     return content === undefined || content.length > maxFileBytes
-      ? { name, message: tooLarge }
+      ? { name, message: tooLargeMessage }
       : { name, bytes: content };
   } catch (error) {
     return { name, message: messageOf(error) };
   }
 }
 
-const tooLarge = `the file is larger than ${maxFileBytes / 1024 / 1024} MiB`;
+const tooLargeMessage = `the file is larger than ${maxFileBytes / 1024 / 1024} MiB`;
 
-const readWhole = async (path: string): Promise<Uint8Array | undefined> =>
+const readFileWithinLimit = async (path: string): Promise<Uint8Array | undefined> =>
   statSync(path).size > maxFileBytes ? undefined : readFile(path);

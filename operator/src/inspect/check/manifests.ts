@@ -18,9 +18,9 @@ export type Manifests = Pick<ReadObjects, "objects" | "written"> & {
   readonly place: (kind: string, key: string, field?: string) => string | undefined;
 };
 
-export function readManifests(inputs: readonly Input[], late?: PlaceholderValues): Manifests {
+export function readManifests(inputs: readonly Input[], placeholders?: PlaceholderValues): Manifests {
   const collector = createFindingCollector();
-  const { objects, changes, written, foreign } = readInputs(inputs, createAnyChannelKinds(), collector, late);
+  const { objects, changes, written, foreign } = readInputs(inputs, createAnyChannelKinds(), collector, placeholders);
   const inMemory = new Set(inputs.flatMap((input) => ("values" in input ? input.name : [])));
   function place(kind: string, key: string, field = ""): string | undefined {
     const { document, path = [] } = written.get(`${kind} ${key}`) ?? {};

@@ -1,10 +1,11 @@
-// Reports references to objects and ReferenceGrants that the files of `check` lack. It then makes up a stand-in for
-// each and translates again, so that a missing object hides no other problem.
+// Reports references to objects and ReferenceGrants that the files of `check` lack. It then makes up a stub for each
+// and translates again, so that a missing object hides no other problem.
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
 import type { CauseSubject } from "../../gatewayapi/index.ts";
 import type { Change, Store } from "../../core/store/index.ts";
 import {
   allReferences,
+  createStubFor,
   createValidObject,
   getStoredObject,
   impliedReferences,
@@ -12,7 +13,6 @@ import {
   type ObjectFieldRef,
   type ObjectReference,
   referenceGrantFor,
-  standInFor,
 } from "../overview/index.ts";
 import type { ConditionOptions } from "./conditions.ts";
 import type { FindingReporter } from "./reporter.ts";
@@ -21,31 +21,35 @@ import type { ExtendableTranslation } from "./translate.ts";
 
 type MissingReference = { readonly from: ObjectFieldRef; readonly subject: CauseSubject };
 
-/** Reports the problems of a translation, and returns the stand-ins. */
-export function reportWithStandIns(
+/**
+ * Reports the problems of a translation, and returns the stubs. It adds stubs to `translated` in passes until nothing
+ * is missing. Problems other than missing references are reported only from the last pass.
+ */
+export function reportAndStubReferences(
   translated: ExtendableTranslation,
   options: ConditionOptions,
   controllerName: string,
 ): readonly Change[] {
   const { reporter } = options;
   const assumed = new Set(options.assumed);
-  const standIns: Change[] = [];
-  const madeUp = new Set<string>();
+  const stubs: Change[] = [];
+  const stubKeys = new Set<string>();
   const reported = new Set<string>();
   /**
    * The warnings about references that bypass a guard. They are collected before any ReferenceGrant is made up, since a
    * grant would permit more.
    */
   let bypassWarnings: (() => void)[] = [];
-  let hasMadeUpGrant = false;
+  let hasStubGrant = false;
   for (;;) {
     const missing: MissingReference[] = [];
-    if (!hasMadeUpGrant) bypassWarnings = [];
-    const others: (() => void)[] = [];
-    const sort = (from: ObjectFieldRef, subject: CauseSubject | undefined, report: () => void): void => {
-      // A stand-in can have the name of an invalid object in the files, which has none of the stand-in's problems.
-      if (madeUp.has(refKey(from))) return;
-      if (subject?.trouble !== "missing" && subject?.trouble !== "not-granted") return void others.push(report);
+    if (!hasStubGrant) bypassWarnings = [];
+    const deferredReports: (() => void)[] = [];
+    const triageProblem = (from: ObjectFieldRef, subject: CauseSubject | undefined, report: () => void): void => {
+      // A stub can have the name of an invalid object in the files, which has none of the stub's problems.
+      if (stubKeys.has(refKey(from))) return;
+      if (subject?.trouble !== "missing" && subject?.trouble !== "not-granted")
+        return void deferredReports.push(report);
       missing.push({ from, subject });
       // Each reference is reported once: if its grant is missing, a later pass does not add that its target is missing
       // too.
@@ -53,43 +57,46 @@ export function reportWithStandIns(
       if (!reported.has(reference)) report();
       reported.add(reference);
     };
-    const sorting: FindingReporter = {
-      report: (each) => sort(each, each.subject, () => reporter.report(each)),
+    const triagingReporter: FindingReporter = {
+      report: (each) => triageProblem(each, each.subject, () => reporter.report(each)),
       reportProblem: (kind, key, problem) => {
         if (problem.dependsOn?.some((name) => assumed.has(name))) return;
         const report = () => reporter.reportProblem(kind, key, problem);
-        if (problem.reason !== "guard-skipped") sort({ kind, key, field: problem.field }, problem.subject, report);
-        else if (!hasMadeUpGrant) bypassWarnings.push(report);
+        if (problem.reason !== "guard-skipped")
+          triageProblem({ kind, key, field: problem.field }, problem.subject, report);
+        else if (!hasStubGrant) bypassWarnings.push(report);
       },
     };
-    reportTranslation(translated, { ...options, reporter: sorting, assumed });
-    const all = standInsFor(missing, translated.store, controllerName).filter((each) => !assumed.has(refKey(each)));
+    reportTranslation(translated, { ...options, reporter: triagingReporter, assumed });
+    const newStubs = createStubsFor(missing, translated.store, controllerName).filter(
+      (each) => !assumed.has(refKey(each)),
+    );
     // Grants are made up last.
-    const objects = all.filter(({ kind }) => kind !== "ReferenceGrant");
-    const next = objects.length > 0 ? objects : all;
-    hasMadeUpGrant ||= objects.length === 0;
-    if (next.length === 0) {
-      for (const report of [...others, ...bypassWarnings]) report();
-      return standIns;
+    const objects = newStubs.filter(({ kind }) => kind !== "ReferenceGrant");
+    const stubsToAdd = objects.length > 0 ? objects : newStubs;
+    hasStubGrant ||= objects.length === 0;
+    if (stubsToAdd.length === 0) {
+      for (const report of [...deferredReports, ...bypassWarnings]) report();
+      return stubs;
     }
-    for (const change of next) {
+    for (const change of stubsToAdd) {
       assumed.add(refKey(change));
-      madeUp.add(refKey(change));
-      standIns.push(change);
+      stubKeys.add(refKey(change));
+      stubs.push(change);
     }
-    translated.add(next);
+    translated.add(stubsToAdd);
   }
 }
 
 const refKey = ({ kind, key }: ObjectFieldRef): string => `${kind} ${key}`;
 
-function standInsFor(missing: readonly MissingReference[], store: Store, controllerName: string): readonly Change[] {
+function createStubsFor(missing: readonly MissingReference[], store: Store, controllerName: string): readonly Change[] {
   if (missing.length === 0) return [];
   const usesOf = Map.groupBy(allReferences(store), ({ to }) => refKey(to));
   const distinct = new Map(
-    missing.map((lack) => {
-      const { from, subject } = lack;
-      return [subject.trouble === "missing" ? refKey(subject) : `${refKey(subject)} ${refKey(from)}`, lack];
+    missing.map((missingReference) => {
+      const { from, subject } = missingReference;
+      return [subject.trouble === "missing" ? refKey(subject) : `${refKey(subject)} ${refKey(from)}`, missingReference];
     }),
   );
   return [...distinct.values()].flatMap(({ from, subject }) => {
@@ -100,21 +107,21 @@ function standInsFor(missing: readonly MissingReference[], store: Store, control
     ];
     switch (subject.kind) {
       case "Namespace":
-        return createValidObject(subject, {}, wantedLabels(store));
+        return createValidObject(subject, {}, namespaceSelectorLabels(store));
       case "HTTPFilter":
-        // The stand-in for a missing HTTPFilter is a compressor, which conflicts with no other filter, not even another
+        // The stub for a missing HTTPFilter is a compressor, which conflicts with no other filter, not even another
         // compressor.
         return createValidObject(subject, { spec: { compression: { algorithm: "Gzip" } } });
       case "TrafficExtension":
         return createValidObject(subject, { spec: { dynamicModule: { name: "stand-in" } } });
       default:
-        return standInFor(subject, uses, controllerName);
+        return createStubFor(subject, uses, controllerName);
     }
   });
 }
 
 /** The labels with which Gateways and ListenerSets select namespaces. */
-function wantedLabels({ objects: { Gateway, ListenerSet } }: Store): Readonly<Record<string, string>> {
+function namespaceSelectorLabels({ objects: { Gateway, ListenerSet } }: Store): Readonly<Record<string, string>> {
   const gateways = [...Gateway.keys()].flatMap((key) => Gateway.get(key)?.spec ?? []);
   const sets = [...ListenerSet.keys()].flatMap((key) => ListenerSet.get(key)?.spec ?? []);
   const selectors: readonly LabelSelector[] = [

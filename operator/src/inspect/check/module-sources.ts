@@ -1,7 +1,7 @@
 // Checks the download sources of modules, GeoIP databases and JWKS, for plain HTTP and for missing Secrets.
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import { allowsPlainHttp } from "../../core/lib/index.ts";
-import { databaseField, databaseSecretProblems, databasesNamedBy, providersOf } from "../../gatewayapi/index.ts";
+import { databaseField, databaseSecretProblems, geoIpDatabasesOf, providersOf } from "../../gatewayapi/index.ts";
 import type { FindingReporter } from "./reporter.ts";
 import type { Translated } from "./translate.ts";
 
@@ -12,7 +12,7 @@ type FetchRules = NonNullable<NonNullable<MeshConfigSpec["modules"]>["fetch"]>;
  * Matches hosts that probably have no TLS: no public CA issues certificates for such names and addresses, and these
  * ports rarely have it.
  */
-const likelyPlain = /^([^.]+|[\d.]+|.*\.(svc|local|internal|lan|localhost|test))(:\d+)?$|:(80|5000)$/;
+const likelyPlainHttpHost = /^([^.]+|[\d.]+|.*\.(svc|local|internal|lan|localhost|test))(:\d+)?$|:(80|5000)$/;
 
 /** Warns of sources that seem to use plain HTTP, unless a MeshConfig in the files allows that for their host. */
 export function reportPlainHttpSources({ store: { objects }, filters }: Translated, reporter: FindingReporter): void {
@@ -34,13 +34,19 @@ export function reportPlainHttpSources({ store: { objects }, filters }: Translat
 
   const policies = modules.flatMap(([, each]) => each?.fetch ?? []);
   for (const key of objects.TrafficExtension.keys())
-    for (const form of ["wasm", "dynamicModule"] as const)
-      report("TrafficExtension", key, `spec.${form}`, objects.TrafficExtension.get(key)?.spec[form], policies);
+    for (const moduleType of ["wasm", "dynamicModule"] as const)
+      report(
+        "TrafficExtension",
+        key,
+        `spec.${moduleType}`,
+        objects.TrafficExtension.get(key)?.spec[moduleType],
+        policies,
+      );
   for (const [key, { registered = [], fetch = {} } = {}] of modules)
     for (const [index, module] of registered.entries())
       report("MeshConfig", key, `spec.modules.registered[${index}]`, module, [fetch]);
   for (const [key, { fetch = {} } = {}] of modules)
-    for (const [kind, database] of databasesNamedBy(objects.MeshConfig.get(key)))
+    for (const [kind, database] of geoIpDatabasesOf(objects.MeshConfig.get(key)))
       report("MeshConfig", key, databaseField(kind), database, [fetch]);
   for (const key of filters.keys())
     for (const { field, order, backend } of providersOf(filters.get(key))) {
@@ -53,7 +59,7 @@ export function reportPlainHttpSources({ store: { objects }, filters }: Translat
 
 /**
  * Reports the Secrets of GeoIP databases that are missing or lack an entry. Secrets in `assumed` are skipped: they are
- * stand-ins, made up for another reference.
+ * stubs, made up for another reference.
  */
 export function reportDatabaseSecrets(
   { store }: Translated,
@@ -69,8 +75,8 @@ export function reportDatabaseSecrets(
 
 function jwksUrlWarning(text: string, policies: readonly FetchRules[]): string | undefined {
   const url = URL.parse(text);
-  const named = policies.flatMap(({ insecureHosts = [] }) => insecureHosts).filter((host) => host !== "*");
-  if (url?.protocol !== "http:" || allowsPlainHttp(url, named)) return undefined;
+  const explicitHosts = policies.flatMap(({ insecureHosts = [] }) => insecureHosts).filter((host) => host !== "*");
+  if (url?.protocol !== "http:" || allowsPlainHttp(url, explicitHosts)) return undefined;
   return `keys are not fetched over plain HTTP: use https or backendRef, or add ${url.host} to spec.modules.fetch.insecureHosts of the MeshConfig`;
 }
 
@@ -83,6 +89,7 @@ function moduleUrlWarning({ url = "", sha256 }: ModuleUrl, policies: readonly Fe
   if (scheme === "http" && !sha256) return `plain HTTP without sha256 is rejected: set sha256, or ${advice}`;
   // In an image's name, a first part without dot or port is a user of Docker Hub, and no registry.
   const isRegistry = scheme === "oci" && /[.:]/.test(host) && url.replace("://", "").includes("/");
-  if (!isRegistry || !likelyPlain.test(host) || policies.some(({ caCertificates }) => caCertificates)) return undefined;
+  if (!isRegistry || !likelyPlainHttpHost.test(host) || policies.some(({ caCertificates }) => caCertificates))
+    return undefined;
   return `if this registry has no TLS, the pull fails: ${advice}`;
 }

@@ -62,13 +62,13 @@ export type ReadObjects = {
 
 export function readInputs(
   inputs: readonly Input[],
-  served: ClusterKinds,
+  clusterKinds: ClusterKinds,
   collector: FindingCollector,
   placeholders: PlaceholderValues = {},
 ): ReadObjects {
   const files = classifyFiles(inputs);
   for (const warning of files.warnings) collector.add(warning);
-  const reader = createReader(files, served, collector, placeholders);
+  const reader = createReader(files, clusterKinds, collector, placeholders);
   for (const input of files.manifests) reader.readFile(input);
   return reader.finish();
 }
@@ -77,38 +77,38 @@ type IdentifiedObject = WrittenObject & ObjectIdentity;
 
 function createReader(
   { manifests, skipped, isKustomized }: ClassifiedFiles,
-  served: ClusterKinds,
+  clusterKinds: ClusterKinds,
   { add: report, isUnderLimit }: FindingCollector,
   placeholders: PlaceholderValues,
 ) {
   const objects: IdentifiedObject[] = [];
-  const definitions = new Map<string, Extract<ParsedCrd, { kind: "definition" }>>();
+  const crdsByKind = new Map<string, Extract<ParsedCrd, { kind: "definition" }>>();
   const changes: Change[] = [];
   const written = new Map<string, IdentifiedObject>();
-  const locations = new Map<string, IdentifiedObject>();
+  const firstByIdentity = new Map<string, IdentifiedObject>();
   const foreign: ReadObjects["foreign"][number][] = [];
-  const found = new Set(manifests.flatMap(({ name, isFound }) => (isFound ? name : [])));
+  const filesFromFolders = new Set(manifests.flatMap(({ name, isFound }) => (isFound ? name : [])));
   let passedOver = 0;
 
   function readFile(input: Input): void {
     const { name: file } = input;
-    const refuse = (rule: RuleId, message: string, line = 1) =>
+    const reportFileError = (rule: RuleId, message: string, line = 1) =>
       report({ ...noObject, severity: "error", file, line, column: 1, field: "", rule, message });
-    if ("message" in input) return refuse("file", input.message);
+    if ("message" in input) return reportFileError("file", input.message);
     if ("values" in input) return readValues(file, input.values);
     if (input.bytes.length > maxFileBytes)
-      return refuse("file", `the file is larger than ${maxFileBytes / 1024 / 1024} MiB`);
+      return reportFileError("file", `the file is larger than ${maxFileBytes / 1024 / 1024} MiB`);
     const text = decode(input.bytes);
-    if (typeof text !== "string") return refuse("file", text.message, text.line);
+    if (typeof text !== "string") return reportFileError("file", text.message, text.line);
     const parts = splitDocuments(text);
-    const tooMany = objectCountProblem(parts.length);
-    if (tooMany !== undefined) return refuse("file", tooMany);
+    const countError = objectCountProblem(parts.length);
+    if (countError !== undefined) return reportFileError("file", countError);
     for (const part of parts) readDocument(file, part);
   }
 
   function readValues(file: string, values: readonly unknown[]): void {
     for (const root of values)
-      for (const { value, path } of objectsInDocument(root)) readOne(inMemoryDocument(file), value, path);
+      for (const { value, path } of objectsInDocument(root)) readObject(inMemoryDocument(file), value, path);
   }
 
   function readDocument(file: string, part: DocumentText): void {
@@ -128,20 +128,20 @@ function createReader(
     if (parsed.kind === "problem") return reportInDocument("error", parsed);
     for (const warning of parsed.warnings) reportInDocument("warning", warning);
     const document = createDocument(file, text, linesBefore);
-    for (const { value, path } of objectsInDocument(parsed.value)) readOne(document, value, path);
+    for (const { value, path } of objectsInDocument(parsed.value)) readObject(document, value, path);
   }
 
-  function readOne(document: ManifestDocument, value: unknown, path: Path): void {
+  function readObject(document: ManifestDocument, value: unknown, path: Path): void {
     if (!isFields(value) || textOf(value["apiVersion"]) === "" || textOf(value["kind"]) === "") {
       // Report why the value is not an object.
       for (const problem of readObjects(value, path).problems) reportAt(document, noObject, [], problem);
       return;
     }
     const applied = asApplied(value, placeholders);
-    const object: IdentifiedObject = { document, path, ...applied, ...identify(applied.value) };
+    const object: IdentifiedObject = { document, path, ...applied, ...identityOfObject(applied.value) };
     objects.push(object);
     const definition = parseCrd(value);
-    if (definition?.kind === "definition") definitions.set(`${definition.group}/${definition.of}`, definition);
+    if (definition?.kind === "definition") crdsByKind.set(`${definition.group}/${definition.of}`, definition);
     else if (definition !== undefined) {
       const { field, message } = definition;
       const problem = { severity: "error", rule: "crd", field, path: parseFieldPath(field), message } as const;
@@ -160,7 +160,7 @@ function createReader(
     problem: ValidationProblem,
     advice?: string,
   ): void {
-    const { severity, rule, field = "", path, message } = asError(problem);
+    const { severity, rule, field = "", path, message } = escalateMetadataWarning(problem);
     const position = isUnderLimit(document.file)
       ? document.locate([...base, ...path])
       : { line: 1, column: 1, lineText: "" };
@@ -189,18 +189,18 @@ function createReader(
     const apiVersion = textOf(value["apiVersion"]);
     const stored = storedKindOf(apiVersion, kind);
     if (stored !== undefined) return validateStored(object);
-    const other = definitions.get(`${group}/${kind}`) ?? served.otherKind(group, kind);
+    const other = crdsByKind.get(`${group}/${kind}`) ?? clusterKinds.otherKind(group, kind);
     if (other !== undefined) validateCustom(object, other);
-    const { problems } = readObjects(value, path, served);
+    const { problems } = readObjects(value, path, clusterKinds);
     for (const problem of problems) reportAt(document, object, [], problem, replacementHint(value));
     if (other === undefined && problems.length === 0 && kind !== "CustomResourceDefinition") passedOver++;
   }
 
   function validateStored(object: IdentifiedObject): void {
     const { document, path, value } = object;
-    const { objects: read, problems } = readObjects(value, path, served);
+    const { objects: read, problems } = readObjects(value, path, clusterKinds);
     for (const problem of problems) reportAt(document, object, [], problem);
-    for (const at of read.length === 0 || served.hasOverlay ? [] : overlaidFieldsOf(read[0]?.kind, value)) {
+    for (const at of read.length === 0 || clusterKinds.hasOverlay ? [] : overlaidFieldsOf(read[0]?.kind, value)) {
       const message = "the released CRDs have no such field, so a cluster with these rejects the object";
       const problem = { severity: "warning", rule: "overlay", field: formatPath(at), path: at, message } as const;
       reportAt(document, object, path, problem, overlayAdvice);
@@ -209,11 +209,11 @@ function createReader(
     const name = `${object.kind} ${key}`;
     if (written.has(name)) return;
     written.set(name, object);
-    // The object exists, and a stand-in supplies its data.
+    // The object exists, and a stub supplies its data.
     if (object.unknownData !== undefined) return;
     const mayLackHash = read.length === 0 && object.kind === "TrafficExtension";
-    const usable = mayLackHash ? readObjects(withWellFormedHash(value), path, served).objects : read;
-    for (const { kind, object: whole } of usable) changes.push(...withGeneration(kind, key, whole));
+    const usable = mayLackHash ? readObjects(withWellFormedHash(value), path, clusterKinds).objects : read;
+    for (const { kind, object: validObject } of usable) changes.push(...withGeneration(kind, key, validObject));
   }
 
   function validateCustom(object: IdentifiedObject, { versions }: KnownKind): void {
@@ -231,12 +231,12 @@ function createReader(
 
   function checkDuplicate(object: IdentifiedObject): void {
     const { document, path } = object;
-    const isFound = found.has(document.file);
+    const isFound = filesFromFolders.has(document.file);
     const stored = storedKindOf(textOf(object.value["apiVersion"]), object.kind);
     if (object.name === "" || (isFound && stored === undefined)) return;
     const name = [object.group, object.kind, object.namespace, object.name].join(" ");
-    const first = locations.get(name);
-    if (first === undefined) return void locations.set(name, object);
+    const first = firstByIdentity.get(name);
+    if (first === undefined) return void firstByIdentity.set(name, object);
     const at = first.document.locate(first.path);
     const message = `duplicate of the object in ${first.document.file}:${at.line}`;
     const files = [first.document.file, document.file];
@@ -252,7 +252,7 @@ function createReader(
     group === "" && kind === "Namespace" && !/[a-z0-9]/i.test(name) && isKustomized(document.file);
 
   function finish(): ReadObjects {
-    const all = withReleaseNamespaces(objects).map((object) => withDefaultNamespace(object, definitions));
+    const all = withReleaseNamespaces(objects).map((object) => withDefaultNamespace(object, crdsByKind));
     for (const object of all.filter((each) => !isPlaceholder(each))) {
       checkDuplicate(object);
       validate(object);
@@ -274,7 +274,7 @@ export function* objectsInDocument(
   else for (const [index, item] of items.entries()) yield* objectsInDocument(item, [...path, "items", index]);
 }
 
-function identify(value: Fields): ObjectIdentity {
+function identityOfObject(value: Fields): ObjectIdentity {
   const { namespace, name } = fieldsOf(value["metadata"]);
   const [apiVersion, kind] = [textOf(value["apiVersion"]), textOf(value["kind"])];
   return { group: groupOf(apiVersion), kind, namespace: textOf(namespace), name: textOf(name) };
@@ -283,10 +283,10 @@ function identify(value: Fields): ObjectIdentity {
 /** Defaults the namespace of namespaced objects to `default`, and removes it from cluster-scoped ones. */
 function withDefaultNamespace(
   object: IdentifiedObject,
-  definitions: ReadonlyMap<string, Extract<ParsedCrd, { kind: "definition" }>>,
+  crdsByKind: ReadonlyMap<string, Extract<ParsedCrd, { kind: "definition" }>>,
 ): IdentifiedObject {
   const stored = storedKindOf(textOf(object.value["apiVersion"]), object.kind);
-  const [custom] = definitions.get(`${object.group}/${object.kind}`)?.versions.values() ?? [];
+  const [custom] = crdsByKind.get(`${object.group}/${object.kind}`)?.versions.values() ?? [];
   const isNamespaced = stored === undefined ? custom?.isNamespaced : storedKinds[stored].namespaced;
   if (isNamespaced === undefined) return object;
   return { ...object, namespace: isNamespaced ? object.namespace || "default" : "" };
@@ -310,7 +310,7 @@ type ValidationProblem = Omit<ObjectProblem, "rule"> & { readonly rule: RuleId }
  * Turns a warning about metadata into an error. Standalone mode tolerates some such problems, but a cluster rejects
  * them.
  */
-function asError(problem: ValidationProblem): ValidationProblem {
+function escalateMetadataWarning(problem: ValidationProblem): ValidationProblem {
   if (problem.rule !== "metadata" || problem.severity !== "warning") return problem;
   return {
     ...problem,

@@ -11,11 +11,14 @@ const fluxGroups = ["helm.toolkit.fluxcd.io", "kustomize.toolkit.fluxcd.io", "re
  * The tracking IDs that name an object's generator, from its labels, annotations and owner references, the most
  * specific first.
  */
-function trackingIdsOn({ value: { metadata } }: GitOpsObject): readonly string[] {
-  const stated = { ...fieldsOf(fieldOf(metadata, "labels")), ...fieldsOf(fieldOf(metadata, "annotations")) };
-  const text = (key: string) => textOf(stated[key]);
+function trackingIdsOfOutput({ value: { metadata } }: GitOpsObject): readonly string[] {
+  const labelsAndAnnotations = {
+    ...fieldsOf(fieldOf(metadata, "labels")),
+    ...fieldsOf(fieldOf(metadata, "annotations")),
+  };
+  const text = (key: string) => textOf(labelsAndAnnotations[key]);
   const application = text("argocd.argoproj.io/tracking-id").split(":")[0] || text("argocd.argoproj.io/instance");
-  const exact = [
+  const explicitIds = [
     ...fluxGroups
       .filter((group) => text(`${group}/name`))
       .map((group) => `${group} ${text(`${group}/namespace`)}/${text(`${group}/name`)}`),
@@ -25,7 +28,7 @@ function trackingIdsOn({ value: { metadata } }: GitOpsObject): readonly string[]
       .map(({ kind, name }) => `owner ${textOf(kind)} ${textOf(fieldOf(metadata, "namespace"))}/${textOf(name)}`),
   ];
   const instance = text("meta.helm.sh/release-name") || text("app.kubernetes.io/instance");
-  if (exact.length > 0 || instance === "") return exact;
+  if (explicitIds.length > 0 || instance === "") return explicitIds;
   const namespace = text("meta.helm.sh/release-namespace") || textOf(fieldOf(metadata, "namespace"));
   const isOfHelm = text("app.kubernetes.io/managed-by") === "Helm";
   return [...(isOfHelm ? [`release ${namespace}/${instance}`] : []), `instance ${instance}`];
@@ -36,22 +39,25 @@ export const targetNamespaceOf = ({ kind, namespace, value: { spec } }: GitOpsOb
   textOf(fieldOf(spec, "targetNamespace") ?? fieldOf(fieldOf(spec, "destination"), "namespace")) ||
   (kind === "HelmRelease" ? namespace : "");
 
-/** The tracking IDs that `trackingIdsOn` finds on the output of this generator. */
-function trackingIdsBy(generator: GitOpsObject): readonly string[] {
+/** The tracking IDs that `trackingIdsOfOutput` finds on the output of this generator. */
+function trackingIdsOfGenerator(generator: GitOpsObject): readonly string[] {
   const { group, kind, namespace, name } = generator;
   const spec = fieldsOf(generator.value["spec"]);
-  const ofHelm = (release: string) => [`release ${targetNamespaceOf(generator)}/${release}`, `release /${release}`];
+  const helmReleaseIds = (release: string) => [
+    `release ${targetNamespaceOf(generator)}/${release}`,
+    `release /${release}`,
+  ];
   switch (`${group} ${kind}`) {
     case "helm.toolkit.fluxcd.io HelmRelease": {
       const byDefault = [textOf(spec["targetNamespace"]), name].filter(Boolean).join("-");
-      return [`${group} ${namespace}/${name}`, ...ofHelm(textOf(spec["releaseName"]) || byDefault)];
+      return [`${group} ${namespace}/${name}`, ...helmReleaseIds(textOf(spec["releaseName"]) || byDefault)];
     }
     case "kustomize.toolkit.fluxcd.io Kustomization":
       return [`${group} ${namespace}/${name}`];
     case "fluxcd.controlplane.io ResourceSet":
       return [`resourceset.${group} ${namespace}/${name}`];
     case "helm.cattle.io HelmChart":
-      return ofHelm(name);
+      return helmReleaseIds(name);
     case "argoproj.io Application": {
       const tracked = [`application ${name}`, `application ${namespace}_${name}`];
       const [source, ...others] = listOf(spec["sources"] ?? [spec["source"]])
@@ -61,7 +67,7 @@ function trackingIdsBy(generator: GitOpsObject): readonly string[] {
       if (source === undefined || others.length > 0) return tracked;
       const isPlain = ["chart", "helm", "kustomize", "plugin"].every((field) => source[field] === undefined);
       const release = textOf(fieldOf(source["helm"], "releaseName")) || name;
-      return [...tracked, ...ofHelm(release), ...(isPlain ? [`instance ${name}`] : [])];
+      return [...tracked, ...helmReleaseIds(release), ...(isPlain ? [`instance ${name}`] : [])];
     }
     default:
       return [`owner ${kind} ${namespace}/${name}`];
@@ -69,7 +75,7 @@ function trackingIdsBy(generator: GitOpsObject): readonly string[] {
 }
 
 /** In a repository with several stages, applications with different destinations may have the same name. */
-function instanceOf({ namespace, name, value: { spec } }: GitOpsObject): string {
+function generatorIdentity({ namespace, name, value: { spec } }: GitOpsObject): string {
   const destination = ["server", "name", "namespace"].map((field) => textOf(fieldAt(spec, "destination", field)));
   return [namespace, name, ...destination].join(" ");
 }
@@ -81,13 +87,15 @@ function instanceOf({ namespace, name, value: { spec } }: GitOpsObject): string 
 export function indexGenerators<Each extends GitOpsObject>(
   objects: readonly Each[],
 ): (object: GitOpsObject) => readonly Each[] {
-  const marked = objects.flatMap((generator) => trackingIdsBy(generator).map((mark) => ({ mark, maker: generator })));
-  const byTrackingId = Map.groupBy(marked, ({ mark }) => mark);
+  const trackedGenerators = objects.flatMap((generator) =>
+    trackingIdsOfGenerator(generator).map((trackingId) => ({ mark: trackingId, maker: generator })),
+  );
+  const byTrackingId = Map.groupBy(trackedGenerators, ({ mark: trackingId }) => trackingId);
   return (object) =>
-    trackingIdsOn(object).flatMap((mark) => {
-      const generators = (byTrackingId.get(mark) ?? [])
+    trackingIdsOfOutput(object).flatMap((trackingId) => {
+      const generators = (byTrackingId.get(trackingId) ?? [])
         .map(({ maker: generator }) => generator)
         .filter((generator) => generator !== object);
-      return new Set(generators.map(instanceOf)).size === 1 ? generators : [];
+      return new Set(generators.map(generatorIdentity)).size === 1 ? generators : [];
     });
 }

@@ -45,7 +45,7 @@ export type ReporterOptions = {
 
 export const orderHint =
   "write the filters in the order in which they run, or set extensionFilters.ordering: AsWritten in the MeshConfig of the GatewayClass, and add both to the files";
-const allowHint = "the MeshConfig of the GatewayClass may allow it, but that MeshConfig is not in the files";
+const meshConfigHint = "the MeshConfig of the GatewayClass may allow it, but that MeshConfig is not in the files";
 const loginHint =
   "in the cluster, an authentication filter that is not in the files may run before it; with --complete this is an error";
 const missingHint = "a cluster may have it; with --complete this is an error";
@@ -54,7 +54,7 @@ export function createFindingReporter({
   collector,
   written,
   isComplete,
-  mayAllowMore,
+  mayAllowMore: mayHaveMeshConfig,
   existing,
 }: ReporterOptions): FindingReporter {
   const namespaces = new Set([...written.values()].map(({ namespace }) => namespace));
@@ -88,7 +88,7 @@ export function createFindingReporter({
         return report({
           ...finding,
           rule: ruleOfReason(reason),
-          ...(mayAllowMore && { severity: "warning", hint: allowHint }),
+          ...(mayHaveMeshConfig && { severity: "warning", hint: meshConfigHint }),
         });
       case "invalid":
         // An HTTPFilter reports its own problems.

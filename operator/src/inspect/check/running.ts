@@ -1,5 +1,5 @@
 // Runs the checks of `gatewright check --complete` on the objects that a running operator serves.
-import { type DisplayedProblem, invalidObjects, problemsOfFiles, withOpenRoutes } from "../overview/index.ts";
+import { appendUnprotectedRoutes, type DisplayedProblem, invalidObjects, problemsOfFiles } from "../overview/index.ts";
 import { createFieldLocator, type FileSource } from "../../cluster/source/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
 import { inMemoryDocument, type ManifestDocument } from "./documents.ts";
@@ -19,9 +19,9 @@ export function checkRunning(
   dangling: readonly DisplayedProblem[],
   files: ServedFiles | undefined,
 ): readonly Finding[] {
-  const ofFiles = files?.problems() ?? [];
-  const invalid = invalidObjects(problemsOfFiles(ofFiles));
-  const find = files && createDocumentFinder(files);
+  const fileProblems = files?.problems() ?? [];
+  const invalid = invalidObjects(problemsOfFiles(fileProblems));
+  const findDocument = files && createDocumentFinder(files);
   const isWritten = (kind: string, key: string) =>
     isStoredKind(kind) && translated.store.objects[kind].get(key) !== undefined;
   // In a cluster all findings are kept: a limit would let one namespace hide those of the others.
@@ -36,11 +36,11 @@ export function checkRunning(
       get: (name) => {
         const [kind = "", key = ""] = name.split(" ");
         if (!isWritten(kind, key)) return undefined;
-        return { ...parseObjectName(name), document: find?.(kind, key) ?? inMemoryDocument(""), path: [] };
+        return { ...parseObjectName(name), document: findDocument?.(kind, key) ?? inMemoryDocument(""), path: [] };
       },
     },
   });
-  for (const { object = "", line = 1, column = 1, field = "", message, policy, ...rest } of ofFiles)
+  for (const { object = "", line = 1, column = 1, field = "", message, policy, ...rest } of fileProblems)
     collector.add({
       ...rest,
       ...parseObjectName(object),
@@ -48,7 +48,7 @@ export function checkRunning(
       column,
       field,
       rule: "file",
-      message: withOpenRoutes(stripFieldPrefix(message, field), policy, translated),
+      message: appendUnprotectedRoutes(stripFieldPrefix(message, field), policy, translated),
     });
   reportTranslation(translated, { reporter, assumed: new Set(), isWritten, isComplete: true });
   reportDanglingProblems(dangling, reporter);

@@ -1,3 +1,4 @@
+// Runs the operator's translation offline, from objects to xDS, for commands that have no cluster and no Envoy.
 import type { DefaultsName } from "@gatewright/crd-types/internal";
 import {
   assumedAddresses,
@@ -64,8 +65,8 @@ export function translateOnce(changes: readonly Change[], options: TranslateOnce
   for (const kind of absent) unavailable.set(kind, { kind: "absent" });
 
   let added = 0;
-  function add(more: readonly Change[]): void {
-    store.apply(more.map((change) => withClusterIP(change, added++)));
+  function add(newChanges: readonly Change[]): void {
+    store.apply(newChanges.map((change) => withClusterIP(change, added++)));
     graph.settle();
     for (const key of translation.gateways.keys()) {
       if (placements.get(key) !== undefined) continue;

@@ -5,12 +5,14 @@ export const noCounts: RequestCounts = { requests: 0, clientErrors: 0, serverErr
 
 /** Adds two sets of counts, or subtracts the second if `sign` is -1. */
 export function addCounts(left: RequestCounts, right: RequestCounts, sign: 1 | -1 = 1): RequestCounts {
-  const [own = [], more = []] = [left.durations, right.durations];
+  const [leftBuckets = [], rightBuckets = []] = [left.durations, right.durations];
   return {
     requests: left.requests + sign * right.requests,
     clientErrors: left.clientErrors + sign * right.clientErrors,
     serverErrors: left.serverErrors + sign * right.serverErrors,
-    durations: (own.length > more.length ? own : more).map((_, at) => (own[at] ?? 0) + sign * (more[at] ?? 0)),
+    durations: (leftBuckets.length > rightBuckets.length ? leftBuckets : rightBuckets).map(
+      (_, at) => (leftBuckets[at] ?? 0) + sign * (rightBuckets[at] ?? 0),
+    ),
   };
 }
 

@@ -3,12 +3,14 @@
 // since the API server's Service proxy removes `Authorization`. Items are computed outside of the reconcile loop, once
 // for all viewers and only while a page is open. A browser gets the difference from what it already has, so a slow
 // browser needs no queue.
-//
-// Traffic is counted by Envoy's stats access logger: a `stat_prefix` would miss Envoy's local replies, and take memory
-// for idle routes. Envoys log only failed and slow requests to the operator, on the xDS port, which needs no extra
-// certificate. Logging all requests would make our load grow with the traffic, and switching the log on for a viewer
-// would drain listeners. The map consists of nested lists on a grid, which need no layout algorithm and work with
-// screen readers.
+// Design notes on the data:
+// - Envoy's stats access logger counts traffic. A route's `stat_prefix` would miss Envoy's local replies, and take
+//   memory for idle routes.
+// - Envoys log only failed and slow requests to the operator, on the xDS port, which needs no extra certificate.
+//   Logging all requests would make our load grow with the traffic. The access log is part of a listener, so switching
+//   it on for a viewer would drain connections.
+// - The page's map of routes consists of nested lists on a grid, which need no layout algorithm and work with screen
+//   readers.
 import { pipeline } from "node:stream/promises";
 import { createFieldLocator } from "../../cluster/source/index.ts";
 import { parseJson } from "../../core/lib/index.ts";
@@ -53,8 +55,8 @@ export async function createDashboard(options: DashboardOptions): Promise<Dashbo
     if (file !== undefined)
       return void response.writeHead(200, { "content-type": `${file.type}; charset=utf-8` }).end(page.get(file.name));
     if (!url.pathname.startsWith("/api/")) throw new HttpError(404, "not found");
-    const identify = () => authenticate(bearerToken(request.headers.authorization));
-    const viewer = await identify();
+    const authenticateViewer = () => authenticate(bearerToken(request.headers.authorization));
+    const viewer = await authenticateViewer();
     if (viewer === undefined) throw new HttpError(401, "the API server does not accept the token");
 
     switch (url.pathname) {
@@ -71,13 +73,15 @@ export async function createDashboard(options: DashboardOptions): Promise<Dashbo
         return sendJson(response, await viewer.see((mayRead) => envoys.flatMap((item) => redact(item, mayRead) ?? [])));
       }
       case "/api/stream": {
-        const own = [...streams.values()].filter((user) => user === viewer.user);
-        if (streams.size >= maxStreams.all || own.length >= maxStreams.user)
+        const userStreams = [...streams.values()].filter((user) => user === viewer.user);
+        if (streams.size >= maxStreams.all || userStreams.length >= maxStreams.user)
           throw new HttpError(429, "too many dashboard pages are open");
         response.writeHead(200, { "content-type": "application/x-ndjson" });
         if (request.method === "HEAD") return void response.end();
         streams.set(response, viewer.user);
-        return pipeline(jsonLines(streamUpdates(model, identify)), response).finally(() => streams.delete(response));
+        return pipeline(jsonLines(streamUpdates(model, authenticateViewer)), response).finally(() =>
+          streams.delete(response),
+        );
       }
       default:
         throw new HttpError(404, "not found");

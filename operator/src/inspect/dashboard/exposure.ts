@@ -21,8 +21,9 @@ export function createExposureHandler({
     if (inputs.filter((changes) => changes.take().size > 0).length > 0) isOutdated = true;
   });
 
-  // Like a section of the model, this computation takes at most a tenth of the operator's time.
-  function current(): readonly ExposureEntry[] {
+  // After a computation, the result is reused for nine times as long as that took, so this takes at most a tenth of the
+  // operator's time.
+  function currentEntries(): readonly ExposureEntry[] {
     const startMs = performance.now();
     if (served !== undefined && (!isOutdated || startMs < nextRunMs)) return served;
     served = listExposureEntries({ ...translation, store, xds });
@@ -32,43 +33,45 @@ export function createExposureHandler({
   }
 
   return async (viewer) => {
-    const all = await read(current);
-    const visible = await viewer.see((mayRead) => all.flatMap((each) => redactServed(each, mayRead) ?? []));
+    const all = await read(currentEntries);
+    const visible = await viewer.see((mayRead) => all.flatMap((each) => redactExposureEntry(each, mayRead) ?? []));
     return { ...buildExposureTable(visible, maxLines), gaps: [], notes: [] };
   };
 }
 
 /** Undefined if the viewer may not see the line's rule. Otherwise hides the names of other namespaces' objects. */
-export function redactServed(served: ExposureEntry, mayRead: MayRead): ExposureEntry | undefined {
+export function redactExposureEntry(served: ExposureEntry, mayRead: MayRead): ExposureEntry | undefined {
   const { line, rule, named, backends } = served;
   // A line without a rule may concern routes of any namespace. So may the host of a fallback rule.
   const namespace = namespaceOf(rule?.key ?? "");
   if (!mayRead(rule?.kind ?? "HTTPRoute", namespace) || (served.isFallback && !mayRead("HTTPRoute", "")))
     return undefined;
-  const mayName = ({ kind, key }: ObjectFieldRef) => namespaceOf(key) === namespace || mayRead(kind, namespaceOf(key));
-  const hidden = [...named].flatMap(([name, ref]) => (ref === undefined || mayName(ref) ? [] : name));
-  const hide = (text: string) => hidden.reduce((rest, name) => rest.replaceAll(name, "another namespace"), text);
-  const hideIn = (cause: string) =>
-    redactText(cause, ({ kind, ...object }) => mayName({ kind, key: `${object.namespace}/${object.name}` }));
+  const maySeeName = ({ kind, key }: ObjectFieldRef) =>
+    namespaceOf(key) === namespace || mayRead(kind, namespaceOf(key));
+  const hiddenNames = [...named].flatMap(([name, ref]) => (ref === undefined || maySeeName(ref) ? [] : name));
+  const redactNames = (text: string) =>
+    hiddenNames.reduce((rest, name) => rest.replaceAll(name, "another namespace"), text);
+  const redactCause = (cause: string) =>
+    redactText(cause, ({ kind, ...object }) => maySeeName({ kind, key: `${object.namespace}/${object.name}` }));
   const { gateway = "", remark, ...rest } = line;
   return {
     ...served,
-    backends: backends.filter(mayName),
+    backends: backends.filter(maySeeName),
     line: {
       ...rest,
-      ...(mayName({ kind: "Gateway", key: gateway }) && { gateway }),
+      ...(maySeeName({ kind: "Gateway", key: gateway }) && { gateway }),
       // Both may quote the matches of other namespaces' rules.
       ...(remark && { remark: "gatewright exposure says why" }),
       except: [],
       when: mayRead("HTTPFilter", "")
         ? line.when
         : line.when.map((text) => text.replaceAll(/from [\da-f.:]+\/\d+/g, "from some addresses")),
-      answer: hide(line.answer),
-      backends: line.backends.map(hide),
-      guards: line.guards.map(hide),
-      otherGuards: line.otherGuards.map(hide),
-      ...(line.causes && { causes: line.causes.map(hideIn) }),
-      ...(line.errorPages && { errorPages: line.errorPages.map(hide) }),
+      answer: redactNames(line.answer),
+      backends: line.backends.map(redactNames),
+      guards: line.guards.map(redactNames),
+      otherGuards: line.otherGuards.map(redactNames),
+      ...(line.causes && { causes: line.causes.map(redactCause) }),
+      ...(line.errorPages && { errorPages: line.errorPages.map(redactNames) }),
     },
   };
 }

@@ -60,10 +60,11 @@ export function sameOriginListener(
     }
     const url = request.url?.startsWith("/") ? URL.parse(`http://${host}${request.url}`) : undefined;
     if (!url) throw new HttpError(400, "malformed URL");
-    const isOwn = ["none", "same-origin"].includes(site) && (origin === undefined || URL.parse(origin)?.host === host);
+    const isSameOrigin =
+      ["none", "same-origin"].includes(site) && (origin === undefined || URL.parse(origin)?.host === host);
     // Another origin may open the page itself, which has no data: the link may be clicked in a terminal that runs in a
     // browser.
-    if (!isOwn && !(dest === "document" && url.pathname === "/")) throw new HttpError(403, "foreign origin");
+    if (!isSameOrigin && !(dest === "document" && url.pathname === "/")) throw new HttpError(403, "foreign origin");
     await handle(request, response, url);
   }
 

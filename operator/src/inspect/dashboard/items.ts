@@ -96,7 +96,7 @@ export type RuleBackend = {
   readonly id: string;
   /** The backend's share of the rule's requests, from 0 to 1. */
   readonly share: number;
-  /** Set for a standby, which takes the requests of another backend while that is down. */
+  /** Set for a failover backend, which takes the requests of another backend while that is down. */
   readonly isStandby?: true;
   readonly failure?: string;
 };

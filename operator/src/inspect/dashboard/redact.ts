@@ -5,28 +5,31 @@ import { parseObjectName, toObjectName } from "./model/names.ts";
 import type { MayRead } from "./viewer.ts";
 import { parseBackendName } from "../../gatewayapi/index.ts";
 
-/** Undefined if the viewer may not see the item. Otherwise removes the names of others' unreadable objects. */
+/**
+ * Returns the item without the names of those objects in other namespaces that the viewer may not read. Returns
+ * undefined if the viewer may not see the item at all.
+ */
 export function redact(item: DashboardItem, mayRead: MayRead): DashboardItem | undefined {
   const { kind, namespace } = (item.type === "request" ? item.owner : undefined) ?? item.object;
   if (!mayRead(kind === "Nodes" ? "Gateway" : kind, namespace)) return undefined;
-  const mayName = (other: ObjectName) => other.namespace === namespace || mayRead(other.kind, other.namespace);
+  const maySeeName = (other: ObjectName) => other.namespace === namespace || mayRead(other.kind, other.namespace);
   switch (item.type) {
     case "listener":
-      return redactListener(item, mayName);
+      return redactListener(item, maySeeName);
     case "route":
-      return redactRoute(item, mayName);
+      return redactRoute(item, maySeeName);
     case "certificate":
-      return mayName(toObjectName("Secret", item.secret)) ? item : { ...item, secret: "" };
+      return maySeeName(toObjectName("Secret", item.secret)) ? item : { ...item, secret: "" };
     case "problem":
       return {
         ...item,
-        message: redactText(item.message, mayName),
-        ...(item.hint !== undefined && { hint: redactText(item.hint, mayName) }),
+        message: redactText(item.message, maySeeName),
+        ...(item.hint !== undefined && { hint: redactText(item.hint, maySeeName) }),
       };
     case "envoy":
       return redactEnvoy(item, mayRead);
     case "request":
-      return redactRequest(item, mayName);
+      return redactRequest(item, maySeeName);
     case "gateway": {
       const costs = item.costs?.filter((cost) => mayRead("HTTPRoute", cost.namespace));
       return costs && costs.length !== item.costs?.length ? { ...item, costs } : item;
@@ -37,56 +40,57 @@ export function redact(item: DashboardItem, mayRead: MayRead): DashboardItem | u
   }
 }
 
-type MayName = (object: ObjectName) => boolean;
+type MaySeeName = (object: ObjectName) => boolean;
 
-function redactListener(listener: ListenerItem, mayName: MayName): ListenerItem {
+function redactListener(listener: ListenerItem, maySeeName: MaySeeName): ListenerItem {
   const { gateway, filters } = listener;
-  const isVisible = gateway === "" || mayName(toObjectName("Gateway", gateway));
-  if (isVisible && (filters ?? []).every(mayName)) return listener;
-  return { ...listener, gateway: isVisible ? gateway : "", ...(filters && { filters: filters.filter(mayName) }) };
+  const isVisible = gateway === "" || maySeeName(toObjectName("Gateway", gateway));
+  if (isVisible && (filters ?? []).every(maySeeName)) return listener;
+  return { ...listener, gateway: isVisible ? gateway : "", ...(filters && { filters: filters.filter(maySeeName) }) };
 }
 
-const mayNameFilter = ({ object }: FilterUse, mayName: MayName): boolean => object === undefined || mayName(object);
+const maySeeFilter = ({ object }: FilterUse, maySeeName: MaySeeName): boolean =>
+  object === undefined || maySeeName(object);
 
-const redactFilters = (filters: readonly FilterUse[], mayName: MayName): readonly FilterUse[] =>
-  filters.map((filter) => (mayNameFilter(filter, mayName) ? filter : { name: "", role: filter.role }));
+const redactFilters = (filters: readonly FilterUse[], maySeeName: MaySeeName): readonly FilterUse[] =>
+  filters.map((filter) => (maySeeFilter(filter, maySeeName) ? filter : { name: "", role: filter.role }));
 
-function mayNameBackend(id: string, mayName: MayName): boolean {
+function maySeeBackend(id: string, maySeeName: MaySeeName): boolean {
   const { kind, key } = parseBackendName(id);
-  return mayName(toObjectName(kind, key));
+  return maySeeName(toObjectName(kind, key));
 }
 
-function redactRequest(request: RequestItem, mayName: MayName): RequestItem {
+function redactRequest(request: RequestItem, maySeeName: MaySeeName): RequestItem {
   const { object, backend, refusedBy } = request;
   return {
     ...request,
-    ...(!mayName(object) && { object: toObjectName("Gateway", "") }),
-    ...(backend !== undefined && !mayNameBackend(backend, mayName) && { backend: "", endpoint: "" }),
-    ...(refusedBy && { refusedBy: redactFilters(refusedBy, mayName) }),
+    ...(!maySeeName(object) && { object: toObjectName("Gateway", "") }),
+    ...(backend !== undefined && !maySeeBackend(backend, maySeeName) && { backend: "", endpoint: "" }),
+    ...(refusedBy && { refusedBy: redactFilters(refusedBy, maySeeName) }),
   };
 }
 
-function redactRoute(route: RouteItem, mayName: MayName): RouteItem {
-  const mayNameParent = ({ listener }: { readonly listener: string }) => mayName(parseObjectName(listener));
-  const isNameable = ({ id }: { readonly id: string }) => mayNameBackend(id, mayName);
+function redactRoute(route: RouteItem, maySeeName: MaySeeName): RouteItem {
+  const maySeeParent = ({ listener }: { readonly listener: string }) => maySeeName(parseObjectName(listener));
+  const isBackendVisible = ({ id }: { readonly id: string }) => maySeeBackend(id, maySeeName);
   const { attachments, rules } = route;
   const isVisible =
-    attachments.every(mayNameParent) &&
-    rules.every(({ backends, causes }) => backends.every(isNameable) && causes === undefined) &&
-    [...attachments, ...rules].every(({ filters = [] }) => filters.every((filter) => mayNameFilter(filter, mayName)));
+    attachments.every(maySeeParent) &&
+    rules.every(({ backends, causes }) => backends.every(isBackendVisible) && causes === undefined) &&
+    [...attachments, ...rules].every(({ filters = [] }) => filters.every((filter) => maySeeFilter(filter, maySeeName)));
   if (isVisible) return route;
   return {
     ...route,
     attachments: attachments.map((each) => ({
       ...each,
-      ...(!mayNameParent(each) && { listener: "" }),
-      ...(each.filters && { filters: redactFilters(each.filters, mayName) }),
+      ...(!maySeeParent(each) && { listener: "" }),
+      ...(each.filters && { filters: redactFilters(each.filters, maySeeName) }),
     })),
     rules: rules.map((rule) => ({
       ...rule,
-      ...(rule.filters && { filters: redactFilters(rule.filters, mayName) }),
-      ...(rule.causes && { causes: rule.causes.map((cause) => redactText(cause, mayName)) }),
-      backends: rule.backends.map((each) => (isNameable(each) ? each : { ...each, id: "" })),
+      ...(rule.filters && { filters: redactFilters(rule.filters, maySeeName) }),
+      ...(rule.causes && { causes: rule.causes.map((cause) => redactText(cause, maySeeName)) }),
+      backends: rule.backends.map((each) => (isBackendVisible(each) ? each : { ...each, id: "" })),
     })),
   };
 }
@@ -104,12 +108,12 @@ const redactEnvoy = (envoy: EnvoyItem, mayRead: MayRead): EnvoyItem => ({
 });
 
 const kinds = Object.keys(storedKinds).join("|");
-const mention = new RegExp(
+const objectMentionPattern = new RegExp(
   String.raw`(?:listener \S+ of )?\b(${kinds}) ([a-z0-9-]+)/([a-z0-9.-]*[a-z0-9])(?: spec[\w.[\]]*)?`,
   "g",
 );
 
-export const redactText = (text: string, mayName: MayName): string =>
-  text.replace(mention, (whole, kind: string, namespace: string, name: string) =>
-    mayName({ kind, namespace, name }) ? whole : `${/^[EH]/.test(kind) ? "an" : "a"} ${kind} of another namespace`,
+export const redactText = (text: string, maySeeName: MaySeeName): string =>
+  text.replace(objectMentionPattern, (whole, kind: string, namespace: string, name: string) =>
+    maySeeName({ kind, namespace, name }) ? whole : `${/^[EH]/.test(kind) ? "an" : "a"} ${kind} of another namespace`,
   );

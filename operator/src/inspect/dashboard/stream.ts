@@ -22,21 +22,21 @@ type SentSection = {
  */
 export async function* streamUpdates(
   model: Pick<DashboardModel, "snapshot">,
-  identify: () => Promise<Viewer | undefined>,
+  authenticateViewer: () => Promise<Viewer | undefined>,
 ): AsyncGenerator<DashboardUpdate> {
   const sent: SentSection[] = [];
   let sentAtMs = Number.NEGATIVE_INFINITY;
-  for (let viewer = await identify(); viewer !== undefined; viewer = await identify()) {
+  for (let viewer = await authenticateViewer(); viewer !== undefined; viewer = await authenticateViewer()) {
     const { sections, gaps } = await model.snapshot();
     const put: DashboardItem[] = [];
     const remove: DashboardUpdate["remove"][number][] = [];
     for (const [index, section] of sections.entries()) {
-      const before = sent[index];
-      if (before?.section === section && before.viewer === viewer) continue;
+      const lastSent = sent[index];
+      if (lastSent?.section === section && lastSent.viewer === viewer) continue;
       const visible = await viewer.see((mayRead) => section.flatMap((item) => redact(item, mayRead) ?? []));
       const items = new Map(visible.map((item) => [`${item.type} ${item.id}`, item]));
-      for (const [key, item] of items) if (!deepEqual(before?.items.get(key), item)) put.push(item);
-      for (const [key, { type, id }] of before?.items ?? []) if (!items.has(key)) remove.push({ type, id });
+      for (const [key, item] of items) if (!deepEqual(lastSent?.items.get(key), item)) put.push(item);
+      for (const [key, { type, id }] of lastSent?.items ?? []) if (!items.has(key)) remove.push({ type, id });
       sent[index] = { section, viewer, items };
     }
     const isDue = put.length + remove.length > 0 || performance.now() - sentAtMs >= heartbeatMs;

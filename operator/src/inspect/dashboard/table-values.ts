@@ -13,7 +13,7 @@ const wordSet = (text: string): ReadonlySet<string> => new Set(text.trim().split
  * The fields whose text is shown: names, addresses and choices from a fixed set. All other text is hidden, so a new field
  * cannot leak. An entry is a field's name, or the end of its path. `*` stands for any name, and `$` for the value itself.
  */
-const shownFields = wordSet(`
+const allowedFields = wordSet(`
   apiVersion group kind name namespace uid resourceVersion creationTimestamp createdAt labels.* matchLabels.* selector.*
   type status reason field controllerName gatewayClassName className sectionName $.key filters.key
   gateway parent proxy listener routeTable use title target service services backend cluster clusters
@@ -29,13 +29,13 @@ export const opaqueFields = wordSet(`
   config typedConfig pluginConfig filterConfig filterContext byVersion patch patches settings filterSettings
 `);
 
-const hidden = "[redacted]";
-const cut = "[cut]";
+const redactedMarker = "[redacted]";
+const truncatedMarker = "[cut]";
 const maxDepth = 32;
 const maxTextLength = 1_000;
 
 export const truncateText = (text: string): string =>
-  text.length > maxTextLength ? `${text.slice(0, maxTextLength)}${cut}` : text;
+  text.length > maxTextLength ? `${text.slice(0, maxTextLength)}${truncatedMarker}` : text;
 
 export type ValueLimits = {
   /** The size of the JSON after which the rest is cut. */
@@ -45,52 +45,55 @@ export type ValueLimits = {
 };
 
 /** Turns a table's value into JSON without secrets. The work is bounded by `maxLength`, whatever the value's size. */
-export function toRedactedJson(whole: unknown, { maxLength, isKey }: ValueLimits): unknown {
-  let left = maxLength;
+export function toRedactedJson(rootValue: unknown, { maxLength, isKey }: ValueLimits): unknown {
+  let remainingLength = maxLength;
 
-  function spend<T>(shown: T): T {
-    left -= JSON.stringify(shown).length + 1;
+  function chargeLength<T>(shown: T): T {
+    remainingLength -= JSON.stringify(shown).length + 1;
     return shown;
   }
 
-  function show(value: unknown, path: readonly string[], depth: number): unknown {
+  function redactValue(value: unknown, path: readonly string[], depth: number): unknown {
     if (typeof value === "string")
-      return spend((path.length > 1 ? isShown(path) : isKey(value)) ? truncateText(value) : hidden);
-    if (typeof value === "number" || typeof value === "boolean") return spend(value);
-    if (typeof value === "function") return spend("[function]");
-    if (value instanceof Uint8Array) return spend("[bytes]");
-    if (typeof value !== "object" || value === null || value instanceof Sensitive) return spend(hidden);
-    if (depth >= maxDepth) return spend(cut);
-    if (Array.isArray(value) || value instanceof Set) return showItems(value, (item) => show(item, path, depth + 1));
-    if (value instanceof Map) return showFields(value, (item) => show(item, path, depth + 1));
-    return showFields(Object.entries(value), (item, name) =>
-      opaqueFields.has(name) ? spend(hidden) : show(item, [...path, name], depth + 1),
+      return chargeLength(
+        (path.length > 1 ? isAllowedPath(path) : isKey(value)) ? truncateText(value) : redactedMarker,
+      );
+    if (typeof value === "number" || typeof value === "boolean") return chargeLength(value);
+    if (typeof value === "function") return chargeLength("[function]");
+    if (value instanceof Uint8Array) return chargeLength("[bytes]");
+    if (typeof value !== "object" || value === null || value instanceof Sensitive) return chargeLength(redactedMarker);
+    if (depth >= maxDepth) return chargeLength(truncatedMarker);
+    if (Array.isArray(value) || value instanceof Set)
+      return redactItems(value, (item) => redactValue(item, path, depth + 1));
+    if (value instanceof Map) return redactFields(value, (item) => redactValue(item, path, depth + 1));
+    return redactFields(Object.entries(value), (item, name) =>
+      opaqueFields.has(name) ? chargeLength(redactedMarker) : redactValue(item, [...path, name], depth + 1),
     );
   }
 
-  function showItems(items: Iterable<unknown>, showItem: (item: unknown) => unknown): readonly unknown[] {
-    const shown: unknown[] = spend([]);
+  function redactItems(items: Iterable<unknown>, showItem: (item: unknown) => unknown): readonly unknown[] {
+    const shown: unknown[] = chargeLength([]);
     for (const item of items) {
-      if (left <= 0) return [...shown, cut];
+      if (remainingLength <= 0) return [...shown, truncatedMarker];
       shown.push(showItem(item));
     }
     return shown;
   }
 
-  function showFields(
+  function redactFields(
     fields: Iterable<readonly [unknown, unknown]>,
     showField: (value: unknown, name: string) => unknown,
   ) {
-    const shown: [string, unknown][] = spend([]);
+    const shown: [string, unknown][] = chargeLength([]);
     for (const [name, value] of fields) {
-      if (left <= 0) return Object.fromEntries([...shown, [cut, true]]);
-      if (value !== undefined) shown.push([spend(truncateText(String(name))), showField(value, String(name))]);
+      if (remainingLength <= 0) return Object.fromEntries([...shown, [truncatedMarker, true]]);
+      if (value !== undefined) shown.push([chargeLength(truncateText(String(name))), showField(value, String(name))]);
     }
     return Object.fromEntries(shown);
   }
 
-  return whole === undefined ? undefined : show(whole, ["$"], 0);
+  return rootValue === undefined ? undefined : redactValue(rootValue, ["$"], 0);
 }
 
-const isShown = (path: readonly string[]): boolean =>
-  shownFields.has(`${path.at(-2)}.*`) || [1, 2, 3].some((length) => shownFields.has(path.slice(-length).join(".")));
+const isAllowedPath = (path: readonly string[]): boolean =>
+  allowedFields.has(`${path.at(-2)}.*`) || [1, 2, 3].some((length) => allowedFields.has(path.slice(-length).join(".")));

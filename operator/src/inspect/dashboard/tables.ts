@@ -20,11 +20,11 @@ export async function queryTables(
   { read, inspectTables }: Pick<Reconciler, "read" | "inspectTables">,
 ): Promise<object> {
   // Tables mix the objects of all namespaces, and their keys name Secrets.
-  const denied = await viewer.see((mayRead) => Object.keys(storedKinds).filter((kind) => !mayRead(kind, "")));
-  if (denied.length > 0)
+  const deniedKinds = await viewer.see((mayRead) => Object.keys(storedKinds).filter((kind) => !mayRead(kind, "")));
+  if (deniedKinds.length > 0)
     throw new HttpError(
       403,
-      `viewing the tables needs permission to list every kind in all namespaces, which ${viewer.user} lacks for ${denied.join(", ")}`,
+      `viewing the tables needs permission to list every kind in all namespaces, which ${viewer.user} lacks for ${deniedKinds.join(", ")}`,
     );
   const unknown = query.keys().find((name) => !["table", "key", "contains"].includes(name));
   if (unknown !== undefined)
@@ -35,8 +35,8 @@ export async function queryTables(
   return read(() => {
     const tables = withUniqueNames(inspectTables());
     if (name === null) return listTables(tables, substring ?? "");
-    const table = tables.find((each) => each.name === name) ?? refuseTable(name, tables);
-    return key === null ? listKeys(table, substring ?? "") : showEntry(table, key, tables);
+    const table = tables.find((each) => each.name === name) ?? throwUnknownTable(name, tables);
+    return key === null ? listKeys(table, substring ?? "") : describeEntry(table, key, tables);
   });
 }
 
@@ -50,7 +50,7 @@ function withUniqueNames(tables: readonly InspectedTable[]): readonly InspectedT
   });
 }
 
-function refuseTable(name: string, tables: readonly InspectedTable[]): never {
+function throwUnknownTable(name: string, tables: readonly InspectedTable[]): never {
   const near = nearestName(
     truncateText(name),
     tables.map((table) => table.name),
@@ -71,7 +71,7 @@ function listKeys({ name, keys }: InspectedTable, substring: string) {
 }
 
 /** Also works for a key without a value, since the inputs then say why it has none. */
-function showEntry(table: InspectedTable, key: string, tables: readonly InspectedTable[]) {
+function describeEntry(table: InspectedTable, key: string, tables: readonly InspectedTable[]) {
   const isKey = (text: string) => tables.some(({ get }) => get(text) !== undefined);
   const nameOf = (ref: EntryRef) => ({ table: tables[ref.rank]?.name, key: truncateText(ref.key) });
   const [inputs, readers] = [table.inputsOf(key), table.readersOf(key)];

@@ -11,5 +11,5 @@ export const warning = (message: string, advice: string): DoctorResult => ({ ver
 export const error = (message: string, advice: string): DoctorResult => ({ verdict: "error", message, advice });
 
 /** The problems, or else a result that says that there are none. */
-export const orOk = (problems: readonly DoctorResult[], message: string): readonly DoctorResult[] =>
+export const problemsOrOk = (problems: readonly DoctorResult[], message: string): readonly DoctorResult[] =>
   problems.length > 0 ? problems : [ok(message)];

@@ -26,10 +26,10 @@ export function describeRights(rights: readonly Right[]): string {
   const byResource = Map.groupBy(rights, ({ plural, subresource, namespace }) =>
     [plural, subresource && `/${subresource}`, namespace && ` in namespace ${namespace}`].join(""),
   );
-  const each = [...byResource].map(
-    ([resource, own]) => `${[...new Set(own.map(({ verb }) => verb))].join(", ")} ${resource}`,
+  const descriptions = [...byResource].map(
+    ([resource, resourceRights]) => `${[...new Set(resourceRights.map(({ verb }) => verb))].join(", ")} ${resource}`,
   );
-  return formatList(each, "; ", 8);
+  return formatList(descriptions, "; ", 8);
 }
 
 export const operatorAccountOf = ({ deployment }: OperatorInstallation): string =>

@@ -22,11 +22,11 @@ const jsonNames = {
 } as const;
 
 /** Matches a line in the default text format of our access logs (`xds/access-log.ts`). */
-const textLine =
+const textLinePattern =
   /^\[[^\]]+\] "(?<method>\S+) (?<path>\S+) \S+" (?<status>\S+) (?<flags>\S+) (?<details>[^"]+?) \d+ \d+ \S+ "(?<client>[^"]*)" "(?<authority>[^"]*)" "(?<userAgent>.*)" "(?<id>[^"]*)" "(?<route>[^"]*)" "(?<cluster>[^"]*)" "(?<endpoint>[^"]*)"(?: [0-9a-f-]+)?(?: attempts=(?<attempts>\d+))?$/;
 
 /** What kubectl logs, stern and container runtimes put before a line: names of pods, times and streams. */
-const prefix = /^(?:(?:\[pod\/\S+\]|\w[\w.:+-]*) ){1,4}(?=[[{])/;
+const logPrefixPattern = /^(?:(?:\[pod\/\S+\]|\w[\w.:+-]*) ){1,4}(?=[[{])/;
 
 /** Returns undefined if the line is not that of an HTTP request. */
 export function parseAccessLogLine(rawLine: string): LoggedRequest | undefined {
@@ -38,8 +38,8 @@ export function parseAccessLogLine(rawLine: string): LoggedRequest | undefined {
 
 /** Reads the fields that a line has. The line of a malformed request has a status, but no method or path. */
 export function readAccessLogFields(rawLine: string): LoggedRequest {
-  const line = rawLine.replace(prefix, "");
-  const groups = textLine.exec(line)?.groups;
+  const line = rawLine.replace(logPrefixPattern, "");
+  const groups = textLinePattern.exec(line)?.groups;
   const json = line.startsWith("{") ? fieldsOf(parseJson(line)) : {};
   const read = (field: keyof LoggedRequest): string => {
     const value =

@@ -2,13 +2,13 @@
 import { create } from "@bufbuild/protobuf";
 import { Matcher_MatcherList_PredicateSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
 import {
+  backendDefinitionOf,
   backendOfCluster,
-  definitionOf,
   formatBackendName,
   isBackendKind,
   isSameDestination,
+  stripClientCertSuffix,
   tlsUseOf,
-  withoutCertificate,
 } from "../../gatewayapi/index.ts";
 import { skipsCredential } from "../../xds/index.ts";
 import { describeBuffers } from "./connections.ts";
@@ -44,14 +44,17 @@ export function clusterTitle(context: ExplainContext, name: string): string {
   if (backend !== undefined)
     return displayName(context, ref) + (backend.port > 0 && isVisible(context, ref) ? `:${backend.port}` : "");
   // A rule with session persistence, or of a UDPRoute, has one cluster for all its backends. Name each of them.
-  const merged = context.rules
+  const mergedCluster = context.rules
     .get(routeKeyOf(ref))
     ?.weighted?.find(({ cluster }) => isSameDestination(cluster.name, name));
-  if (merged === undefined) return displayName(context, ref);
-  const parts = merged.shares.map(
+  if (mergedCluster === undefined) return displayName(context, ref);
+  const parts = mergedCluster.shares.map(
     ({ cluster, weight }) => `${displayName(context, backendOfCluster(cluster) ?? ref)} (weight ${weight})`,
   );
-  return [...parts, ...(merged.failingWeight > 0 ? [`nowhere (weight ${merged.failingWeight})`] : [])].join(" or ");
+  return [
+    ...parts,
+    ...(mergedCluster.failingWeight > 0 ? [`nowhere (weight ${mergedCluster.failingWeight})`] : []),
+  ].join(" or ");
 }
 
 export type ClusterDescription = {
@@ -60,10 +63,10 @@ export type ClusterDescription = {
   readonly data: Omit<ExplainedBackend, "share">;
 };
 
-const maxListed = 4;
+const maxListedEndpoints = 4;
 
 const selectsPods = ({ kind }: ObjectFieldRef): boolean =>
-  isBackendKind(kind) && definitionOf(kind).sliceLabel === undefined;
+  isBackendKind(kind) && backendDefinitionOf(kind).sliceLabel === undefined;
 
 export function describeCluster(context: ExplainContext, sent: SentResources, name: string): ClusterDescription {
   const { endpoints, priorities } = context.ir.clusters.get(name) ?? {};
@@ -87,7 +90,9 @@ export function describeServer(context: ExplainContext, sent: SentResources, nam
   return describeEndpoints(context, sent, name).isEmpty ? `${title}, which has no ready endpoints` : title;
 }
 
-/** Describes where requests go when a backend has standbys. `members` are the primary and its standbys. */
+/**
+ * Describes where requests go when a backend has failover backends. `members` are the primary and then these, in order.
+ */
 function describeFailover(members: readonly ClusterDescription[]): ClusterDescription {
   const text = members.map((each, index) => (index === 0 ? each.text : `its standby ${each.text}`)).join("; or else ");
   const active = members.find(({ isEmpty }) => !isEmpty) ?? members[0];
@@ -100,24 +105,24 @@ function describeEndpoints(context: ExplainContext, sent: SentResources, name: s
   const endpoints = readEndpoints(sent, name) ?? [];
   if (cluster === undefined) return { text: title, isEmpty: true, data: {} };
   const ref = originToRef(cluster.origin);
-  const slices = { ...ref, kind: selectsPods(ref) ? "Pod" : "EndpointSlice" };
+  const endpointSource = { ...ref, kind: selectsPods(ref) ? "Pod" : "EndpointSlice" };
   const isShown = isVisible(context, ref) && !title.includes("another namespace");
   // The name ends with that of the Gateway's client certificate, which a restricted user must not see.
   const data = isShown
-    ? { cluster: context.mayRead ? withoutCertificate(name) : name, ...stepSourceOf(context, ref) }
+    ? { cluster: context.mayRead ? stripClientCertSuffix(name) : name, ...stepSourceOf(context, ref) }
     : {};
-  if (cluster.endpoints.kind === "eds" && (isUnread(context, slices) || isUnread(context, ref)))
+  if (cluster.endpoints.kind === "eds" && (isUnread(context, endpointSource) || isUnread(context, ref)))
     return { text: `${title}, assumed to have ready endpoints`, isEmpty: false, data };
   if (endpoints.length === 0) {
     const cause =
       cluster.endpoints.kind === "none"
-        ? whyBlocked(context, ref)
-        : `has no ready endpoints${isVisible(context, slices) ? whyEmpty(context, ref) : ""}`;
+        ? describeBlockedBackend(context, ref)
+        : `has no ready endpoints${isVisible(context, endpointSource) ? describeNoEndpoints(context, ref) : ""}`;
     return { text: `${title} ${cause}`, isEmpty: true, data: { ...data, endpoints } };
   }
-  if (!isShown || !isVisible(context, slices)) return { text: title, isEmpty: false, data };
+  if (!isShown || !isVisible(context, endpointSource)) return { text: title, isEmpty: false, data };
   const details = [
-    `${title} at ${endpoints.slice(0, maxListed).join(", ")}${endpoints.length > maxListed ? ` and ${endpoints.length - maxListed} more` : ""}`,
+    `${title} at ${endpoints.slice(0, maxListedEndpoints).join(", ")}${endpoints.length > maxListedEndpoints ? ` and ${endpoints.length - maxListedEndpoints} more` : ""}`,
     cluster.protocol === "http2" && "over HTTP/2",
     negotiatesHttp2(cluster) && "over HTTP/2 or HTTP/1.1, as it chooses",
     cluster.proxyProtocol && "with the PROXY protocol",
@@ -135,7 +140,7 @@ function describeTls({ tls, name }: Cluster): string | undefined {
 
 /**
  * The headers that get a credential in a request for this cluster, and those that are only removed because an exception
- * skips their credential. With standbys, these are the headers of the backend that takes the request.
+ * skips their credential. With failover, these are the headers of the backend that takes the request.
  */
 export function credentialHeadersAt(
   context: ExplainContext,
@@ -150,17 +155,20 @@ export function credentialHeadersAt(
       : cluster;
   const headers = (isSkipped: boolean) =>
     (active?.credentials ?? [])
-      .filter((credential) => skips(request, credential) === isSkipped)
+      .filter((credential) => requestSkipsCredential(request, credential) === isSkipped)
       .flatMap((credential) => headerUseOf(credential)?.writes ?? []);
   return { added: headers(false), skipped: headers(true) };
 }
 
-const skips = (request: ReplayRequest, credential: RequestFilter): boolean =>
+const requestSkipsCredential = (request: ReplayRequest, credential: RequestFilter): boolean =>
   matchesPredicate(create(Matcher_MatcherList_PredicateSchema, skipsCredential(credential)), request) === true;
 
-const failoverLimit = `a request that fails to connect goes to a standby only if Envoy has read at most ${failoverBufferBytes / 2 ** 20} MiB of its body`;
+const failoverLimitText = `a request that fails to connect goes to a standby only if Envoy has read at most ${failoverBufferBytes / 2 ** 20} MiB of its body`;
 
-/** Adds what policies do to a cluster's requests. `upstreamRequests` has one for each backend of the rule. */
+/**
+ * Adds steps that say what policies do to a cluster's requests. `upstreamRequests` has one request for each backend of
+ * the rule.
+ */
 export function explainBackendPolicies(
   context: ExplainContext,
   draft: ExplanationDraft,
@@ -173,12 +181,12 @@ export function explainBackendPolicies(
   for (const { cluster, credentials: added = [], shedding } of members) {
     const title = clusterTitle(context, cluster);
     for (const credential of added)
-      if (!upstreamRequests.some((request) => skips(request, credential)))
+      if (!upstreamRequests.some((request) => requestSkipsCredential(request, credential)))
         explainCredential(context, draft, credential, title);
     if (shedding) addBranch(draft, { on: "server", status: 503, text: `503, if the load of ${title} is shed` });
   }
   if (protocol !== "tcp" && (endpoints?.kind === "failover" || priorities))
-    draft.steps.push({ label: "policy", text: failoverLimit });
+    draft.steps.push({ label: "policy", text: failoverLimitText });
   if (endpoints?.kind !== "failover") explainTrafficPolicy(context, draft, name);
 }
 
@@ -200,20 +208,22 @@ function explainCredential(
 function explainTrafficPolicy(context: ExplainContext, draft: ExplanationDraft, name: string): void {
   const { traffic, origin } = context.ir.clusters.get(name) ?? {};
   if (traffic === undefined || origin === undefined) return;
-  const { retryBudget: budget, buffers, ...ofPolicy } = traffic;
-  const { algorithm = "least-request", hashBy, healthCheck, outliers, limits } = ofPolicy;
+  const { retryBudget: budget, buffers, ...servicePolicyTraffic } = traffic;
+  const { algorithm = "least-request", hashBy, healthCheck, outliers, limits } = servicePolicyTraffic;
   const title = clusterTitle(context, name);
   if (budget && isVisible(context, { ...originToRef(origin), kind: "XBackendTrafficPolicy" })) {
-    const most = `${budget.percent}% of its requests, or ${budget.minRetries} at once`;
-    draft.steps.push({ label: "policy", text: `${title} has a retry budget of ${most}` });
+    const budgetText = `${budget.percent}% of its requests, or ${budget.minRetries} at once`;
+    draft.steps.push({ label: "policy", text: `${title} has a retry budget of ${budgetText}` });
   }
   const isPolicyShown = isVisible(context, { ...originToRef(origin), kind: "ServicePolicy" });
   if (buffers && isPolicyShown) draft.steps.push({ label: "policy", text: `${title} has ${describeBuffers(buffers)}` });
-  if (Object.keys(ofPolicy).length === 0) return;
+  if (Object.keys(servicePolicyTraffic).length === 0) return;
   const keys = hashBy ? ` of ${formatHashSources(hashBy)}` : "";
-  const across = ofPolicy.hashesBackends ? ", and that hash also chooses among a rule's backends" : "";
+  const backendChoiceText = servicePolicyTraffic.hashesBackends
+    ? ", and that hash also chooses among a rule's backends"
+    : "";
   if (isPolicyShown)
-    draft.steps.push({ label: "policy", text: `${title} is balanced by ${algorithm}${keys}${across}` });
+    draft.steps.push({ label: "policy", text: `${title} is balanced by ${algorithm}${keys}${backendChoiceText}` });
   const causes = [
     (healthCheck ?? outliers) && "has no healthy endpoint",
     limits && "has reached the limits of its ServicePolicy",
@@ -222,8 +232,8 @@ function explainTrafficPolicy(context: ExplainContext, draft: ExplanationDraft, 
     addBranch(draft, { on: "server", status: 503, text: `503, if ${title} ${causes.join(" or ")}` });
 }
 
-function whyBlocked(context: ExplainContext, { kind, key: own }: ObjectFieldRef): string {
-  const name = isBackendKind(kind) ? formatBackendName({ kind, key: own }) : own;
+function describeBlockedBackend(context: ExplainContext, { kind, key: backendKey }: ObjectFieldRef): string {
+  const name = isBackendKind(kind) ? formatBackendName({ kind, key: backendKey }) : backendKey;
   const key = [...context.tlsPolicies.keys()].find((each) => {
     const view = context.tlsPolicies.get(each);
     return view?.tls === undefined && view?.services.includes(name);
@@ -236,7 +246,7 @@ function whyBlocked(context: ExplainContext, { kind, key: own }: ObjectFieldRef)
   return `is blocked by the invalid ${displayName(context, policy)}${message === undefined ? "" : `: ${message}`}`;
 }
 
-function whyEmpty({ store }: ExplainContext, service: ObjectFieldRef): string {
+function describeNoEndpoints({ store }: ExplainContext, service: ObjectFieldRef): string {
   if (selectsPods(service)) return ": its selector matches no ready pod";
   if (!isBackendKind(service.kind)) return "";
   const table = store.objects.EndpointSlice;

@@ -53,9 +53,9 @@ export function parseCases(text: string, options: CaseOptions): ParsedCases | In
 }
 
 function casesOfList(text: string, { file, defaults }: CaseOptions): readonly (ExplainCase | InvalidInput)[] {
-  let [line, counted] = [1, 0];
+  let [line, scannedOffset] = [1, 0];
   const locationAt = (offset = 0) => {
-    for (; counted < offset; counted++) if (text[counted] === "\n") line++;
+    for (; scannedOffset < offset; scannedOffset++) if (text[scannedOffset] === "\n") line++;
     return `${file}:${line}`;
   };
   const document = readYaml(text, { isTraced: true });
@@ -73,28 +73,32 @@ const isScalar = (value: unknown): value is string | number | boolean =>
   ["string", "number", "boolean"].includes(typeof value);
 
 function parseCase(item: unknown, place: string, defaults: QuestionOptions): ExplainCase | InvalidInput {
-  const wrong = (message: string) => invalidInput(`${place}: ${message}`);
+  const invalidCase = (message: string) => invalidInput(`${place}: ${message}`);
   const { headers = [], expect = [], ...others } = isFields(item) ? item : { request: item };
   const texts: Record<string, string> = {};
   for (const [name, value] of Object.entries(others)) {
     if (!textFields.includes(name))
-      return wrong(`unknown field ${name}; the fields are ${textFields.join(", ")}, headers, expect`);
-    if (typeof value !== "string") return wrong(`${name} must be a string`);
+      return invalidCase(`unknown field ${name}; the fields are ${textFields.join(", ")}, headers, expect`);
+    if (typeof value !== "string") return invalidCase(`${name} must be a string`);
     texts[name] = value;
   }
   const lines = isFields(headers)
     ? Object.entries(headers).map(([name, value]) => isScalar(value) && `${name}: ${value}`)
     : [headers].flat();
   if (!lines.every((line) => typeof line === "string"))
-    return wrong('headers must be a map, or a list of "name: value" in quotes');
+    return invalidCase('headers must be a map, or a list of "name: value" in quotes');
   const expected = [expect].flat().map((value) => (isScalar(value) ? String(value) : ""));
   const problem = expected.map(expectationProblem).find(Boolean);
-  if (problem !== undefined) return wrong(problem);
-  const { request, ...stated } = texts;
-  if (request === undefined) return wrong("request is missing");
-  const question = parseQuestion(request, { ...defaults, ...stated, headers: [...(defaults.headers ?? []), ...lines] });
+  if (problem !== undefined) return invalidCase(problem);
+  const { request, ...caseOptions } = texts;
+  if (request === undefined) return invalidCase("request is missing");
+  const question = parseQuestion(request, {
+    ...defaults,
+    ...caseOptions,
+    headers: [...(defaults.headers ?? []), ...lines],
+  });
   if (question.kind === "request") return { kind: "case", place, questions: [question], expect: expected };
-  return wrong(question.kind === "invalid" ? question.message : "expected a request, not the name of an object");
+  return invalidCase(question.kind === "invalid" ? question.message : "expected a request, not the name of an object");
 }
 
 export function caseOfLog(
@@ -105,8 +109,10 @@ export function caseOfLog(
   if (logged === undefined) return undefined;
   const { method, path, authority, userAgent, route } = logged;
   const host = withoutPort(authority);
-  const named = ports.filter(({ port }) => authority.endsWith(`:${port}`));
-  const origins = (named.length > 0 ? named : ports).map(({ scheme, port }) => `${scheme}://${host}:${port}`);
+  const portsInAuthority = ports.filter(({ port }) => authority.endsWith(`:${port}`));
+  const origins = (portsInAuthority.length > 0 ? portsInAuthority : ports).map(
+    ({ scheme, port }) => `${scheme}://${host}:${port}`,
+  );
   const headers = [
     ...(defaults.headers ?? []),
     `host: ${authority}`,

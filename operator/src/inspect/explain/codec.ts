@@ -9,10 +9,10 @@ export type CodecError = { readonly cause: string; readonly response?: LocalResp
 const badRequest = { status: 400, details: "http1.codec_error" };
 
 export function findCodecError(request: ReplayRequest, { httpVersion }: RequestQuestion): CodecError | undefined {
-  const [first, second] = [http1CodecError(request), http2CodecError(request)];
-  if (httpVersion === "2") return second;
-  if (httpVersion === "1.1" || request.scheme === "http" || first === undefined) return first;
-  throw new CannotSay(`this request without its version of HTTP: ${first.cause}`);
+  const [http1Error, http2Error] = [http1CodecError(request), http2CodecError(request)];
+  if (httpVersion === "2") return http2Error;
+  if (httpVersion === "1.1" || request.scheme === "http" || http1Error === undefined) return http1Error;
+  throw new CannotSay(`this request without its version of HTTP: ${http1Error.cause}`);
 }
 
 function http2CodecError({ headers }: ReplayRequest): CodecError | undefined {

@@ -1,6 +1,6 @@
 // What `gatewright explain` works on: the tables of a finished translation, and which objects the user may see.
 import type { InspectedTranslation } from "../../gatewayapi/index.ts";
-import { type Origin, useKey } from "../../core/ir/index.ts";
+import { type Origin, resourceUseKey } from "../../core/ir/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import type { XdsTables } from "../../xds/index.ts";
 import { namespaceOf, type ObjectFieldRef } from "../overview/index.ts";
@@ -57,4 +57,4 @@ export function stepSourceOf(context: ExplainContext, ref: ObjectFieldRef | unde
 export const resourcesSentTo =
   ({ xds }: ExplainContext, proxy: string): SentResources =>
   (type, name) =>
-    xds[type].get(useKey(proxy, name))?.body;
+    xds[type].get(resourceUseKey(proxy, name))?.body;

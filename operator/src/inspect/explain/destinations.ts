@@ -20,11 +20,11 @@ export function backendShares({ rules }: TranslationTables, { backends }: Reques
   return backends.flatMap(({ object, cluster = "", share, status }) => {
     if (object === undefined || status !== undefined) return [];
     // A rule with session persistence, or of a UDPRoute, has one cluster for all its backends.
-    const merged = rules
+    const mergedCluster = rules
       .get(routeKeyOf(parseRef(object)))
       ?.weighted?.find((each) => isSameDestination(each.cluster.name, cluster));
-    const parts = merged?.shares ?? [{ cluster, weight: 1 }];
-    const total = parts.reduce((sum, { weight }) => sum + weight, merged?.failingWeight ?? 0);
+    const parts = mergedCluster?.shares ?? [{ cluster, weight: 1 }];
+    const total = parts.reduce((sum, { weight }) => sum + weight, mergedCluster?.failingWeight ?? 0);
     return parts.map((part) => {
       const { kind, key, port = 0 } = { ...parseRef(object), ...backendOfCluster(part.cluster) };
       return { kind, key, ...(port > 0 && { port }), share: (share * part.weight) / total };
@@ -38,17 +38,19 @@ export function appliedFilters(
   explanation: RequestExplanation,
 ): readonly ObjectFieldRef[] {
   const { object = "", route = "", steps, response } = explanation;
-  const inChain = steps.filter((step) => !isSkipped(step)).map((step) => parseRef(step.object ?? ""));
+  const filtersWithSteps = steps.filter((step) => !isSkipped(step)).map((step) => parseRef(step.object ?? ""));
   // Some filters have no step, because they become settings of the route. They come last.
   const owner = parseRef(object);
   const rule = listOf(fieldOf(fieldOf(getStoredObject(store, owner), "spec"), "rules")).find(
     (each, index) => (textOf(fieldOf(each, "name")) || String(index)) === route.split("/")[2],
   );
-  const ofRule = listOf(response ? [] : fieldOf(rule, "filters"))
+  const ruleFilters = listOf(response ? [] : fieldOf(rule, "filters"))
     .map((filter) => textOf(fieldOf(fieldOf(filter, "extensionRef"), "name")))
     .flatMap((name) => (name === "" ? [] : { kind: "HTTPFilter", key: `${namespaceOf(owner.key)}/${name}` }))
     // A filter with exceptions has a step wherever it acts.
     .filter(({ key }) => store.objects.HTTPFilter.get(key)?.spec.except === undefined);
-  const all = [...inChain, ...ofRule].filter(({ kind }) => kind === "HTTPFilter" || kind === "TrafficExtension");
+  const all = [...filtersWithSteps, ...ruleFilters].filter(
+    ({ kind }) => kind === "HTTPFilter" || kind === "TrafficExtension",
+  );
   return [...new Map(all.map((ref) => [`${ref.kind} ${ref.key}`, ref])).values()];
 }

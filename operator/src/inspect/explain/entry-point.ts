@@ -3,11 +3,11 @@ import { isIP } from "node:net";
 import { type GatewayListener, listenersOfGateway } from "../../gatewayapi/index.ts";
 import {
   capturedListenerKey,
-  capturedRouteTable,
-  consumerChain,
-  consumerOf,
-  listenerKey,
+  capturedRouteTableKey,
+  consumerChainName,
   type Listener,
+  listenerKey,
+  namespaceOfConsumerChain,
 } from "../../core/ir/index.ts";
 import { fieldOf, listOf } from "../../core/lib/index.ts";
 import { type ExplainContext, isVisible, type ObjectFieldRef, parseRef } from "./context.ts";
@@ -41,10 +41,10 @@ export function gatewayEntryPoints(
       ({ protocol }) => (protocol === "UDP") === (transport === "udp"),
     );
     // The URL may have the port that Envoy has really bound, which can differ in standalone mode.
-    const bound = all.find(
+    const boundListener = all.find(
       (each) => context.ir.listeners.get(listenerKey(key, each.port, transport))?.bind.port === target.port,
     );
-    const { port } = bound ?? target;
+    const { port } = boundListener ?? target;
     const listeners = all.filter((each) => each.port === port);
     return listeners.length === 0
       ? []
@@ -58,12 +58,12 @@ export function gatewayEntryPoints(
           },
         ];
   });
-  const addressed = entries.filter(({ owner }) =>
+  const matchingByAddress = entries.filter(({ owner }) =>
     listOf(context.statuses.get(`Gateway ${owner.key}`)?.status["addresses"]).some(
       (address) => fieldOf(address, "value") === target.host,
     ),
   );
-  return addressed.length > 0 ? addressed : entries;
+  return matchingByAddress.length > 0 ? matchingByAddress : entries;
 }
 
 /** Resolves the host as the DNS of a pod in `namespace` does. Undefined if it is no Service. */
@@ -74,12 +74,12 @@ export function serviceEntryPoint(
   from: string | undefined,
 ): EntryPoint | undefined {
   const services = context.store.objects.Service;
-  const [name, stated = namespace, domain = "svc"] = host.replace(/\.$/, "").split(".");
+  const [name, declared = namespace, domain = "svc"] = host.replace(/\.$/, "").split(".");
   const key = isIP(host)
     ? [...services.keys()].find((each) =>
         [services.get(each)?.spec?.clusterIP, ...(services.get(each)?.spec?.clusterIPs ?? [])].includes(host),
       )
-    : domain === "svc" && `${stated}/${name}`;
+    : domain === "svc" && `${declared}/${name}`;
   if (!key || services.get(key) === undefined || !isVisible(context, { kind: "Service", key })) return undefined;
   const listener = scheme === "udp" ? undefined : context.ir.listeners.get(capturedListenerKey({ service: key, port }));
   const isConsumer = listener?.captures?.consumers.includes(namespace) === true;
@@ -90,16 +90,16 @@ export function serviceEntryPoint(
     listener: isCaptured ? listener : undefined,
     listeners: [],
     peer: from,
-    ...(isConsumer && { chain: consumerChain(namespace) }),
+    ...(isConsumer && { chain: consumerChainName(namespace) }),
   };
 }
 
 /** The key under which routes attach to a filter chain of a captured port. Undefined for Gateways. */
 export const capturedTableOf = ({ captures, name, port }: Listener, chain: string): string | undefined =>
-  captures && capturedRouteTable({ service: name.replace(/:\d+$/, ""), port }, consumerOf(chain));
+  captures && capturedRouteTableKey({ service: name.replace(/:\d+$/, ""), port }, namespaceOfConsumerChain(chain));
 
 export function refOfListener({ store }: ExplainContext, { parent, name }: GatewayListener): ObjectFieldRef {
   const ref = parseRef(parent);
-  const stated = listOf(fieldOf(fieldOf(getStoredObject(store, ref), "spec"), "listeners"));
-  return { ...ref, field: `spec.listeners[${stated.findIndex((each) => fieldOf(each, "name") === name)}]` };
+  const declared = listOf(fieldOf(fieldOf(getStoredObject(store, ref), "spec"), "listeners"));
+  return { ...ref, field: `spec.listeners[${declared.findIndex((each) => fieldOf(each, "name") === name)}]` };
 }

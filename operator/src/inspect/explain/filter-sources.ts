@@ -3,15 +3,15 @@ import { create } from "@bufbuild/protobuf";
 import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
 import { type Cause, parseExtensionName, type RequestFilter } from "../../core/ir/index.ts";
 import {
-  contextOf,
   finalScriptNames,
-  hostWideResponse,
-  inChainForm,
-  pickerHeaderFilter,
+  hostWideResponseGateKind,
+  listenerLevelLimitConfig,
+  luaFilterContextOf,
+  pickerHeaderFilterName,
   respond,
-  skipMarkOfFilter,
+  skipFlagOfFilter,
 } from "../../filters/index.ts";
-import { buildRequestFilter, withFewClients } from "../../xds/index.ts";
+import { buildRequestFilter, shrinkClientTable } from "../../xds/index.ts";
 import { describeServer } from "./backends.ts";
 import {
   displayName,
@@ -26,15 +26,18 @@ import { failedConditions, problemStep } from "./problems.ts";
 import { findReferences, getStoredObject } from "../overview/index.ts";
 import { filterTypeName, type ReplayEvent, type SentResources } from "./replay/index.ts";
 
-const excepted = "is skipped: the request matches one of its exceptions";
+const skippedByExceptionText = "is skipped: the request matches one of its exceptions";
 
 /** Whether a step names a filter or an extension only to say that it does not run. */
 export const isSkipped = ({ label, text }: { readonly label: string; readonly text: string }): boolean =>
-  label === "skipped" || text.endsWith(excepted);
+  label === "skipped" || text.endsWith(skippedByExceptionText);
 
 export type FilterSources = {
   readonly isSecret: (config: Any) => boolean;
-  /** Why one of these events refuses all requests in place of invalid filters. */
+  /**
+   * The errors of the invalid filters, if one of these events comes from a filter that replaces them and rejects all
+   * requests.
+   */
   readonly causesIn: (events: readonly ReplayEvent[]) => readonly Cause[];
   /** Adds the event with the object that causes it. */
   readonly explainEvent: (draft: ExplanationDraft, event: ReplayEvent) => void;
@@ -46,26 +49,32 @@ const isAuxiliary = (name: string, source: RequestFilter | undefined): boolean =
 
 /** The HTTPFilter behind a Lua script that runs last in the chain. Filters share it, so only its context tells. */
 function ownerOfScript(config: Any, name = ""): ObjectFieldRef | undefined {
-  const key = finalScriptNames.includes(name) ? contextOf(config)["filter"] : undefined;
+  const key = finalScriptNames.includes(name) ? luaFilterContextOf(config)["filter"] : undefined;
   return typeof key === "string" ? { kind: "HTTPFilter", key } : undefined;
 }
 
-/** The configurations in which Envoy can get a filter. A rate limit has several. */
-function formsOf(filter: RequestFilter): readonly (Any | undefined)[] {
-  const own = buildRequestFilter(filter).map(({ typedConfig }) => create(AnySchema, typedConfig));
-  return filter.counter === undefined ? own : [...own, ...own.map(withFewClients), inChainForm(filter)];
+/** The typed configs that Envoy may be sent for a filter. A rate limit has several variants. */
+function configVariantsOf(filter: RequestFilter): readonly (Any | undefined)[] {
+  const baseConfigs = buildRequestFilter(filter).map(({ typedConfig }) => create(AnySchema, typedConfig));
+  return filter.counter === undefined
+    ? baseConfigs
+    : [...baseConfigs, ...baseConfigs.map(shrinkClientTable), listenerLevelLimitConfig(filter)];
 }
 
-/** Traces the filters that Envoy is sent back to their objects. `holder` is the listener or rule that has them. */
+/**
+ * Maps the Envoy filters of a simulation back to their objects, by building each of `filters` again and comparing the
+ * bytes of its config. `holder` is the listener or rule that has them. The result's `isSecret` says whether a config
+ * may hold data that the user must not see.
+ */
 export function traceFilters(
   context: ExplainContext,
   sent: SentResources,
   filters: readonly RequestFilter[],
   holder: ObjectFieldRef,
 ): FilterSources {
-  const built = filters.flatMap((filter) => formsOf(filter).map((config) => ({ filter, config })));
-  const find = ({ typeUrl, value }: Any) =>
-    built
+  const builtConfigs = filters.flatMap((filter) => configVariantsOf(filter).map((config) => ({ filter, config })));
+  const filtersWithConfig = ({ typeUrl, value }: Any) =>
+    builtConfigs
       .filter(({ config }) => config?.typeUrl === typeUrl && Buffer.from(config.value).equals(value))
       .map(({ filter }) => filter);
   const objectOf = (filter: RequestFilter | undefined): ObjectFieldRef =>
@@ -77,23 +86,23 @@ export function traceFilters(
         ({ to }) => to.kind === "Secret" || (to.kind === "ConfigMap" && !isVisible(context, to)),
       ));
   return {
-    isSecret: (config) => find(config).map(objectOf).some(hasSecrets),
+    isSecret: (config) => filtersWithConfig(config).map(objectOf).some(hasSecrets),
     causesIn: (events) =>
       events
-        .flatMap(({ filter }) => (filter ? find(filter) : []))
+        .flatMap(({ filter }) => (filter ? filtersWithConfig(filter) : []))
         .flatMap((filter) => (isVisible(context, objectOf(filter)) && filter.causes) || []),
     explainEvent: (draft, event) => {
       if (event.filter === undefined) return addEvent(draft, event);
-      const skipped = filters.find((each) => each.except && skipMarkOfFilter(each) === event.name);
+      const skipped = filters.find((each) => each.except && skipFlagOfFilter(each) === event.name);
       if (skipped !== undefined) {
         // The filter's main gate reports the same.
-        if (skipped.config === hostWideResponse) return;
+        if (skipped.config === hostWideResponseGateKind) return;
         const ref = objectOf(skipped);
-        const text = `${displayName(context, ref)} ${excepted}`;
+        const text = `${displayName(context, ref)} ${skippedByExceptionText}`;
         return addEvent(draft, { ...event, text }, stepSourceOf(context, ref));
       }
-      const [filter] = find(event.filter);
-      if (isAuxiliary(filterTypeName(event.filter), filter) || event.name === pickerHeaderFilter) return;
+      const [filter] = filtersWithConfig(event.filter);
+      if (isAuxiliary(filterTypeName(event.filter), filter) || event.name === pickerHeaderFilterName) return;
       const extension = parseExtensionName(event.name?.replace(/@.*/, "") ?? "");
       const ref =
         extension === undefined

@@ -4,8 +4,8 @@ import { routesServedOn } from "../../access/index.ts";
 import {
   type Cause,
   causeKey,
-  causesOf,
   configurationTraits,
+  failClosedCausesOf,
   partKeyOf,
   partKeys,
   type Route,
@@ -28,14 +28,14 @@ import { addBranch, type ExplanationDraft, type RequestPosition } from "./draft.
 import type { ExplainedBackend, ExplanationStep, LocalResponse } from "./explanation.ts";
 import { traceFilters } from "./filter-sources.ts";
 import { routeLabel, routeMismatch } from "./losing-routes.ts";
-import { problemsOfRule, problemStep, requireRead, rulesAtGateway } from "./problems.ts";
+import { problemsOfRule, problemStep, rulesAtGateway, throwIfSubjectUnread } from "./problems.ts";
 import {
+  builtinRefusalOf,
   explainIgnoredExceptions,
   explainPathInterpretation,
   explainRemovedHeaders,
-  refusalAt,
 } from "./protections.ts";
-import { enrolledPortOf, type Received, replayReceiver } from "./receiver.ts";
+import { mtlsPortOfCluster, type ReceiverOutcome, replayReceiver } from "./receiver.ts";
 import {
   CannotSay,
   type ClusterOutcome,
@@ -45,7 +45,7 @@ import {
   fractionOf,
   type HostSelection,
   isGrpc,
-  isUnsettled,
+  mayHeaderHaveChanged,
   type ReplayRequest,
   type RouteSelection,
   selectRoute,
@@ -67,48 +67,53 @@ export type HttpContext = {
   readonly original: ReplayRequest;
 };
 
-export function explainHttp(http: HttpContext, arrival: HostSelection): void {
+export function explainHttp(http: HttpContext, hostSelection: HostSelection): void {
   const { context, draft, position, holder } = http;
-  const host = hostOf(http);
-  explainTablePart(http);
+  const host = virtualHostContents(http);
+  explainSplitRouteTable(http);
   const filters = traceFilters(context, http.sent, host.filters, holder);
-  const routing = selectRoute(arrival, filters.isSecret);
+  const routing = selectRoute(hostSelection, filters.isSecret);
   for (const event of routing.events) filters.explainEvent(draft, event);
   const { route, request, response } = routing;
   explainIgnoredExceptions(context, draft, host.filters, request);
   if (response !== undefined && response.details !== "route_not_found")
     return explainLocalReply(http, response, filters.causesIn(routing.events));
-  if (refusalAt(route)?.status !== 400) position.request = request;
+  if (builtinRefusalOf(route)?.status !== 400) position.request = request;
 
   // An HTTPRoute and a GRPCRoute can have the same name.
   const byName = Map.groupBy(host.routes, ({ name }) => name);
-  const ruleOf = ({ name }: SentRoute) =>
+  const irRouteOf = ({ name }: SentRoute) =>
     byName.get(name)?.find((rule) => routeMismatch(rule, request) === undefined) ?? byName.get(name)?.at(-1);
-  explainPossibleRoutes(http, routing, ruleOf);
-  const rule = route && ruleOf(route);
+  explainPossibleRoutes(http, routing, irRouteOf);
+  const rule = route && irRouteOf(route);
   position.winner = rule;
-  const unowned =
+  const builtinRouteOutcome =
     route && (rule === undefined || rule.origin.kind === "Gateway")
       ? followRoute(routing, route, filters.isSecret)[0]
       : undefined;
-  const ownEvents = unowned?.events ?? [];
-  for (const event of ownEvents) filters.explainEvent(draft, event);
-  if (route === undefined || rule === undefined || unowned !== undefined)
-    return explainLocalReply(http, unowned?.response ?? response, filters.causesIn(ownEvents), route);
+  const builtinRouteEvents = builtinRouteOutcome?.events ?? [];
+  for (const event of builtinRouteEvents) filters.explainEvent(draft, event);
+  if (route === undefined || rule === undefined || builtinRouteOutcome !== undefined)
+    return explainLocalReply(
+      http,
+      builtinRouteOutcome?.response ?? response,
+      filters.causesIn(builtinRouteEvents),
+      route,
+    );
   position.isRouted = true;
   if (isVisible(context, originToRef(rule.origin))) explainRule(http, routing, route, rule);
   else draft.summary = "A route of another namespace takes the request.";
 }
 
 /** The simulation reads the whole route table. A part of a split table has the same routes for its hosts. */
-function explainTablePart({ context, draft, position, original }: HttpContext): void {
+function explainSplitRouteTable({ context, draft, position, original }: HttpContext): void {
   const table = context.ir.routeTables.get(position.routeTable ?? "");
   if (table?.keyModuleFolder === undefined || table.staysWhole) return;
   const text = `split into ${partKeys.length} parts; the host selects part ${partKeyOf(original.authority)}`;
   draft.steps.push({ label: "table", text });
 }
 
-function hostOf({ context, position: { routeTable = "", domain = "" } }: HttpContext) {
+function virtualHostContents({ context, position: { routeTable = "", domain = "" } }: HttpContext) {
   const host = context.ir.virtualHosts.get(virtualHostKey(routeTable, domain));
   return { filters: host?.filters ?? [], routes: host ? routesServedOn(host) : [] };
 }
@@ -116,10 +121,10 @@ function hostOf({ context, position: { routeTable = "", domain = "" } }: HttpCon
 function explainPossibleRoutes(
   { context, draft }: HttpContext,
   routing: RouteSelection,
-  ruleOf: (route: SentRoute) => Route | undefined,
+  irRouteOf: (route: SentRoute) => Route | undefined,
 ): void {
   for (const { route: other, mismatch } of new Map(routing.open.map((open) => [open.route.name, open])).values()) {
-    const [origin, refusal] = [ruleOf(other)?.origin, refusalAt(other)];
+    const [origin, refusal] = [irRouteOf(other)?.origin, builtinRefusalOf(other)];
     if (refusal) {
       const text = `${refusal.status}, depending on a value that is set at request time: ${refusal.cause}`;
       addBranch(draft, { on: "header", text, status: refusal.status, route: other.name });
@@ -136,7 +141,7 @@ function explainPossibleRoutes(
   }
 }
 
-function causeOf({ status, details }: LocalResponse, { host, domain }: RequestPosition): string {
+function describeLocalReplyCause({ status, details }: LocalResponse, { host, domain }: RequestPosition): string {
   if (details === "direct_response" && status === 421) return `the SNI selects a listener that does not own ${host}`;
   if (details === "direct_response" || details === "route_not_found" || details === "cluster_not_found")
     return domain === undefined ? `no route is attached for ${host}` : "no rule matches the request";
@@ -173,12 +178,12 @@ function explainLocalReply(
   route?: SentRoute,
 ): void {
   if (response === undefined) throw new CannotSay("a route that belongs to no rule");
-  const refusal = response.details === "direct_response" && refusalAt(route)?.cause;
+  const refusal = response.details === "direct_response" && builtinRefusalOf(route)?.cause;
   http.draft.response = { ...response, ...(causes[0] && { reason: causes[0].reason }) };
-  http.draft.summary = `${statusText(http, response)}: ${describeCauses(causes) || refusal || causeOf(response, http.position)}`;
+  http.draft.summary = `${statusText(http, response)}: ${describeCauses(causes) || refusal || describeLocalReplyCause(response, http.position)}`;
 }
 
-/** The recorded causes of a response that a rule does not ask for. */
+/** The errors that make a rule fail closed with this response. Empty if the rule itself configures the response. */
 function causesOfFailure(
   { context, proxy }: HttpContext,
   response: LocalResponse,
@@ -188,12 +193,13 @@ function causesOfFailure(
   const { action, origin } = rule;
   if (response.details === "cluster_not_found")
     return [
-      ...causesOf(action),
+      ...failClosedCausesOf(action),
       ...rulesAtGateway(context, originToRef(origin), proxy).flatMap(({ denials }) => denials),
     ];
   if (response.details !== "direct_response" || response.status < 500) return [];
-  // `xds` closes a route that Envoy would reject.
-  return action.kind === "respond" ? causesOf(action) : problems;
+  // The xDS layer replaces a route that Envoy would reject by an error response, so the causes are then among
+  // `problems`.
+  return action.kind === "respond" ? failClosedCausesOf(action) : problems;
 }
 
 function explainRule(http: HttpContext, routing: RouteSelection, route: SentRoute, rule: Route): void {
@@ -202,13 +208,15 @@ function explainRule(http: HttpContext, routing: RouteSelection, route: SentRout
   explainMatchedRule(http, route.name, ref);
   explainPathInterpretation(draft, rule, routing.request);
   const problems = problemsOfRule(context, ref, proxy, http.position.routeTable);
-  requireRead(context, [...causesOf(rule.action), ...problems]);
+  throwIfSubjectUnread(context, [...failClosedCausesOf(rule.action), ...problems]);
   const filters = traceFilters(context, http.sent, filtersOfRoute(rule), ref);
   const all = followRoute(routing, route, filters.isSecret);
-  const isOneResponse = all.every(({ response }) => response !== undefined && deepEqual(response, all[0]?.response));
-  const outcomes = isOneResponse ? all.slice(0, 1) : all;
+  const hasSingleLocalReply = all.every(
+    ({ response }) => response !== undefined && deepEqual(response, all[0]?.response),
+  );
+  const outcomes = hasSingleLocalReply ? all.slice(0, 1) : all;
   const total = sumOf(outcomes, ({ weight }) => weight);
-  const isUniform = outcomes.every(
+  const sharesHaveSameEvents = outcomes.every(
     ({ cluster, events }) => cluster === undefined || deepEqual(events, outcomes[0]?.events),
   );
 
@@ -216,9 +224,10 @@ function explainRule(http: HttpContext, routing: RouteSelection, route: SentRout
     response ? [...filters.causesIn(events), ...causesOfFailure(http, response, rule, problems)] : [];
 
   for (const [index, outcome] of outcomes.entries()) {
-    if (!isUniform) draft.steps.push({ label: "share", text: `for ${clusterTitle(context, outcome.cluster ?? "")}:` });
-    if (!isUniform || index === 0) for (const event of outcome.events) filters.explainEvent(draft, event);
-    draft.steps.push(...skippedExtensions(context, proxy, outcome, draft.steps));
+    if (!sharesHaveSameEvents)
+      draft.steps.push({ label: "share", text: `for ${clusterTitle(context, outcome.cluster ?? "")}:` });
+    if (!sharesHaveSameEvents || index === 0) for (const event of outcome.events) filters.explainEvent(draft, event);
+    draft.steps.push(...skippedExtensionSteps(context, proxy, outcome, draft.steps));
     const { text, ...backend } =
       outcome.response === undefined
         ? describeBackend(http, outcome)
@@ -226,19 +235,19 @@ function explainRule(http: HttpContext, routing: RouteSelection, route: SentRout
           describeLocalReply(http, outcome.response, ref, causesIn(outcome)));
     const { status = 0, object, place, reason } = backend;
     draft.steps.push({
-      label: isOneResponse ? "answer" : weightLabel(outcome.weight, total),
+      label: hasSingleLocalReply ? "answer" : weightLabel(outcome.weight, total),
       text,
       ...(object && { object }),
       ...(place && { place }),
       ...(status >= 400 && { isProblem: true }),
     });
-    if (isOneResponse && outcome.response) draft.response = { ...outcome.response, ...(reason && { reason }) };
+    if (hasSingleLocalReply && outcome.response) draft.response = { ...outcome.response, ...(reason && { reason }) };
     else draft.backends.push({ share: outcome.weight / total, ...backend });
   }
   explainIgnoredExceptions(context, draft, filtersOfRoute(rule), routing.request);
-  const described = new Set(outcomes.flatMap(causesIn).map(causeKey));
+  const describedCauses = new Set(outcomes.flatMap(causesIn).map(causeKey));
   draft.steps.push(
-    ...problems.flatMap((each) => (described.has(causeKey(each)) ? [] : problemStep(context, ref, each))),
+    ...problems.flatMap((each) => (describedCauses.has(causeKey(each)) ? [] : problemStep(context, ref, each))),
   );
   if (draft.response === undefined)
     explainForwarding(
@@ -267,8 +276,8 @@ function describeDirectResponse(
   response: LocalResponse,
   { action, responseHeaders }: Route,
 ): DescribedBackend | undefined {
-  const isStated = action.kind === "respond" && action.status === response.status;
-  if (!isStated || action.answer === undefined || response.details !== "direct_response") return undefined;
+  const isConfiguredStatus = action.kind === "respond" && action.status === response.status;
+  if (!isConfiguredStatus || action.answer === undefined || response.details !== "direct_response") return undefined;
   const { filter, origin, body, encoding } = action.answer;
   const type = responseHeaders?.set.find(({ name }) => name === "content-type")?.value ?? "text";
   const content = body === "" ? "no body" : `${Buffer.byteLength(body, encoding)} bytes of ${type}`;
@@ -298,8 +307,10 @@ function describeLocalReply(
 function describeBackend(http: HttpContext, { cluster = "", request: upstream }: ClusterOutcome): DescribedBackend {
   const { context, sent, draft, original } = http;
   const { text, isEmpty, data } = describeCluster(context, sent, cluster);
-  const enrolled = isEmpty ? undefined : enrolledPortOf(context, cluster);
-  const { request, response }: Received = enrolled ? replayReceiver(http, enrolled, upstream) : { request: upstream };
+  const mtlsPort = isEmpty ? undefined : mtlsPortOfCluster(context, cluster);
+  const { request, response }: ReceiverOutcome = mtlsPort
+    ? replayReceiver(http, mtlsPort, upstream)
+    : { request: upstream };
   if (response !== undefined)
     return {
       ...response,
@@ -314,7 +325,7 @@ function describeBackend(http: HttpContext, { cluster = "", request: upstream }:
     ...set.filter(([name]) => !credentials.includes(name)),
     ...credentials.map((name) => [name, undefined] as const),
   ];
-  const isOpaque = ([name, value]: (typeof all)[number]) => value === undefined || isUnsettled(request, name);
+  const isOpaque = ([name, value]: (typeof all)[number]) => value === undefined || mayHeaderHaveChanged(request, name);
   const backend = {
     ...data,
     ...(request.path !== draft.path && { path: request.path }),
@@ -372,11 +383,11 @@ function explainRedirectLoop(
 }
 
 /** Names the TrafficExtensions that target the backend's Service, but have not run at this Gateway. */
-function skippedExtensions(
+function skippedExtensionSteps(
   context: ExplainContext,
   proxy: string,
   { cluster = "", response }: ClusterOutcome,
-  ran: readonly ExplanationStep[],
+  earlierSteps: readonly ExplanationStep[],
 ): readonly ExplanationStep[] {
   const backend = response ? undefined : backendOfCluster(cluster);
   if (backend?.kind !== "Service" || configurationTraits(proxy).parentKind !== "Gateway") return [];
@@ -385,7 +396,7 @@ function skippedExtensions(
     const [object, ref] = [extensions.get(key), { kind: "TrafficExtension", key }];
     if (!object || !targetedServices(object).includes(backend.key) || !isVisible(context, ref)) return [];
     const name = displayName(context, ref);
-    if (ran.some((step) => step.object === name)) return [];
+    if (earlierSteps.some((step) => step.object === name)) return [];
     const hint = object.spec.atGateways ? "" : "; see its spec.atGateways";
     return {
       label: "skipped",

@@ -8,13 +8,13 @@ export {
   type RequestQuestion,
 } from "./question.ts";
 export type { InvalidInput } from "./target.ts";
-export type { ExplainOptions, TranslationTables } from "./context.ts";
+export { type ExplainOptions, originToRef, resourcesSentTo, type TranslationTables } from "./context.ts";
 export { appliedFilters, backendShares } from "./destinations.ts";
 export { explain } from "./explain.ts";
 export { formatExplanation, formatLine } from "./text.ts";
 export { caseOfLog, type CaseOptions, type ExplainCase, parseCases } from "./cases.ts";
 export { agreesWithLog, expectationProblem, isSameOutcome } from "./outcome.ts";
-export { hostsNeededBy } from "./request.ts";
+export { reachableHostsFilter } from "./request.ts";
 export { type LoggedRequest, readAccessLogFields } from "./access-log.ts";
 export { explainLogged } from "./logged.ts";
 export { findReason } from "./reasons/index.ts";
@@ -22,9 +22,8 @@ export { sendAndReadLog } from "./send.ts";
 export { type CaseResult, type ExplainRequest, formatCaseResult, runCase } from "./suite.ts";
 // The engine of `explain`, exported for the folders that analyze whole classes of requests.
 export { clusterTitle } from "./backends.ts";
-export { originToRef, resourcesSentTo } from "./context.ts";
 export { refOfListener } from "./entry-point.ts";
-export { connectionWinner, routeLabel } from "./losing-routes.ts";
+export { findWinningL4Route, routeLabel } from "./losing-routes.ts";
 export { problemsOfRule, routeKeyOf, rulesAtGateway } from "./problems.ts";
 export {
   findMismatch,

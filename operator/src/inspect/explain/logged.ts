@@ -2,32 +2,39 @@ import type { LoggedRequest } from "./access-log.ts";
 import type { ExplanationStep, RequestExplanation } from "./explanation.ts";
 import { findReason } from "./reasons/index.ts";
 
-/** Explains why a request in the access log has ended. `now` is what the current configuration does with it. */
-export function explainLogged(logged: LoggedRequest, now?: RequestExplanation): RequestExplanation {
+/**
+ * Explains why a request in the access log has ended. `currentOutcome` is what the current configuration does with it.
+ */
+export function explainLogged(logged: LoggedRequest, currentOutcome?: RequestExplanation): RequestExplanation {
   const { method, authority, path, status, details, route } = logged;
   const reason = findReason({
     ...logged,
     status: Number(status),
     attempts: Number(logged.attempts),
-    ...isConfiguredResponse(now, logged),
+    ...configuredResponseFlag(currentOutcome, logged),
   });
   const request = `${method} ${authority}${path}`.trim() || "The request";
   const isKnown = reason !== undefined || details === "via_upstream" || status === "101";
   const cause = reason?.text ?? (isKnown ? "the backend has answered" : unknownCause(details));
   const outcome = status === "0" ? "no response" : reason?.isCut ? `${status}, but its response was cut off` : status;
-  const lines = { logged: formatLogFields(logged), field: reason?.field, cure: reason?.cure, now: now?.summary };
+  const lines = {
+    logged: formatLogFields(logged),
+    field: reason?.field,
+    cure: reason?.cure,
+    now: currentOutcome?.summary,
+  };
   const steps = Object.entries(lines).flatMap(([label, text]): ExplanationStep[] =>
     text ? [{ label, text: stripBackticks(text) }] : [],
   );
   return {
-    ...(now ?? { ...withoutConfiguration, request, ...(route && { route }) }),
+    ...(currentOutcome ?? { ...emptyExplanation, request, ...(route && { route }) }),
     ...(!isKnown && { certainty: "unknown" }),
     summary: `${request} got ${outcome}: ${stripBackticks(cause)}`,
-    steps: [...steps, ...(now?.steps ?? [])],
+    steps: [...steps, ...(currentOutcome?.steps ?? [])],
   };
 }
 
-const withoutConfiguration = {
+const emptyExplanation = {
   v: 1,
   kind: "request",
   certainty: "certain",
@@ -47,9 +54,16 @@ const unknownCause = (details: string): string =>
     : "a filter or extension has ended the request for a reason of its own";
 
 /** Whether the rule itself configures the logged response, and the current configuration still returns it. */
-const isConfiguredResponse = (now: RequestExplanation | undefined, { route, status, details }: LoggedRequest) =>
-  details === "direct_response" && now?.route === route && now.response?.status === Number(status)
-    ? { isStated: now.steps.some(({ label, object }) => label === "answer" && object?.startsWith("HTTPFilter ")) }
+const configuredResponseFlag = (
+  currentOutcome: RequestExplanation | undefined,
+  { route, status, details }: LoggedRequest,
+) =>
+  details === "direct_response" && currentOutcome?.route === route && currentOutcome.response?.status === Number(status)
+    ? {
+        isStated: currentOutcome.steps.some(
+          ({ label, object }) => label === "answer" && object?.startsWith("HTTPFilter "),
+        ),
+      }
     : {};
 
 const formatLogFields = ({ flags, details, attempts, route, endpoint }: LoggedRequest): string =>

@@ -1,4 +1,5 @@
-// Says, for `explain`, why each other route does not get a request: it is not attached, does not match, or ranks lower.
+// Says, for `explain`, why each other route does not get a request: it is not attached, does not match, or has a lower
+// precedence. In a reason, `by` is the deciding criterion, and `distance` sorts near misses first.
 import { create } from "@bufbuild/protobuf";
 import { RouteMatchSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import {
@@ -6,10 +7,10 @@ import {
   compareSpecificity,
   coversHostname,
   decidingCriterion,
-  isNothing,
+  isEmptyShare,
   type ParentView,
   type PrecedenceKey,
-  withinShare,
+  routesWithinShare,
 } from "../../gatewayapi/index.ts";
 import { isSubstituteResponse, type Route } from "../../core/ir/index.ts";
 import { compareText, editDistance, fieldOf, listOf, textOf } from "../../core/lib/index.ts";
@@ -45,16 +46,19 @@ const distances = { detached: 0, typo: 1, preceded: 2, condition: 3, path: 4, el
 /** Only this many characters of a path or host are compared. */
 const maxCompared = 64;
 
-function differenceOf(wanted: string, sent: string): number {
-  const [left = "", right = ""] = [wanted, sent].map((text) => text.slice(0, maxCompared).toLowerCase());
+function relativeEditDistance(expected: string, actual: string): number {
+  const [left = "", right = ""] = [expected, actual].map((text) => text.slice(0, maxCompared).toLowerCase());
   return editDistance(left, right) / Math.max(left.length, right.length, 1);
 }
 
 /** How far a request's path is from a route's match. A prefix is compared with as many segments as it has. */
-function pathLoss({ match: { path } }: Route, request: ReplayRequest): Pick<LossReason, "distance" | "difference"> {
+function pathMismatchDistance(
+  { match: { path } }: Route,
+  request: ReplayRequest,
+): Pick<LossReason, "distance" | "difference"> {
   const segments = request.path.replace(/\?.*/, "").split("/");
   const compared = path.kind === "exact" ? segments : segments.slice(0, path.value.split("/").length);
-  const difference = differenceOf(path.value, compared.join("/"));
+  const difference = relativeEditDistance(path.value, compared.join("/"));
   return { distance: difference <= 0.25 ? distances.typo : distances.path, difference };
 }
 
@@ -77,7 +81,7 @@ export function routeLabel(route: string): string {
   return `${namespace}/${name}${rule === undefined ? "" : `, rule ${rule}`}${match === "0" ? "" : `, match ${match}`}`;
 }
 
-const routesOf = ({ store }: ExplainContext, kinds = routeKinds): readonly ObjectFieldRef[] =>
+const listRouteRefs = ({ store }: ExplainContext, kinds = routeKinds): readonly ObjectFieldRef[] =>
   kinds.flatMap((kind) => [...store.objects[kind].keys()].map((key) => ({ kind, key })));
 
 /** Why each other route does not get the request. Only the rules of routes for its host are compared. */
@@ -87,16 +91,18 @@ export function findLosingRoutes(
 ): { readonly lost: readonly LosingRoute[]; readonly moreLost: number } {
   const { maxLost = 50 } = context;
   if (maxLost === 0) return { lost: [], moreLost: 0 };
-  const winner = position.winner ? rankRoute(context, position, position.winner) : connectionWinner(context, position);
-  const losers = routesOf(context)
+  const winner = position.winner
+    ? rankRoute(context, position, position.winner)
+    : findWinningL4Route(context, position);
+  const losers = listRouteRefs(context)
     .filter((ref) => isVisible(context, ref))
     .flatMap((ref): readonly Loser[] => {
       const ranking = rankAttachedRoute(context, position, ref);
-      if (ranking === undefined) return [{ ref, route: ref.key, ...whyNotOnListener(context, position, ref) }];
+      if (ranking === undefined) return [{ ref, route: ref.key, ...notOnListenerReason(context, position, ref) }];
       if (position.request !== undefined) return losingRules(context, position, position.request, ranking, winner);
       return winner === undefined || isSameRef(winner.ref, ref)
         ? []
-        : [{ ref, route: ref.key, ...precededBy(context, winner, ranking) }];
+        : [{ ref, route: ref.key, ...lowerPrecedenceReason(context, winner, ranking) }];
     })
     .toSorted(
       (left, right) =>
@@ -112,7 +118,7 @@ export function findLosingRoutes(
 
 type CompetingRoute = PrecedenceKey & { readonly ref: ObjectFieldRef };
 
-const anyMatch = {
+const neutralRank = {
   path: "prefix",
   pathLength: 0,
   hasMethod: false,
@@ -128,7 +134,7 @@ function rankAttachedRoute(
   position: RequestPosition,
   ref: ObjectFieldRef,
 ): CompetingRoute | undefined {
-  if (whyHostNotOwned(context, position, ref) !== undefined) return undefined;
+  if (hostOwnershipReason(context, position, ref) !== undefined) return undefined;
   const { listener, routeTable, host } = position;
   const key = routeKeyOf(ref);
   const [statedHost] = (context.attachments.get(key)?.parents ?? [])
@@ -141,11 +147,11 @@ function rankAttachedRoute(
     .toSorted(compareSpecificity);
   return statedHost === undefined
     ? undefined
-    : { ref, key: ref.key, statedHost, createdAt: context.rules.get(key)?.createdAt ?? "", rank: anyMatch };
+    : { ref, key: ref.key, statedHost, createdAt: context.rules.get(key)?.createdAt ?? "", rank: neutralRank };
 }
 
 /** Why `hostOwners` keeps a route from the host, which may be one of many that the route's wildcard matches. */
-function whyHostNotOwned(
+function hostOwnershipReason(
   { hostShares, rules }: ExplainContext,
   { entry, host }: RequestPosition,
   ref: ObjectFieldRef,
@@ -155,8 +161,8 @@ function whyHostNotOwned(
   const share = hostShares?.shareOf(entry.owner.key, namespace, host) ?? "all";
   if (share === "all") return undefined;
   const routes = rules.get(routeKeyOf(ref))?.rules.flatMap((rule) => rule.routes) ?? [];
-  if (withinShare(share, routes).length > 0) return undefined;
-  const text = isNothing(share)
+  if (routesWithinShare(share, routes).length > 0) return undefined;
+  const text = isEmptyShare(share)
     ? `hostOwners does not give ${host} to namespace ${namespace}`
     : `hostOwners gives namespace ${namespace} only ${share.join(", ")} of ${host}, and the route matches more`;
   return { by: "host-owner", text, distance: distances.detached };
@@ -178,8 +184,8 @@ function rankRoute(
 /**
  * The TCPRoute, TLSRoute or UDPRoute behind a filter chain. It is found again here, because Envoy is not sent its name.
  */
-export const connectionWinner = (context: ExplainContext, position: RequestPosition): CompetingRoute | undefined =>
-  routesOf(context, ["TLSRoute", "TCPRoute", "UDPRoute"])
+export const findWinningL4Route = (context: ExplainContext, position: RequestPosition): CompetingRoute | undefined =>
+  listRouteRefs(context, ["TLSRoute", "TCPRoute", "UDPRoute"])
     .flatMap((ref) => {
       const rules = context.rules.get(routeKeyOf(ref));
       return ((rules?.tcp ?? rules?.udp) && rankAttachedRoute(context, position, ref)) ?? [];
@@ -196,54 +202,58 @@ function losingRules(
   return (context.rules.get(routeKeyOf(ranking.ref))?.rules ?? []).flatMap(({ name, routes }, index) => {
     const ref = { ...ranking.ref, field: `spec.rules[${index}]` };
     if (winner !== undefined && isSameRef(winner.ref, ref) && winner.rank.rule === index) return [];
-    const invalid = (): LossReason => {
+    const invalidRuleReason = (): LossReason => {
       const [problem] = problemsOfRule(context, ref, position.entry?.owner.key ?? "");
       return { by: "invalid", text: problem?.message ?? "it is not sent to Envoy", distance: distances.condition };
     };
-    if (routes.length === 0) return [{ ref, route: `${ref.key}/${name ?? index}`, ...invalid() }];
-    const stated = routes.filter(({ route }) => !route.skips);
-    return stated.map(({ route, rank }): Loser => {
-      const about = { ref, route: route.name };
+    if (routes.length === 0) return [{ ref, route: `${ref.key}/${name ?? index}`, ...invalidRuleReason() }];
+    const userRoutes = routes.filter(({ route }) => !route.skips);
+    return userRoutes.map(({ route, rank }): Loser => {
+      const loserIdentity = { ref, route: route.name };
       const mismatch = routeMismatch(route, request);
       if (mismatch !== undefined)
         return {
-          ...about,
+          ...loserIdentity,
           ...mismatch,
-          ...(mismatch.by === "path" ? pathLoss(route, request) : { distance: distances.condition }),
+          ...(mismatch.by === "path" ? pathMismatchDistance(route, request) : { distance: distances.condition }),
         };
       if (position.winner?.origin.kind === "Gateway")
         return {
-          ...about,
+          ...loserIdentity,
           by: "host-owner",
           text: `another listener owns ${position.host}`,
           distance: distances.detached,
         };
-      const own = { ...ranking, rank };
-      if (rank.takesAnyCall && !isGrpc(request) && lacksOnlyType(own, winner))
+      const candidate = { ...ranking, rank };
+      if (rank.takesAnyCall && !isGrpc(request) && outranksWinner(candidate, winner))
         return {
-          ...about,
+          ...loserIdentity,
           by: "header",
           text: "it shares its host with an HTTPRoute, and so takes only gRPC calls",
           distance: distances.condition,
         };
-      if (winner && comparePrecedence(winner, own) <= 0) return { ...about, ...precededBy(context, winner, own) };
-      return { ...about, ...(isSubstituteResponse(route.action) ? invalid() : diverted) };
+      if (winner && comparePrecedence(winner, candidate) <= 0)
+        return { ...loserIdentity, ...lowerPrecedenceReason(context, winner, candidate) };
+      return {
+        ...loserIdentity,
+        ...(isSubstituteResponse(route.action) ? invalidRuleReason() : divertedToGuardReason),
+      };
     });
   });
 }
 
-const diverted: LossReason = {
+const divertedToGuardReason: LossReason = {
   by: "path",
   text: "matches too, but the backend may read the request as one for a guarded rule",
   distance: distances.preceded,
 };
 
-const lacksOnlyType = (own: CompetingRoute, winner: CompetingRoute | undefined): boolean =>
-  winner === undefined || comparePrecedence(own, winner) < 0;
+const outranksWinner = (candidate: CompetingRoute, winner: CompetingRoute | undefined): boolean =>
+  winner === undefined || comparePrecedence(candidate, winner) < 0;
 
 const pathKinds = { exact: "an exact path", regex: "a regular expression", prefix: "a prefix" };
 
-function precededBy(context: ExplainContext, winner: CompetingRoute, loser: CompetingRoute): LossReason {
+function lowerPrecedenceReason(context: ExplainContext, winner: CompetingRoute, loser: CompetingRoute): LossReason {
   const by = decidingCriterion(winner, loser);
   const areGrpc = winner.ref.kind === "GRPCRoute" && loser.ref.kind === "GRPCRoute";
   const winningHost = isVisible(context, winner.ref) ? winner.statedHost : "a more specific hostname";
@@ -266,7 +276,7 @@ function precededBy(context: ExplainContext, winner: CompetingRoute, loser: Comp
   return { by: by === "grpc" ? "header" : by, text: `matches too, but ${reasons[by]}`, distance: distances.preceded };
 }
 
-export function whyNoParent({ store }: ExplainContext, ref: ObjectFieldRef): string {
+export function describeMissingParent({ store }: ExplainContext, ref: ObjectFieldRef): string {
   const spec = fieldOf(getStoredObject(store, ref), "spec");
   const reasons = [];
   const wantsDefault = fieldOf(spec, "useDefaultGateways") === "All";
@@ -276,7 +286,7 @@ export function whyNoParent({ store }: ExplainContext, ref: ObjectFieldRef): str
   return reasons.join(", and ");
 }
 
-function whyNotOnListener(context: ExplainContext, position: RequestPosition, ref: ObjectFieldRef): LossReason {
+function notOnListenerReason(context: ExplainContext, position: RequestPosition, ref: ObjectFieldRef): LossReason {
   const { entry, host } = position;
   const hostnames = routeHostnames(context, ref);
   if (
@@ -288,27 +298,32 @@ function whyNotOnListener(context: ExplainContext, position: RequestPosition, re
       by: ref.kind === "TLSRoute" ? "sni" : "host",
       text: `is only for ${hostnames.join(", ")}`,
       distance: distances.otherHost,
-      difference: Math.min(...hostnames.map((hostname) => differenceOf(hostname, host))),
+      difference: Math.min(...hostnames.map((hostname) => relativeEditDistance(hostname, host))),
     };
   const distance = hostnames.length > 0 ? distances.detached : distances.elsewhere;
   const parents = context.attachments.get(routeKeyOf(ref))?.parents ?? [];
   if (parents.length === 0)
-    return { by: "not-attached", text: `is not attached: ${whyNoParent(context, ref)}`, distance };
-  const here = parents.filter(
+    return { by: "not-attached", text: `is not attached: ${describeMissingParent(context, ref)}`, distance };
+  const parentsAtEntry = parents.filter(
     ({ parent, gateway }) =>
       entry === undefined ||
       (entry.owner.kind === "Service" ? isSameRef(parseRef(parent), entry.owner) : gateway === entry.owner.key),
   );
-  if (here.length === 0)
+  if (parentsAtEntry.length === 0)
     return {
       by: "gateway",
       text: `belongs to ${[...new Set(parents.map(({ parent }) => parent))].join(", ")}`,
       distance: distances.elsewhere,
     };
-  const ports = new Set(here.flatMap(({ listeners }) => listeners.map(({ port }) => port)));
-  const refused = here.find(({ listeners }) => listeners.length === 0)?.accepted;
+  const ports = new Set(parentsAtEntry.flatMap(({ listeners }) => listeners.map(({ port }) => port)));
+  const refused = parentsAtEntry.find(({ listeners }) => listeners.length === 0)?.accepted;
   if (entry !== undefined && ports.has(entry.port))
-    return whyHostNotOwned(context, position, ref) ?? { ...whyNotOnPort(context, position, here), distance };
+    return (
+      hostOwnershipReason(context, position, ref) ?? {
+        ...samePortLossReason(context, position, parentsAtEntry),
+        distance,
+      }
+    );
   if (refused !== undefined)
     return {
       by: "not-attached",
@@ -322,7 +337,7 @@ function whyNotOnListener(context: ExplainContext, position: RequestPosition, re
   };
 }
 
-function whyNotOnPort(
+function samePortLossReason(
   context: ExplainContext,
   { entry, listener, host }: RequestPosition,
   parents: readonly ParentView[],

@@ -1,6 +1,6 @@
 // Answers `gatewright explain KIND/NAME`: whether an object is in effect, what it serves, and which problems it has.
 import { counted } from "../../core/lib/index.ts";
-import { hostsOwnedByOthers, listenersOfGateway, problemsOfConditions } from "../../gatewayapi/index.ts";
+import { findShadowedHostnames, listenersOfGateway, problemsOfConditions } from "../../gatewayapi/index.ts";
 import { storedKinds } from "../../core/store/index.ts";
 import {
   displayName,
@@ -14,8 +14,8 @@ import {
 } from "./context.ts";
 import { refOfListener } from "./entry-point.ts";
 import type { ExplanationStep, ObjectExplanation } from "./explanation.ts";
-import { routeHostnames, whyNoParent } from "./losing-routes.ts";
-import { failedConditions, problemsOfRule, problemStep, requireRead, routeKeyOf } from "./problems.ts";
+import { describeMissingParent, routeHostnames } from "./losing-routes.ts";
+import { failedConditions, problemsOfRule, problemStep, routeKeyOf, throwIfSubjectUnread } from "./problems.ts";
 import type { ObjectQuestion } from "./question.ts";
 import { CannotSay } from "./replay/index.ts";
 import { listServedRoutes } from "./served.ts";
@@ -106,13 +106,13 @@ function explainRoute(context: ExplainContext, ref: ObjectFieldRef): ObjectSumma
     });
   });
   const problems = attachment.parents.flatMap(({ gateway }) => problemsOfRule(context, ref, gateway));
-  requireRead(context, problems);
-  const owned = hostsOwnedByOthers(context.listenerGroups, attachment, routeHostnames(context, ref));
-  const mayName = (names: readonly string[]) => names.every((name) => isVisible(context, parseRef(name)));
+  throwIfSubjectUnread(context, problems);
+  const foreignHostProblems = findShadowedHostnames(context.listenerGroups, attachment, routeHostnames(context, ref));
+  const maySeeAll = (names: readonly string[]) => names.every((name) => isVisible(context, parseRef(name)));
   const steps = [
-    ...(parents.length === 0 ? [problem(whyNoParent(context, ref), "spec.parentRefs")] : parents),
-    ...owned.map(({ message, field, dependsOn = [] }) =>
-      problem(mayName(dependsOn) ? message : `another listener owns the host in ${field}`, field),
+    ...(parents.length === 0 ? [problem(describeMissingParent(context, ref), "spec.parentRefs")] : parents),
+    ...foreignHostProblems.map(({ message, field, dependsOn = [] }) =>
+      problem(maySeeAll(dependsOn) ? message : `another listener owns the host in ${field}`, field),
     ),
     ...problems.map((each) => problemStep(context, ref, each)),
   ];

@@ -17,8 +17,8 @@ export function meetsExpectation({ route, response, backends }: RequestExplanati
   if (expected.startsWith("Service/"))
     return backends.length > 0 && backends.every(({ object }) => object === expected.replace("/", " "));
   if (expected.includes("/")) return `${route}/`.startsWith(`${expected}/`);
-  const ends = response === undefined ? backends : [response];
-  return ends.length > 0 && ends.every(({ status }) => String(status) === expected);
+  const localReplies = response === undefined ? backends : [response];
+  return localReplies.length > 0 && localReplies.every(({ status }) => String(status) === expected);
 }
 
 const comparedStepLabels = new Set(["filter", "or", "response", "mirror", "time", "policy"]);
@@ -30,8 +30,8 @@ const comparableOutcome = ({ certainty, route, path, response, backends, steps }
   path,
   response: [response?.status, response?.location],
   backends: backends
-    .map(({ share, cluster, status, path: own, setHeaders, opaqueHeaders, removedHeaders }) =>
-      JSON.stringify([share, cluster, status, own, setHeaders, opaqueHeaders, removedHeaders]),
+    .map(({ share, cluster, status, path: backendPath, setHeaders, opaqueHeaders, removedHeaders }) =>
+      JSON.stringify([share, cluster, status, backendPath, setHeaders, opaqueHeaders, removedHeaders]),
     )
     .toSorted(),
   treatment: steps.filter(({ label }) => comparedStepLabels.has(label)).map(({ text }) => text),

@@ -48,28 +48,28 @@ export function problemsOfRule(
   gateway: string,
   routeTable?: string,
 ): readonly Problem[] {
-  const stated = context.rules.get(routeKeyOf(rule));
-  if (stated === undefined) return [];
+  const routeRules = context.rules.get(routeKeyOf(rule));
+  if (routeRules === undefined) return [];
   const views = rulesAtGateway(context, rule, gateway);
-  const unsendable = [...context.xds.problems.keys()].flatMap((key): readonly Problem[] => {
+  const envoyViolations = [...context.xds.problems.keys()].flatMap((key): readonly Problem[] => {
     const { origin, violations = [] } = context.xds.problems.get(key) ?? {};
     if (origin === undefined || !isSameRef(originToRef(origin), rule)) return [];
     return violations.map(({ message }) => ({ reason: "Invalid", field: origin.field ?? "", message }));
   });
   const all = [
-    ...(views.length > 0 ? views : [stated]).flatMap(problemsOfRules),
+    ...(views.length > 0 ? views : [routeRules]).flatMap(problemsOfRules),
     ...(rule.field === undefined ? views.flatMap(({ otherCauses, denials }) => [...otherCauses, ...denials]) : []),
-    ...unsendable,
+    ...envoyViolations,
   ];
-  const { field: own = "" } = rule;
-  const isAbout = ({ field = "", routeTables }: Problem & { readonly routeTables?: readonly string[] }) =>
-    (field.startsWith(own) || own.startsWith(field)) &&
+  const { field: ruleField = "" } = rule;
+  const concernsRule = ({ field = "", routeTables }: Problem & { readonly routeTables?: readonly string[] }) =>
+    (field.startsWith(ruleField) || ruleField.startsWith(field)) &&
     (routeTable === undefined || (routeTables?.includes(routeTable) ?? true));
-  return distinctCauses(all.filter(isAbout));
+  return distinctCauses(all.filter(concernsRule));
 }
 
 /** Throws `CannotSay` if a problem may exist only because something could not be read. */
-export function requireRead(context: ExplainContext, problems: readonly Problem[]): void {
+export function throwIfSubjectUnread(context: ExplainContext, problems: readonly Problem[]): void {
   for (const { subject } of problems) {
     if (subject === undefined) continue;
     const needed =

@@ -4,23 +4,28 @@ import type { Route as SentRoute } from "@gatewright/crd-types/proto/envoy/confi
 import { exceptionHeaderTests, headerRemovalReason, matchesPath, refusals } from "../../access/index.ts";
 import type { FilterException, HeaderTest, PathMatch, RequestFilter, Route } from "../../core/ir/index.ts";
 import { headerOf, matchesRegex } from "../../core/replay/index.ts";
-import { ambiguousPathsPattern, anyParameters, credentialName, isUnambiguousPath } from "../../filters/index.ts";
+import {
+  ambiguousPathsPattern,
+  backendCredentialName,
+  hasPathParametersPattern,
+  isUnambiguousPath,
+} from "../../filters/index.ts";
 import { displayName, type ExplainContext, isVisible, originToRef, stepSourceOf } from "./context.ts";
 import type { ExplanationDraft } from "./draft.ts";
 import { isSkipped } from "./filter-sources.ts";
 import { routeLabel, routeMismatch } from "./losing-routes.ts";
 import type { ReplayRequest } from "./replay/index.ts";
 
-export const refusalAt = (route: SentRoute | undefined) =>
+export const builtinRefusalOf = (route: SentRoute | undefined) =>
   Object.entries(refusals).find(([name]) => name === route?.name)?.[1];
 
 /** Says why a rule gets a request that its match does not accept as written. */
 export function explainPathInterpretation({ steps }: ExplanationDraft, rule: Route, request: ReplayRequest): void {
   const by = routeMismatch(rule, request)?.by;
-  const spelling = matchesRegex(anyParameters, request.path)
+  const pathExplanation = matchesRegex(hasPathParametersPattern, request.path)
     ? "matches without its parameters (;) and kept slashes, which a guarded or failing rule ignores"
     : "matches case-insensitively, as the backend may read the path";
-  if (by === "path") steps.push({ label: "path", text: spelling });
+  if (by === "path") steps.push({ label: "path", text: pathExplanation });
   const [, guardedRule] = rule.name.split(" like ");
   if (guardedRule)
     steps.push({
@@ -49,25 +54,29 @@ export function explainIgnoredExceptions(
   filters: readonly RequestFilter[],
   request: ReplayRequest,
 ) {
-  for (const own of filters) {
-    const { filter, origin, except } = own;
+  for (const requestFilter of filters) {
+    const { filter, origin, except } = requestFilter;
     if (origin === undefined || except === undefined || !isVisible(context, originToRef(origin))) continue;
     const [name, source] = [displayName(context, originToRef(origin)), stepSourceOf(context, originToRef(origin))];
     if (draft.steps.some((step) => step.object === source.object && isSkipped(step))) continue;
     const [reason] =
-      filter === credentialName
-        ? whyNoCredential(except, request)
-        : except.flatMap((each) => whyExceptionIgnored(each, own, request));
+      filter === backendCredentialName
+        ? withheldCredentialReasons(except, request)
+        : except.flatMap((each) => ignoredExceptionReasons(each, requestFilter, request));
     if (reason) draft.steps.push({ label: "except", text: `${name} ${reason}`, ...source });
   }
 }
 
-const whyNoCredential = (except: readonly FilterException[], { path }: ReplayRequest): readonly string[] =>
+const withheldCredentialReasons = (except: readonly FilterException[], { path }: ReplayRequest): readonly string[] =>
   except.some((each) => each.path) && !isUnambiguousPath(path) && matchesRegex(ambiguousPathsPattern(except), path)
     ? ["adds no credential, because the backend may read the path as an excepted one"]
     : [];
 
-function whyExceptionIgnored(entry: FilterException, filter: RequestFilter, request: ReplayRequest): readonly string[] {
+function ignoredExceptionReasons(
+  entry: FilterException,
+  filter: RequestFilter,
+  request: ReplayRequest,
+): readonly string[] {
   const { path, methods, clients, hostnames, routes } = entry;
   const matches = (match: PathMatch) => matchesPath(match, request.path.replace(/\?.*/, ""));
   if ((clients ?? hostnames) || (path && !matches(path)) || methods?.includes(request.method) === false) return [];
@@ -75,9 +84,9 @@ function whyExceptionIgnored(entry: FilterException, filter: RequestFilter, requ
   const rewritten = [...(entry.unless ?? []), ...(entry.detours ?? []).map(({ shown }) => shown)];
   if (rewritten.some((each) => matches(each.path)))
     return because("the rule could route the request to a guarded path or backend");
-  const fails = ({ header, pattern, isNegated = false }: HeaderTest) =>
+  const failsHeaderTest = ({ header, pattern, isNegated = false }: HeaderTest) =>
     matchesRegex(pattern, header === ":path" ? request.path : headerOf(request, header)) === isNegated;
   return Object.values(routes ? {} : exceptionHeaderTests(entry, filter)).flatMap(({ cause, tests }) =>
-    tests.some(fails) ? because(cause) : [],
+    tests.some(failsHeaderTest) ? because(cause) : [],
   );
 }

@@ -46,12 +46,12 @@ const maxHeaders = 500;
 /** Parses a URL, `METHOD URL`, a curl command, or `kind/[namespace/]name`. */
 export function parseQuestion(line: string, options: QuestionOptions = {}): Question | InvalidInput {
   const text = line.trim().replace(/^\$ +/, "");
-  if (text.length > maxRequestLength) return tooLarge;
+  if (text.length > maxRequestLength) return tooLargeError;
   if (/^curl(?:\.exe)?\s/.test(text)) {
     const curl = parseCurl(text);
     if (curl.kind === "invalid") return curl;
     const headers = [...curl.headers, ...(options.headers ?? [])];
-    return requestTo(curl.url, {
+    return buildRequestQuestion(curl.url, {
       ...options,
       method: options.method ?? curl.method,
       headers,
@@ -59,25 +59,30 @@ export function parseQuestion(line: string, options: QuestionOptions = {}): Ques
     });
   }
   const [, method, url] = /^(?:([A-Z]+) +)?([a-zA-Z]+:.*?)(?: HTTP\/[\d.]+)?$/s.exec(text) ?? [];
-  if (url !== undefined) return requestTo(url, { ...options, ...(method !== undefined && { method }) });
+  if (url !== undefined) return buildRequestQuestion(url, { ...options, ...(method !== undefined && { method }) });
   const [, kind, namespace = options.namespace, name] =
     /^([a-z]+)[/ ](?:([^/]+)\/)?([^/]+)$/i.exec(withoutGroup(text)) ?? [];
   if (kind === undefined)
     return invalidInput(
       "expected a URL such as http://shop.io/cart, a curl command in quotes, or an object such as httproute/shop",
     );
-  return readQuestion({ kind: "object", objectKind: kindNamed(kind) ?? kind, namespace, name });
+  return readQuestion({ kind: "object", objectKind: resolveKindName(kind) ?? kind, namespace, name });
 }
 
 /** Removes the API group from a kind, since kubectl prints `httproute.gateway.networking.k8s.io/shop`. */
 const withoutGroup = (text: string): string =>
-  text.replace(/^([a-z]+)\.([a-z\d.-]+)/i, (whole, kind: string, stated) =>
-    Object.values(storedKinds).some(({ group }) => group === stated) ? kind : whole,
+  text.replace(/^([a-z]+)\.([a-z\d.-]+)/i, (whole, kind: string, groupText) =>
+    Object.values(storedKinds).some(({ group }) => group === groupText) ? kind : whole,
   );
 
-const tooLarge = invalidInput(`a request can have at most ${maxRequestLength} characters and ${maxHeaders} headers`);
+const tooLargeError = invalidInput(
+  `a request can have at most ${maxRequestLength} characters and ${maxHeaders} headers`,
+);
 
-function requestTo(url: string, { grpc, method, headers = [], ...options }: QuestionOptions): Question | InvalidInput {
+function buildRequestQuestion(
+  url: string,
+  { grpc, method, headers = [], ...options }: QuestionOptions,
+): Question | InvalidInput {
   if (grpc === undefined) return readRequest({ ...options, url, method, headers });
   if (!/^\/?[\w.]+\/\w+$/.test(grpc)) return invalidInput("a gRPC method must have the form package.Service/Method");
   if (!/^https?:\/\/[^/?#]+\/?$/i.test(url))
@@ -107,7 +112,7 @@ const shortNames = new Map(
 /** The kinds that a user can ask about. Pods are left out, since we store them only for their addresses. */
 const explainedKinds = Object.keys(storedKinds).filter((kind) => kind !== "Pod");
 
-function kindNamed(word: string): string | undefined {
+function resolveKindName(word: string): string | undefined {
   const lower = word.toLowerCase();
   const singulars = new Set([lower, lower.replace(/s$/, ""), lower.replace(/es$/, ""), lower.replace(/ies$/, "y")]);
   return shortNames.get(lower) ?? explainedKinds.find((kind) => singulars.has(kind.toLowerCase()));
@@ -140,12 +145,12 @@ function readRequest(fields: Fields): RequestQuestion | InvalidInput {
   const url = textOf(fields["url"]);
   const method = textOf(fields["method"] ?? "GET");
   const headers = listOf(fields["headers"]).map(textOf);
-  if (headers.length > maxHeaders || url.length + headers.join("").length > maxRequestLength) return tooLarge;
+  if (headers.length > maxHeaders || url.length + headers.join("").length > maxRequestLength) return tooLargeError;
   const target = parseRequestUrl(url);
   if ("kind" in target) return target;
   if (!/^[A-Z-]+$/.test(method)) return invalidInput("the method must be in upper case, such as POST");
-  const bad = headers.map(splitHeader).findIndex(([name, value]) => !isToken(name) || !isHeaderValue(value));
-  if (bad !== -1) return invalidInput(`header ${bad + 1} must have the form "name: value"`);
+  const badHeaderIndex = headers.map(splitHeader).findIndex(([name, value]) => !isToken(name) || !isHeaderValue(value));
+  if (badHeaderIndex !== -1) return invalidInput(`header ${badHeaderIndex + 1} must have the form "name: value"`);
   if (!isHttpUrl(target) && (headers.length > 0 || method !== "GET" || target.path !== "/"))
     return invalidInput(`a ${target.scheme} connection has no method, path or headers`);
   if (!isTlsUrl(target) && fields["sni"] !== undefined) return invalidInput("sni needs an https or tls URL");

@@ -1,14 +1,14 @@
 // Follows a request of `explain` through its receiver: the Envoy that terminates mTLS on the called pod's node.
 import {
-  accountId,
   type CallerMatch,
   configurationTraits,
   enrolledPortKey,
-  gatewayId,
   gatewayOf,
+  gatewaySpiffeId,
   nodesConfiguration,
-  receivedRouteTable,
-  receiverName,
+  receiverListenerName,
+  receiverRouteTableKey,
+  serviceAccountSpiffeId,
   virtualHostKey,
 } from "../../core/ir/index.ts";
 import { anyHost, backendOfCluster, type EnrolledPort, formatBackendName } from "../../gatewayapi/index.ts";
@@ -36,8 +36,11 @@ export type Caller = {
   readonly namespace: string | undefined;
 };
 
-/** The Service port with mTLS ("enrolled") that a cluster calls; with failover, that of the primary. */
-export function enrolledPortOf({ ir, enrolments }: ExplainContext, cluster: string): EnrolledPort | undefined {
+/**
+ * Returns the Service port with mTLS that a cluster calls; with failover, that of the primary. Undefined if the cluster
+ * uses no mTLS.
+ */
+export function mtlsPortOfCluster({ ir, enrolments }: ExplainContext, cluster: string): EnrolledPort | undefined {
   const backend = ir.clusters.get(cluster)?.mtls && backendOfCluster(cluster);
   return backend && enrolments?.ports.get(enrolledPortKey({ service: formatBackendName(backend), port: backend.port }));
 }
@@ -46,22 +49,23 @@ export function enrolledPortOf({ ir, enrolments }: ExplainContext, cluster: stri
 function explainCaller({ context, draft, proxy, namespace = "" }: Caller, port: EnrolledPort): boolean {
   const domain = context.enrolments?.trust.get(nodesConfiguration)?.trustDomain ?? "";
   const isGateway = configurationTraits(proxy).parentKind === "Gateway";
-  const id = isGateway ? gatewayId(domain, gatewayOf(proxy)) : accountId(domain, namespace, "");
+  const id = isGateway ? gatewaySpiffeId(domain, gatewayOf(proxy)) : serviceAccountSpiffeId(domain, namespace, "");
   const policy = { kind: "ServicePolicy", key: port.policy, field: "spec.mtls" };
-  const calls = `calls with mTLS as ${isGateway ? id : `${id}NAME`}`;
+  const identityText = `calls with mTLS as ${isGateway ? id : `${id}NAME`}`;
   const addStep = (verdict: string, isProblem = false) =>
     draft.steps.push({
       label: "mtls",
-      text: `${calls}${verdict}`,
+      text: `${identityText}${verdict}`,
       ...stepSourceOf(context, policy),
       ...(isProblem && { isProblem }),
     });
   const refusal = port.carries === "requests" ? { text: "403", status: 403 } : { text: "no connection" };
-  const dependsOn = (text: string) => addBranch(draft, { ...refusal, on: "client", text: `${refusal.text}, ${text}` });
-  const admits = ({ kind, value }: CallerMatch) => (kind === "exact" ? value === id : id.startsWith(value));
+  const addRefusalBranch = (text: string) =>
+    addBranch(draft, { ...refusal, on: "client", text: `${refusal.text}, ${text}` });
+  const matchesCaller = ({ kind, value }: CallerMatch) => (kind === "exact" ? value === id : id.startsWith(value));
   if (port.isImported || !isVisible(context, policy)) {
     addStep("");
-    dependsOn(
+    addRefusalBranch(
       port.isImported
         ? "or whatever the filters of the exporting cluster answer, unless that cluster admits the request"
         : "unless the ServicePolicy admits that caller",
@@ -69,42 +73,45 @@ function explainCaller({ context, draft, proxy, namespace = "" }: Caller, port: 
     return true;
   }
   const title = displayName(context, policy);
-  const accounts = isGateway
+  const admittedAccounts = isGateway
     ? []
     : port.callers.flatMap(({ value }) => (value.startsWith(id) ? value.slice(id.length) : []));
-  if (port.callers.some(admits)) addStep(`, which ${title} admits`);
-  else if (accounts.length === 0) addStep(`, which ${title} does not admit`, true);
+  if (port.callers.some(matchesCaller)) addStep(`, which ${title} admits`);
+  else if (admittedAccounts.length === 0) addStep(`, which ${title} does not admit`, true);
   else {
     addStep("");
-    dependsOn(`unless the pod's ServiceAccount is ${accounts.join(" or ")}, which ${title} admits`);
+    addRefusalBranch(`unless the pod's ServiceAccount is ${admittedAccounts.join(" or ")}, which ${title} admits`);
   }
-  return port.callers.some(admits) || accounts.length > 0;
+  return port.callers.some(matchesCaller) || admittedAccounts.length > 0;
 }
 
 /** Like `explainCaller`, for a connection to any cluster. True if the cluster uses no mTLS. */
-export function mayConnect(caller: Caller, cluster: string): boolean {
-  const port = enrolledPortOf(caller.context, cluster);
+export function explainMtlsAdmission(caller: Caller, cluster: string): boolean {
+  const port = mtlsPortOfCluster(caller.context, cluster);
   return port === undefined || explainCaller(caller, port);
 }
 
-export type Received = { readonly request: ReplayRequest; readonly response?: LocalResponse };
+export type ReceiverOutcome = { readonly request: ReplayRequest; readonly response?: LocalResponse };
 
-/** Runs what the receiver does with a request: it checks the caller, and then runs the filters of the Service. */
-export function replayReceiver(caller: Caller, port: EnrolledPort, upstream: ReplayRequest): Received {
+/**
+ * Simulates the receiver: it checks the caller, and then runs the filters of the Service. Returns the request that the
+ * pod gets, and the local reply if the receiver sends one.
+ */
+export function replayReceiver(caller: Caller, port: EnrolledPort, upstream: ReplayRequest): ReceiverOutcome {
   const { context, draft } = caller;
-  const hasRequests = port.carries === "requests";
+  const carriesHttp = port.carries === "requests";
   if (!explainCaller(caller, port)) {
-    const response = hasRequests
+    const response = carriesHttp
       ? { status: 403, details: "rbac_access_denied_matched_policy" }
       : { status: 503, details: "upstream_reset_before_response_started" };
     return { request: upstream, response };
   }
-  if (!hasRequests || port.isImported) return { request: upstream };
+  if (!carriesHttp || port.isImported) return { request: upstream };
   const sent = resourcesSentTo(context, nodesConfiguration);
   // A named `targetPort` has a filter chain for each of its numbers. They differ only in their cluster.
-  const suffix = receivedRouteTable({ ...port, targetPort: 0 }).replace("|0:", "|");
-  const chain = readListener(sent, receiverName)?.filterChains.find(
-    ({ name }) => name.replace(/\|\d+:/, "|") === suffix,
+  const chainNameWithoutPort = receiverRouteTableKey({ ...port, targetPort: 0 }).replace("|0:", "|");
+  const chain = readListener(sent, receiverListenerName)?.filterChains.find(
+    ({ name }) => name.replace(/\|\d+:/, "|") === chainNameWithoutPort,
   );
   const handler = chain && terminalFilterOf(chain);
   if (chain === undefined || handler?.kind !== "http") throw new CannotSay("a named targetPort that no known pod has");

@@ -2,8 +2,8 @@
 import {
   compareSpecificity,
   coversHostname,
+  listenerServingHost,
   meshSettingsOf,
-  ownerOfHost,
   problemsOfConditions,
 } from "../../gatewayapi/index.ts";
 import { routeTableKeyOf, secretOfCertificate } from "../../core/ir/index.ts";
@@ -30,10 +30,10 @@ import {
 import type { Dependency, RequestExplanation } from "./explanation.ts";
 import { traceFilters } from "./filter-sources.ts";
 import { explainHttp } from "./http.ts";
-import { connectionWinner, findLosingRoutes } from "./losing-routes.ts";
-import { failedConditions, problemsOfRule, problemStep, requireRead } from "./problems.ts";
+import { findLosingRoutes, findWinningL4Route } from "./losing-routes.ts";
+import { failedConditions, problemsOfRule, problemStep, throwIfSubjectUnread } from "./problems.ts";
 import { parseQuestionUrl, type RequestQuestion, serverNameOfQuestion, splitHeader } from "./question.ts";
-import { enrolledPortOf, mayConnect } from "./receiver.ts";
+import { explainMtlsAdmission, mtlsPortOfCluster } from "./receiver.ts";
 import {
   acceptConnection,
   type AcceptedConnection,
@@ -62,8 +62,8 @@ export function explainRequest(context: ExplainContext, question: RequestQuestio
   if ("kind" in target) return target;
   const entries = findEntryPoints(context, question, target);
   if ("kind" in entries) return entries;
-  const [best = replayAt(context, question, target, undefined), ...others] = entries
-    .map((entry) => replayAt(context, question, target, entry))
+  const [best = simulateAtEntryPoint(context, question, target, undefined), ...others] = entries
+    .map((entry) => simulateAtEntryPoint(context, question, target, entry))
     .toSorted(
       ({ position: left }, { position: right }) =>
         Number(right.domain !== undefined) - Number(left.domain !== undefined) ||
@@ -86,12 +86,12 @@ export function explainRequest(context: ExplainContext, question: RequestQuestio
       `${entries.length} Gateways have port ${target.port}. This one fits the host best; --gateway selects another.`,
     );
   if (draft.certainty === "unknown") return draft;
-  const on = new Set<Dependency>(draft.branches.map((branch) => branch.on));
-  if (draft.backends.length > 1) on.add("share");
+  const dependencies = new Set<Dependency>(draft.branches.map((branch) => branch.on));
+  if (draft.backends.length > 1) dependencies.add("share");
   return {
     ...draft,
-    certainty: on.size > 0 ? "depends" : "certain",
-    on: [...on],
+    certainty: dependencies.size > 0 ? "depends" : "certain",
+    on: [...dependencies],
     ...findLosingRoutes(context, position),
   };
 }
@@ -114,7 +114,7 @@ function findEntryPoints(
     : [entry];
 }
 
-function replayAt(
+function simulateAtEntryPoint(
   context: ExplainContext,
   question: RequestQuestion,
   target: ParsedUrl,
@@ -123,13 +123,13 @@ function replayAt(
   const draft = createDraft(isHttpUrl(target) ? `${question.method} ${question.url}` : question.url);
   const position: RequestPosition = {
     entry,
-    host: isHttpUrl(target) ? hostOf(requestOf(question, target)) : serverNameOfQuestion(question, target),
+    host: isHttpUrl(target) ? hostOf(buildReplayRequest(question, target)) : serverNameOfQuestion(question, target),
   };
   const result = { context, question, target, draft, position };
   try {
     if (entry === undefined) explainNoListener(result);
     else if (entry.listener === undefined && entry.owner.kind === "Service") explainUncapturedPort(result, entry);
-    else connect(result, entry);
+    else explainConnection(result, entry);
   } catch (error) {
     if (!(error instanceof CannotSay)) throw error;
     if (draft.summary !== "") draft.steps.push({ label: "route", text: draft.summary });
@@ -142,13 +142,13 @@ function replayAt(
 const hostOf = ({ authority }: ReplayRequest): string => withoutPort(authority).toLowerCase().replace(/\.$/, "");
 
 /** Returns a test for the virtual hosts that the request can reach. Others need not be built to explain it. */
-export function hostsNeededBy(question: RequestQuestion): (domain: string) => boolean {
+export function reachableHostsFilter(question: RequestQuestion): (domain: string) => boolean {
   const target = parseQuestionUrl(question);
-  const host = "kind" in target ? "" : hostOf(requestOf(question, target));
+  const host = "kind" in target ? "" : hostOf(buildReplayRequest(question, target));
   return (domain) => coversHostname(domain, host);
 }
 
-function requestOf(
+function buildReplayRequest(
   { method, headers: lines, from }: RequestQuestion,
   { scheme, port, authority, path }: ParsedUrl,
 ): ReplayRequest {
@@ -195,8 +195,8 @@ function explainUncapturedPort({ context, draft }: RequestContext, { owner, port
   draft.backends.push({ share: 1, ...stepSourceOf(context, owner) });
 }
 
-function connect(at: RequestContext, entry: EntryPoint): void {
-  const { context, question, target, draft } = at;
+function explainConnection(requestContext: RequestContext, entry: EntryPoint): void {
+  const { context, question, target, draft } = requestContext;
   const sent = resourcesSentTo(context, entry.listener?.proxy ?? "");
   const listener = entry.listener && readListener(sent, entry.listener.name);
   const sni = serverNameOfQuestion(question, target);
@@ -204,7 +204,7 @@ function connect(at: RequestContext, entry: EntryPoint): void {
     listener &&
     acceptConnection(sent, listener, { isTls: isTlsUrl(target), sni, peer: entry.peer, chain: entry.chain });
   if (accepted === undefined) {
-    explainEntryPoint(at, entry, undefined);
+    explainEntryPoint(requestContext, entry, undefined);
     const offered = isTlsUrl(target) ? `TLS ${sni === "" ? "without SNI" : `for ${sni}`}` : "connections without TLS";
     draft.summary =
       listener === undefined
@@ -218,45 +218,49 @@ function connect(at: RequestContext, entry: EntryPoint): void {
     return;
   }
   if (accepted.isDenied) {
-    explainEntryPoint(at, entry, accepted);
+    explainEntryPoint(requestContext, entry, accepted);
     draft.summary = "Connection closed: a TrafficExtension cannot run, and fails closed.";
-  } else handle(at, entry, accepted);
+  } else explainAcceptedConnection(requestContext, entry, accepted);
 }
 
-function handle(at: RequestContext, entry: EntryPoint, accepted: AcceptedConnection): void {
-  const { context, question, target, draft, position } = at;
+function explainAcceptedConnection(
+  requestContext: RequestContext,
+  entry: EntryPoint,
+  accepted: AcceptedConnection,
+): void {
+  const { context, question, target, draft, position } = requestContext;
   const proxy = entry.listener?.proxy ?? "";
   const sent = resourcesSentTo(context, proxy);
   const sni = serverNameOfQuestion(question, target);
   const { handler, certificates } = accepted;
   if (handler.kind === "proxy") position.host = sni;
-  position.listener = ownerOfHost(entry.listeners, certificates.length > 0 ? sni : position.host);
+  position.listener = listenerServingHost(entry.listeners, certificates.length > 0 ? sni : position.host);
   position.routeTable =
     position.listener?.routeTable ?? (entry.listener && capturedTableOf(entry.listener, accepted.chain));
   if (handler.kind === "proxy") {
-    explainEntryPoint(at, entry, accepted);
+    explainEntryPoint(requestContext, entry, accepted);
     explainAddressLists(context, draft, entry, accepted);
-    return accepted.isRefused ? undefined : explainTcpProxy(at, proxy, handler.clusters);
+    return accepted.isRefused ? undefined : explainTcpProxy(requestContext, proxy, handler.clusters);
   }
   const failsHandshake = isTlsUrl(target) && certificates.length === 0;
   if (failsHandshake || !isHttpUrl(target)) {
-    explainEntryPoint(at, entry, accepted);
+    explainEntryPoint(requestContext, entry, accepted);
     draft.summary = failsHandshake
       ? `The TLS handshake fails: port ${entry.port} speaks plain HTTP.`
       : `Port ${entry.port} speaks HTTP: ask with an http or https URL to see the route.`;
     return;
   }
-  const original = requestOf(question, target);
-  const malformed = findCodecError(original, question);
-  if (malformed !== undefined) {
-    const { cause, response } = malformed;
-    explainEntryPoint(at, entry, accepted);
+  const original = buildReplayRequest(question, target);
+  const codecError = findCodecError(original, question);
+  if (codecError !== undefined) {
+    const { cause, response } = codecError;
+    explainEntryPoint(requestContext, entry, accepted);
     Object.assign(draft, { summary: `${response?.status ?? "Stream reset"}: ${cause}.` }, response && { response });
     return;
   }
-  const arrival = selectVirtualHost(sent, handler.manager, original);
-  position.routeTable = routeTableKeyOf(arrival.table.name);
-  position.domain = arrival.host?.domains[0];
+  const hostSelection = selectVirtualHost(sent, handler.manager, original);
+  position.routeTable = routeTableKeyOf(hostSelection.table.name);
+  position.domain = hostSelection.host?.domains[0];
   explainHttp(
     {
       context,
@@ -266,15 +270,15 @@ function handle(at: RequestContext, entry: EntryPoint, accepted: AcceptedConnect
       draft,
       position,
       original,
-      holder: explainEntryPoint(at, entry, accepted),
+      holder: explainEntryPoint(requestContext, entry, accepted),
     },
-    arrival,
+    hostSelection,
   );
 }
 
 /** Adds to the explanation where the request enters. Returns the listener, or else the Gateway or Service. */
 function explainEntryPoint(
-  at: RequestContext,
+  requestContext: RequestContext,
   entry: EntryPoint,
   accepted: AcceptedConnection | undefined,
 ): ObjectFieldRef {
@@ -282,7 +286,7 @@ function explainEntryPoint(
     context,
     draft,
     position: { listener, domain },
-  } = at;
+  } = requestContext;
   const { owner } = entry;
   const holder = listener === undefined ? owner : refOfListener(context, listener);
   if (owner.kind === "Gateway" && isVisible(context, owner)) draft.gateway = owner.key;
@@ -308,7 +312,7 @@ function explainEntryPoint(
     const filters = traceFilters(context, resourcesSentTo(context, entry.listener.proxy), [], holder);
     for (const event of accepted.events) filters.explainEvent(draft, event);
   }
-  explainBrokenListeners(at, entry);
+  explainBrokenListeners(requestContext, entry);
   return holder;
 }
 
@@ -317,7 +321,7 @@ function explainBrokenListeners({ context, draft, position }: RequestContext, { 
     const { programmable, blocked, hostname = "*", name, conditions } = listener;
     if (programmable ? !blocked || listener !== position.listener : !coversHostname(hostname, position.host)) continue;
     const problems = problemsOfConditions(conditions).filter(({ isWarning }) => !isWarning);
-    requireRead(context, problems);
+    throwIfSubjectUnread(context, problems);
     for (const [message, reason] of new Map(problems.map((problem) => [problem.message, problem.reason])))
       draft.steps.push(
         problemStep(context, refOfListener(context, listener), { reason, message: `listener ${name}: ${message}` }),
@@ -330,31 +334,32 @@ function explainTcpProxy(
   proxy: string,
   clusters: readonly WeightedClusterName[],
 ): void {
-  const ending = target.scheme === "udp" ? "Dropped" : "Connection closed";
-  const winner = connectionWinner(context, position);
+  const refusalText = target.scheme === "udp" ? "Dropped" : "Connection closed";
+  const winner = findWinningL4Route(context, position);
   position.domain = winner?.statedHost;
   position.isRouted = winner !== undefined;
   // For a port with mTLS that has no route, the mesh adds a route of its own.
-  const isImplicit = winner === undefined && clusters.some(({ name }) => enrolledPortOf(context, name));
+  const isImplicit = winner === undefined && clusters.some(({ name }) => mtlsPortOfCluster(context, name));
   const ref = isImplicit ? position.entry?.owner : winner?.ref;
   if (ref === undefined || !isVisible(context, ref)) {
     draft.summary = winner
       ? "A route of another namespace takes the connection."
-      : `${ending}: ${whyClosed(position)}.`;
+      : `${refusalText}: ${describeClosedConnection(position)}.`;
     return;
   }
   const summary = `${isImplicit ? "The default route of " : ""}${displayName(context, ref)}`;
   Object.assign(draft, { route: ref.key, summary }, stepSourceOf(context, ref));
   const problems = isImplicit ? [] : problemsOfRule(context, ref, proxy, position.routeTable);
-  requireRead(context, problems);
+  throwIfSubjectUnread(context, problems);
   const total = sumOf(clusters, ({ weight }) => weight);
   for (const { name, weight } of clusters) {
     const { text, data, ...cluster } = describeCluster(context, resourcesSentTo(context, proxy), name);
-    const isEmpty = cluster.isEmpty || !mayConnect({ context, draft, proxy, namespace: question.fromNamespace }, name);
+    const isEmpty =
+      cluster.isEmpty || !explainMtlsAdmission({ context, draft, proxy, namespace: question.fromNamespace }, name);
     draft.backends.push({ share: weight / total, ...data, ...(isEmpty && { endpoints: [] }) });
     draft.steps.push({
       label: weightLabel(weight, total),
-      text: isEmpty ? `${ending.toLowerCase()}: ${text}` : text,
+      text: isEmpty ? `${refusalText.toLowerCase()}: ${text}` : text,
       ...(data.place && { place: data.place }),
       ...(isEmpty && { isProblem: true }),
     });
@@ -362,7 +367,7 @@ function explainTcpProxy(
   draft.steps.push(...problems.map((problem) => problemStep(context, ref, problem)));
 }
 
-function whyClosed({ listener }: RequestPosition): string {
+function describeClosedConnection({ listener }: RequestPosition): string {
   if (!listener?.closesHost) return "no route is attached for it";
   return listener.isCopy && listener.allowedNamespaces.kind === "none"
     ? "hostOwners gives the host to no listener of this port"

@@ -19,7 +19,7 @@ export function describeTimeoutsAndRetries(
   const count = retryPolicy?.numRetries;
   const isSafe = ["GET", "HEAD", "OPTIONS", "TRACE"].includes(method);
   const causes = [...(retryPolicy?.retriableStatusCodes ?? []), ...(isSafe ? ["reset"] : []), "no connection"];
-  const byDefault =
+  const defaultRetryText =
     action.kind === "forward" && action.retry === undefined
       ? "retries only if no endpoint saw the request"
       : "no retries";
@@ -28,7 +28,7 @@ export function describeTimeoutsAndRetries(
     msOf(timeout) > 0 ? `${formatMs(msOf(timeout))} in all` : "no request timeout",
     tryMs > 0 && `${formatMs(tryMs)} a try`,
     msOf(idleTimeout) > 0 && `${formatMs(msOf(idleTimeout))} idle`,
-    count === undefined ? byDefault : `${count} ${count === 1 ? "retry" : "retries"} (${causes.join(", ")})`,
+    count === undefined ? defaultRetryText : `${count} ${count === 1 ? "retry" : "retries"} (${causes.join(", ")})`,
     inherited && `with the Gateway's default ${inherited}`,
   ]
     .filter(Boolean)

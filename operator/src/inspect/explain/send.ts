@@ -20,21 +20,21 @@ const isLoopback = (host: string): boolean => host === "::1" || (isIPv4(host) &&
 export async function sendAndReadLog(
   question: RequestQuestion,
   accessLog: string,
-  to: string | undefined,
+  envoyAddress: string | undefined,
 ): Promise<LoggedRequest | InvalidInput> {
   const target = parseQuestionUrl(question);
   if ("kind" in target || !isHttpUrl(target)) return invalidInput("--send needs an http or https URL");
   const envoy =
-    to === undefined
+    envoyAddress === undefined
       ? { ...target, host: isLoopback(target.host) ? target.host : "127.0.0.1" }
-      : parseRequestUrl(`tcp://${to}`);
+      : parseRequestUrl(`tcp://${envoyAddress}`);
   if ("kind" in envoy || !isLoopback(envoy.host))
     return invalidInput("--send-to must be a loopback address with a port, such as 127.0.0.1:8080");
   try {
     const log = await open(accessLog);
     try {
       const { size: start } = await log.stat();
-      const port = await exchange(question, target, envoy);
+      const port = await sendRequest(question, target, envoy);
       for (const deadline = Date.now() + logTimeoutMs; Date.now() < deadline; await setTimeout(50)) {
         const { buffer } = await log.read({
           buffer: Buffer.alloc(Math.max(0, (await log.stat()).size - start)),
@@ -61,13 +61,16 @@ export async function sendAndReadLog(
 }
 
 /** Sends the request, and resolves with the client's port. */
-function exchange(
+function sendRequest(
   question: RequestQuestion,
   target: ParsedUrl,
   { host, port }: ParsedUrl,
 ): Promise<number | undefined> {
-  const stated = question.headers.map(splitHeader).filter(([name]) => name !== "content-length");
-  const headers = [...(stated.some(([name]) => name === "host") ? [] : ["host", target.authority]), ...stated.flat()];
+  const userHeaders = question.headers.map(splitHeader).filter(([name]) => name !== "content-length");
+  const headers = [
+    ...(userHeaders.some(([name]) => name === "host") ? [] : ["host", target.authority]),
+    ...userHeaders.flat(),
+  ];
   const options = {
     host,
     port,

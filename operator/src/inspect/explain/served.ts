@@ -1,4 +1,9 @@
-import { compareSpecificity, type GatewayListener, listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
+import {
+  compareSpecificity,
+  type GatewayListener,
+  listenerServingHost,
+  listenersOfGateway,
+} from "../../gatewayapi/index.ts";
 import {
   configurationTraits,
   type FilterChain,
@@ -9,7 +14,7 @@ import {
   type ValueMatch,
   type VirtualHost,
 } from "../../core/ir/index.ts";
-import { markPrefix } from "../../filters/index.ts";
+import { skipFlagPrefix } from "../../filters/index.ts";
 import { compareText } from "../../core/lib/index.ts";
 import { clusterTitle } from "./backends.ts";
 import {
@@ -24,7 +29,7 @@ import {
 } from "./context.ts";
 import { capturedTableOf } from "./entry-point.ts";
 import type { ServedRoute } from "./explanation.ts";
-import { connectionWinner, routeLabel } from "./losing-routes.ts";
+import { findWinningL4Route, routeLabel } from "./losing-routes.ts";
 import { routeKeyOf } from "./problems.ts";
 import { readListener, readRouteTable, readVirtualHost, terminalFilterOf } from "./replay/index.ts";
 
@@ -42,7 +47,7 @@ type ServedItem = {
 export function listServedRoutes(context: ExplainContext, subject: ObjectFieldRef): readonly ServedRow[] {
   const group = context.listenerGroups.get(`${subject.kind} ${subject.key}`);
   const attached = context.attachments.get(routeKeyOf(subject))?.parents.flatMap(({ listeners }) => listeners) ?? [];
-  const isWanted = (ref: ObjectFieldRef) => group !== undefined || isSameRef(ref, subject);
+  const belongsToSubject = (ref: ObjectFieldRef) => group !== undefined || isSameRef(ref, subject);
   const hasHost = ({ routeTable, host }: VirtualHost) =>
     group !== undefined || attached.some((each) => each.routeTable === routeTable && each.hosts.includes(host));
   return [...context.ir.listeners.keys()]
@@ -55,7 +60,7 @@ export function listServedRoutes(context: ExplainContext, subject: ObjectFieldRe
     .toSorted((left, right) => compareText(left.proxy, right.proxy) || left.port - right.port)
     .flatMap((listener) => {
       const { proxy, port, udp } = listener;
-      const stated = listenersOfGateway(context.listenerGroups, proxy).filter(
+      const gatewayListeners = listenersOfGateway(context.listenerGroups, proxy).filter(
         (each) => each.port === port && (each.protocol === "UDP") === (udp !== undefined),
       );
       const gateway = configurationTraits(proxy).parentKind === "Gateway" &&
@@ -72,17 +77,17 @@ export function listServedRoutes(context: ExplainContext, subject: ObjectFieldRe
         if (handler === undefined && udp === undefined) return [];
         const items =
           handler?.kind === "http"
-            ? httpItems(
+            ? servedHttpRoutes(
                 context,
                 listener,
                 chain,
                 readRouteTable(resourcesSentTo(context, proxy), handler.manager),
                 hasHost,
               )
-            : connectionItems(context, listener, chain, stated);
+            : servedL4Routes(context, listener, chain, gatewayListeners);
         return items.flatMap(({ ref, isShadowed, ...item }): readonly ServedRow[] => {
-          if (!isWanted(ref) || !isVisible(context, ref)) return [];
-          const parent = ownerOfHost(stated, item.host)?.parent;
+          if (!belongsToSubject(ref) || !isVisible(context, ref)) return [];
+          const parent = listenerServingHost(gatewayListeners, item.host)?.parent;
           if (subject.kind === "ListenerSet" && parent !== `ListenerSet ${subject.key}`) return [];
           const name = parent === undefined || isVisible(context, parseRef(parent)) ? chain.name : "";
           return [{ isShadowed, served: { ...gateway, port, chain: name, ...item, ...stepSourceOf(context, ref) } }];
@@ -91,20 +96,21 @@ export function listServedRoutes(context: ExplainContext, subject: ObjectFieldRe
     });
 }
 
-function httpItems(
+function servedHttpRoutes(
   context: ExplainContext,
   { proxy }: Listener,
   chain: FilterChain,
   table: ReturnType<typeof readRouteTable>,
   hasHost: (host: VirtualHost) => boolean,
 ): readonly ServedItem[] {
-  const exactness = (host: string) => (host.startsWith("*") ? host : "");
+  const wildcardOrEmpty = (host: string) => (host.startsWith("*") ? host : "");
   return [...(context.ir.virtualHostsOf.get(chain.http?.routeTable ?? "") ?? [])]
     .flatMap((key) => context.ir.virtualHosts.get(key) ?? [])
     .filter(hasHost)
     .toSorted(
       (left, right) =>
-        compareSpecificity(exactness(left.host), exactness(right.host)) || compareText(left.host, right.host),
+        compareSpecificity(wildcardOrEmpty(left.host), wildcardOrEmpty(right.host)) ||
+        compareText(left.host, right.host),
     )
     .flatMap(({ host, routes, filters = [] }) => {
       const byName = Map.groupBy(
@@ -120,31 +126,37 @@ function httpItems(
         .flatMap((name) => byName.get(name) ?? [])
         .map((route) => {
           const match = describeMatch(route.match);
-          const earlier =
+          const shadowingRoute =
             firstByMatch.get(match) ??
             firstByMatch.get("prefix /") ??
             firstByMatch.get("regex .*") ??
             firstByMatch.get("regex /.*");
-          if (earlier === undefined) firstByMatch.set(match, route);
+          if (shadowingRoute === undefined) firstByMatch.set(match, route);
           const winner =
-            earlier &&
-            (isVisible(context, originToRef(earlier.origin))
-              ? routeLabel(earlier.name)
+            shadowingRoute &&
+            (isVisible(context, originToRef(shadowingRoute.origin))
+              ? routeLabel(shadowingRoute.name)
               : "a route of another namespace");
           const text = `${match}: ${winner ? `never reached, because ${winner} precedes it` : describeAction(context, route, filters.length > 0)}`;
-          return { ref: originToRef(route.origin), host, route: route.name, text, isShadowed: earlier !== undefined };
+          return {
+            ref: originToRef(route.origin),
+            host,
+            route: route.name,
+            text,
+            isShadowed: shadowingRoute !== undefined,
+          };
         });
     });
 }
 
-function connectionItems(
+function servedL4Routes(
   context: ExplainContext,
   sent: Listener,
   { name: chain, serverNames: [host = "*"], tcp }: FilterChain,
-  stated: readonly GatewayListener[],
+  gatewayListeners: readonly GatewayListener[],
 ): readonly ServedItem[] {
-  const listener = ownerOfHost(stated, host);
-  const ref = connectionWinner(context, {
+  const listener = listenerServingHost(gatewayListeners, host);
+  const ref = findWinningL4Route(context, {
     entry: undefined,
     host,
     listener,
@@ -158,7 +170,7 @@ function connectionItems(
 function describeMatch({ path, method, headers, queryParams, marks = [] }: RouteMatch): string {
   const values = (what: string, matches: readonly ValueMatch[]) =>
     matches.map(({ name, kind, value }) => `${what} ${name}${kind === "exact" ? "=" : "~"}${value}`).toSorted();
-  const exceptions = marks.map((mark) => `an exception of HTTPFilter ${mark.slice(markPrefix.length)}`).toSorted();
+  const exceptions = marks.map((mark) => `an exception of HTTPFilter ${mark.slice(skipFlagPrefix.length)}`).toSorted();
   return [
     method,
     `${path.kind} ${path.value}`,
@@ -172,9 +184,9 @@ function describeMatch({ path, method, headers, queryParams, marks = [] }: Route
 
 function describeAction(context: ExplainContext, route: Route, hasHostFilters: boolean): string {
   const { action } = route;
-  const unless = hasHostFilters || filtersOfRule(route).length > 0 ? ", unless a filter answers first" : "";
+  const filterCaveat = hasHostFilters || filtersOfRule(route).length > 0 ? ", unless a filter answers first" : "";
   if (action.kind !== "forward")
-    return `${action.kind === "redirect" ? "redirects with" : "answers"} ${action.status}${unless}`;
+    return `${action.kind === "redirect" ? "redirects with" : "answers"} ${action.status}${filterCaveat}`;
   const { backends, failing } = action;
   const shares = [
     ...backends.map(({ cluster, weight }) => ({ to: clusterTitle(context, cluster), weight })),

@@ -22,17 +22,17 @@ export async function runCase(
   explainNow: ExplainRequest,
   explainBefore: ExplainRequest | undefined,
 ): Promise<CaseResult> {
-  const all = await Promise.all(
+  const outcomes = await Promise.all(
     questions.map(async (question) => ({
       question,
       now: await explainNow(question, 0),
       before: await explainBefore?.(question, 0),
     })),
   );
-  const logged = all.filter(
+  const matchingLoggedRoute = outcomes.filter(
     ({ now, before = now }) => before.chain !== undefined && (before.route ?? "") === loggedRoute,
   );
-  const candidates = logged.length > 0 ? logged : all;
+  const candidates = matchingLoggedRoute.length > 0 ? matchingLoggedRoute : outcomes;
   const changed = candidates.find(({ now, before = now }) => !isSameOutcome(before, now));
   const chosen = changed ?? candidates[0];
   if (chosen === undefined) throw new Error("a case has no request");
@@ -60,16 +60,16 @@ const linesOf = ({ summary, steps }: RequestExplanation): readonly string[] => [
 ];
 
 export function formatCaseResult({ place, result, unmet, explanation, before }: CaseResult): string {
-  const lead = { ok: "ok      ", unexpected: "FAILED  ", changed: "CHANGED ", unknown: "UNKNOWN " }[result];
-  const head = formatLine(lead, explanation.request, place);
+  const resultLabel = { ok: "ok      ", unexpected: "FAILED  ", changed: "CHANGED ", unknown: "UNKNOWN " }[result];
+  const head = formatLine(resultLabel, explanation.request, place);
   if (result === "unexpected")
     return `${head}${formatLine("", `Expected ${unmet.join(" and ")}, but got:`)}${formatExplanation(explanation)}\n`;
-  if (before === undefined) return head + formatLine(" ".repeat(lead.length), explanation.summary);
-  const only = (label: string, own: RequestExplanation, other: RequestExplanation) =>
-    linesOf(own)
+  if (before === undefined) return head + formatLine(" ".repeat(resultLabel.length), explanation.summary);
+  const linesOnlyIn = (label: string, shownExplanation: RequestExplanation, other: RequestExplanation) =>
+    linesOf(shownExplanation)
       .filter((line, index) => index === 0 || !linesOf(other).includes(line))
       .map((line, index) =>
-        index === 0 ? formatLine(label.padEnd(10), line, own.place) : formatLine(" ".repeat(10), line),
+        index === 0 ? formatLine(label.padEnd(10), line, shownExplanation.place) : formatLine(" ".repeat(10), line),
       );
-  return [head, ...only("  before", before, explanation), ...only("  now", explanation, before)].join("");
+  return [head, ...linesOnlyIn("  before", before, explanation), ...linesOnlyIn("  now", explanation, before)].join("");
 }

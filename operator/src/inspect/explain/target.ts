@@ -22,12 +22,12 @@ const urlPattern = /^([a-z]+):(?:\/\/)?(\[[\da-f:.]+\]|[\w.-]*)(?::(\d+))?([/?][
 export function parseRequestUrl(url: string, isQueryRaw = false): ParsedUrl | InvalidInput {
   if (/[\s\p{Cc}]/u.test(url))
     return invalidInput("the URL contains a space or control character; write a space as %20");
-  const [, written, host = "", statedPort, rest = ""] = urlPattern.exec(url) ?? [];
-  if (written === undefined || host === "")
+  const [, schemeText, host = "", portText, rest = ""] = urlPattern.exec(url) ?? [];
+  if (schemeText === undefined || host === "")
     return invalidInput("the URL must have the form scheme://host[:port][/path]");
-  const scheme = schemes.find((known) => known === written.toLowerCase());
-  if (scheme === undefined) return invalidInput(`the scheme must be one of ${schemes.join(", ")}, not ${written}`);
-  const port = statedPort === undefined ? defaultPorts[scheme] : Number(statedPort);
+  const scheme = schemes.find((known) => known === schemeText.toLowerCase());
+  if (scheme === undefined) return invalidInput(`the scheme must be one of ${schemes.join(", ")}, not ${schemeText}`);
+  const port = portText === undefined ? defaultPorts[scheme] : Number(portText);
   if (port === undefined || port < 1 || port > 65_535) return invalidInput("the URL needs a port from 1 to 65535");
   const path = rest
     .toWellFormed()

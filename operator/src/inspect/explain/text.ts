@@ -10,8 +10,10 @@ const width = 80;
  */
 export function formatLine(lead: string, text: string, location?: string): string {
   const indent = " ".repeat(lead.length);
-  const room = width - lead.length;
-  const pieces = printable(text).match(new RegExp(String.raw`\S.{0,${room - 1}}(?= |$)|\S{1,${room}}`, "gu")) ?? [""];
+  const availableWidth = width - lead.length;
+  const pieces = printable(text).match(
+    new RegExp(String.raw`\S.{0,${availableWidth - 1}}(?= |$)|\S{1,${availableWidth}}`, "gu"),
+  ) ?? [""];
   // Escape again: wrapping may have moved `::error` or the like to the start of a line, where CI interprets it.
   const lines = pieces.map((piece, index) => printable((index === 0 ? lead : indent) + piece.trimEnd()));
   if (location !== undefined) {
@@ -22,7 +24,7 @@ export function formatLine(lead: string, text: string, location?: string): strin
   return `${lines.join("\n")}\n`;
 }
 
-const dependencies: Readonly<Record<Dependency, string>> = {
+const dependencyPhrases: Readonly<Record<Dependency, string>> = {
   share: "chance",
   server: "a server's answer",
   filter: "a filter's decision",
@@ -40,7 +42,7 @@ export function formatExplanation(explanation: Explanation): string {
     ...steps.map((step) => formatLine(`  ${step.label.slice(0, 30).padEnd(9)} `, step.text, step.place)),
     ...(explanation.kind === "request" ? losingRouteLines(explanation) : servedLines(explanation)),
     ...(on.length > 0
-      ? [formatLine("", `The outcome depends on ${on.map((each) => dependencies[each]).join(" and ")}.`)]
+      ? [formatLine("", `The outcome depends on ${on.map((each) => dependencyPhrases[each]).join(" and ")}.`)]
       : []),
     ...notes.map((note) => formatLine("Note: ", note)),
   ].join("");

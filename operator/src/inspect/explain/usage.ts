@@ -1,5 +1,5 @@
 // Explains objects that take effect through references: Services, Secrets, filters, policies, grants and classes.
-import { parseUseKey } from "../../core/ir/index.ts";
+import { parseResourceUseKey } from "../../core/ir/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
 import { backendOfCluster, isBackendKind, isSameDestination } from "../../gatewayapi/index.ts";
 import { describeCluster } from "./backends.ts";
@@ -14,11 +14,11 @@ import {
   stepSourceOf,
 } from "./context.ts";
 import type { ExplanationStep, ObjectExplanation } from "./explanation.ts";
-import { failedConditions, problemsOfRule, problemStep, requireRead, routeKeyOf } from "./problems.ts";
+import { failedConditions, problemsOfRule, problemStep, routeKeyOf, throwIfSubjectUnread } from "./problems.ts";
 import { allReferences, getStoredObject, type ObjectReference } from "../overview/index.ts";
 
 /** A link to the object `via`, through which the explained object takes effect, such as a route that uses a Service. */
-type Link = { readonly label: string; readonly via: ObjectFieldRef; readonly text: string };
+type UsageLink = { readonly label: string; readonly via: ObjectFieldRef; readonly text: string };
 
 /** Whether a reference attaches its object to another one, as `parentRefs` and `targetRefs` do. */
 const isAttachment = ({ from }: ObjectReference): boolean =>
@@ -31,16 +31,16 @@ export function explainUsage(
   context: ExplainContext,
   subject: ObjectFieldRef,
 ): Pick<ObjectExplanation, "summary" | "inEffect" | "steps"> {
-  requireRead(context, [{ reason: "", message: "", subject: { ...subject, trouble: "invalid" } }]);
+  throwIfSubjectUnread(context, [{ reason: "", message: "", subject: { ...subject, trouble: "invalid" } }]);
   const references = allReferences(context.store);
   const describe = (ref: ObjectFieldRef) =>
     `${displayName(context, ref)}${ref.field && isVisible(context, ref) ? `, ${ref.field}` : ""}`;
 
-  function linksOf(ref: ObjectFieldRef): readonly Link[] {
-    return references.flatMap((reference): readonly Link[] => {
+  function linksOf(ref: ObjectFieldRef): readonly UsageLink[] {
+    return references.flatMap((reference): readonly UsageLink[] => {
       const { from, to } = reference;
       if (ref.kind === "ReferenceGrant")
-        return permits(context, ref.key, reference)
+        return grantPermits(context, ref.key, reference)
           ? [{ label: "permits", via: from, text: `${describe(from)} to use ${describe(to)}` }]
           : [];
       if (ref.kind === "Namespace")
@@ -54,35 +54,35 @@ export function explainUsage(
   }
 
   /** Why no traffic flows through this object or field; undefined if traffic does. */
-  function whyUnused(ref: ObjectFieldRef, path: readonly ObjectFieldRef[]): string | undefined {
+  function unusedReason(ref: ObjectFieldRef, path: readonly ObjectFieldRef[]): string | undefined {
     if (getStoredObject(context.store, ref) === undefined) return "it does not exist";
-    if (routeKeyOf(ref) !== "") return whyRouteUnused(context, ref);
-    if (ref.kind === "Gateway" || ref.kind === "ListenerSet") return whyNotListening(context, ref);
+    if (routeKeyOf(ref) !== "") return routeUnusedReason(context, ref);
+    if (ref.kind === "Gateway" || ref.kind === "ListenerSet") return notListeningReason(context, ref);
     if (failedConditions(context, ref).some(({ type }) => type === "Accepted")) return "it is not accepted";
     if (selectingKinds.has(ref.kind))
       return context.statuses.get(`${ref.kind} ${ref.key}`)
         ? failedConditions(context, ref)[0]?.message
         : "it applies to nothing that Gatewright serves";
     if (isBackendKind(ref.kind))
-      return clustersOf(context, ref).length > 0 || (ref.kind === "Service" && isCaptured(context, ref))
+      return clustersOf(context, ref).length > 0 || (ref.kind === "Service" && isCapturedByMesh(context, ref))
         ? undefined
         : "no served route sends traffic to it";
     const links = linksOf(ref).filter(({ via }) => !path.some((seen) => isSameRef(seen, via)));
     if (links.length === 0) return ref.kind === "ReferenceGrant" ? "no reference needs it" : "nothing refers to it";
-    return links.some(({ via }) => whyUnused(via, [...path, ref]) === undefined)
+    return links.some(({ via }) => unusedReason(via, [...path, ref]) === undefined)
       ? undefined
       : "nothing that it applies to is served";
   }
 
   const steps: readonly ExplanationStep[] = [
     ...failedConditions(context, subject).map((problem) => problemStep(context, subject, problem)),
-    ...ownSteps(context, subject),
+    ...filterOrBackendSteps(context, subject),
     ...linksOf(subject).map(({ label, via, text }): ExplanationStep => {
-      const why = isVisible(context, via) ? whyUnused(via, [subject]) : undefined;
+      const reason = isVisible(context, via) ? unusedReason(via, [subject]) : undefined;
       return {
         label,
-        text: why ? `${text}, but ${why}` : text,
-        ...(why && { isProblem: true }),
+        text: reason ? `${text}, but ${reason}` : text,
+        ...(reason && { isProblem: true }),
         ...stepSourceOf(context, via),
       };
     }),
@@ -90,15 +90,15 @@ export function explainUsage(
       .filter(({ from, to }) => isSameRef(to, subject) && from.field?.startsWith("spec.target"))
       .map(({ from }) => ({ label: "target of", text: displayName(context, from), ...stepSourceOf(context, from) })),
   ];
-  const why = whyUnused(subject, []);
+  const reason = unusedReason(subject, []);
   return {
-    summary: `${displayName(context, subject)} is ${why ? `not in effect: ${why}` : "in effect"}.`,
-    inEffect: why === undefined,
+    summary: `${displayName(context, subject)} is ${reason ? `not in effect: ${reason}` : "in effect"}.`,
+    inEffect: reason === undefined,
     steps,
   };
 }
 
-function whyRouteUnused(context: ExplainContext, ref: ObjectFieldRef): string | undefined {
+function routeUnusedReason(context: ExplainContext, ref: ObjectFieldRef): string | undefined {
   const parents =
     context.attachments
       .get(routeKeyOf(ref))
@@ -108,7 +108,7 @@ function whyRouteUnused(context: ExplainContext, ref: ObjectFieldRef): string | 
   return problems.includes(undefined) ? undefined : problems[0];
 }
 
-function whyNotListening(
+function notListeningReason(
   { listenerGroups }: ExplainContext,
   { kind, key, field = "" }: ObjectFieldRef,
 ): string | undefined {
@@ -120,25 +120,26 @@ function whyNotListening(
   return listeners[0]?.conditions.find(({ problem }) => problem)?.message ?? "it is not served";
 }
 
-const isCaptured = ({ ir }: ExplainContext, { key }: ObjectFieldRef): boolean =>
+const isCapturedByMesh = ({ ir }: ExplainContext, { key }: ObjectFieldRef): boolean =>
   [...ir.listeners.keys()].some((listener) => listener.endsWith(`|${key}`));
 
 /** The clusters in the Envoys' configurations that contain this backend's endpoints. */
 function clustersOf(
   { xds, rules }: ExplainContext,
   { kind, key }: ObjectFieldRef,
-): readonly ReturnType<typeof parseUseKey>[] {
-  const isOwn = (cluster: string) => isSameRef(backendOfCluster(cluster) ?? { kind: "", key: "" }, { kind, key });
-  const merged = [...rules.keys()]
+): readonly ReturnType<typeof parseResourceUseKey>[] {
+  const isClusterOfBackend = (cluster: string) =>
+    isSameRef(backendOfCluster(cluster) ?? { kind: "", key: "" }, { kind, key });
+  const mergedClusters = [...rules.keys()]
     .flatMap((route) => rules.get(route)?.weighted ?? [])
-    .filter(({ shares }) => shares.some(({ cluster }) => isOwn(cluster)))
+    .filter(({ shares }) => shares.some(({ cluster }) => isClusterOfBackend(cluster)))
     .map(({ cluster }) => cluster.name);
   return [...xds.cluster.keys()]
-    .map(parseUseKey)
-    .filter(({ name }) => isOwn(name) || merged.some((each) => isSameDestination(each, name)));
+    .map(parseResourceUseKey)
+    .filter(({ name }) => isClusterOfBackend(name) || mergedClusters.some((each) => isSameDestination(each, name)));
 }
 
-function ownSteps(context: ExplainContext, ref: ObjectFieldRef): readonly ExplanationStep[] {
+function filterOrBackendSteps(context: ExplainContext, ref: ObjectFieldRef): readonly ExplanationStep[] {
   const filter = ref.kind === "HTTPFilter" ? context.filters.get(ref.key) : undefined;
   if (filter?.kind === "valid") return [{ label: "filter", text: filter.filter }];
   return (isBackendKind(ref.kind) ? clustersOf(context, ref) : []).map(({ proxy, name }) => {
@@ -147,20 +148,21 @@ function ownSteps(context: ExplainContext, ref: ObjectFieldRef): readonly Explan
   });
 }
 
-function permits({ store }: ExplainContext, grant: string, reference: ObjectReference): boolean {
+function grantPermits({ store }: ExplainContext, grant: string, reference: ObjectReference): boolean {
   const { from, to } = reference;
   const spec = store.objects.ReferenceGrant.get(grant)?.spec;
   const namespace = namespaceOf(grant);
-  const isKind = (stated: { readonly group: string; readonly kind: string }, { kind }: ObjectFieldRef) =>
-    stated.kind === kind && isStoredKind(kind) && storedKinds[kind].group === stated.group;
+  const isKind = (grantEntry: { readonly group: string; readonly kind: string }, { kind }: ObjectFieldRef) =>
+    grantEntry.kind === kind && isStoredKind(kind) && storedKinds[kind].group === grantEntry.group;
   return (
     spec !== undefined &&
     !isAttachment(reference) &&
     namespaceOf(to.key) === namespace &&
     namespaceOf(from.key) !== namespace &&
-    spec.from.some((stated) => isKind(stated, from) && stated.namespace === namespaceOf(from.key)) &&
+    spec.from.some((grantEntry) => isKind(grantEntry, from) && grantEntry.namespace === namespaceOf(from.key)) &&
     spec.to.some(
-      (stated) => isKind(stated, to) && (stated.name === undefined || `${namespace}/${stated.name}` === to.key),
+      (grantEntry) =>
+        isKind(grantEntry, to) && (grantEntry.name === undefined || `${namespace}/${grantEntry.name}` === to.key),
     )
   );
 }

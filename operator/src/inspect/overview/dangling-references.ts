@@ -1,16 +1,16 @@
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import {
-  asService,
+  backendAsService,
+  backendDefinitionOf,
   backendsOfSlice,
   type CauseSubject,
-  definitionOf,
   describeBackend,
   formatBackendName,
-  hasPortOf,
   hasTargets,
   parseBackendName,
-  sliceOwners,
+  sliceHasServicePort,
+  sliceLabelsByKind,
   targetedBackend,
 } from "../../gatewayapi/index.ts";
 import { createGraph, fieldOf, namespaceOf, type Table } from "../../core/lib/index.ts";
@@ -27,7 +27,9 @@ import type { DisplayedProblem, RowContext } from "./rows.ts";
 
 /**
  * Tracks dangling references, such as routes to missing Gateways and Gateways without a controller. Such objects get no
- * status, since in a cluster they may belong to another controller. So their authors need a separate message.
+ * status, since in a cluster they may belong to another controller. So their authors need a separate message. With
+ * `hasNodes`, the objects run in a cluster, where a mesh can exist. With `isComplete`, they are all that the cluster
+ * has.
  */
 export type DanglingReferences = {
   readonly apply: (changes: readonly Change[]) => void;
@@ -49,7 +51,7 @@ const serviceLabel = "kubernetes.io/service-name";
 const gatewayGroup = "gateway.networking.k8s.io";
 const filterGroup = "config.aether.io";
 const routeKinds = ["HTTPRoute", "GRPCRoute", "TLSRoute", "TCPRoute", "UDPRoute"] as const;
-const backendKindsWithEndpoints = backendKinds.filter((kind) => definitionOf(kind).serversOf !== undefined);
+const backendKindsWithEndpoints = backendKinds.filter((kind) => backendDefinitionOf(kind).serversOf !== undefined);
 const inspectedKinds = [
   ...routeKinds,
   "Gateway",
@@ -72,24 +74,33 @@ export function createDanglingReferences(
   const store = createStore(graph);
   const { objects } = store;
   const keyTables = inspectedKinds.map((kind) => keysOf(kind, objects[kind]));
-  const users = ([...routeKinds, "Gateway", "ListenerSet"] as const).map((kind) => objects[kind]);
+  const referrerTables = ([...routeKinds, "Gateway", "ListenerSet"] as const).map((kind) => objects[kind]);
   // Indexes the references of routes and listeners that the checks below need.
-  const filterUsers = users.map((table) =>
-    graph.index<unknown>(`filters of ${table.name}`, table, (user, key) => filtersIn(user, namespaceOf(key))),
+  const filterReferrers = referrerTables.map((table) =>
+    graph.index<unknown>(`filters of ${table.name}`, table, (referrer, key) =>
+      referencedFilters(referrer, namespaceOf(key)),
+    ),
   );
-  const serviceUsers = [...users, objects.HTTPFilter, ...backendKindsWithEndpoints.map((kind) => objects[kind])].map(
-    (table) =>
-      graph.index<unknown>(`backends of ${table.name}`, table, (user, key) => servicesIn(user, namespaceOf(key))),
+  const backendReferrers = [
+    ...referrerTables,
+    objects.HTTPFilter,
+    ...backendKindsWithEndpoints.map((kind) => objects[kind]),
+  ].map((table) =>
+    graph.index<unknown>(`backends of ${table.name}`, table, (referrer, key) =>
+      referencedBackends(referrer, namespaceOf(key)),
+    ),
   );
-  const configUsers = [objects.GatewayClass, objects.Gateway, objects.XMesh].map((table) =>
-    graph.index<unknown>(`MeshConfigs of ${table.name}`, table, (user, key) => configsIn(user, namespaceOf(key))),
+  const meshConfigReferrers = [objects.GatewayClass, objects.Gateway, objects.XMesh].map((table) =>
+    graph.index<unknown>(`MeshConfigs of ${table.name}`, table, (referrer, key) =>
+      referencedMeshConfigs(referrer, namespaceOf(key)),
+    ),
   );
   const slices = graph.index("slices of backends", objects.EndpointSlice, backendsOfSlice);
   const pods = graph.index("pods of namespaces", objects.Pod, (_, key) => [namespaceOf(key)]);
   const defaultGateways = graph.index("default Gateways", objects.Gateway, ({ spec }) =>
     [spec.defaultScope ?? []].flat(),
   );
-  const enablers = hasNodes
+  const meshEnablerIndexes = hasNodes
     ? [
         graph.index("own XMeshes", objects.XMesh, ({ spec }) =>
           spec.controllerName === controllerName ? ["mesh"] : [],
@@ -97,22 +108,22 @@ export function createDanglingReferences(
         graph.index("MeshConfigs with a mesh", objects.MeshConfig, ({ spec }) => (spec?.mesh?.enabled ? ["mesh"] : [])),
       ]
     : [];
-  const byObject = graph.join<readonly DanglingProblem[]>("dangling references", {
+  const problemsByObject = graph.join<readonly DanglingProblem[]>("dangling references", {
     keysOf: keyTables,
     compute: (name) => {
-      const blank = name.indexOf(" ");
-      const found = danglingIn(name.slice(0, blank), name.slice(blank + 1));
+      const spaceIndex = name.indexOf(" ");
+      const found = danglingInObject(name.slice(0, spaceIndex), name.slice(spaceIndex + 1));
       return found.length === 0 ? undefined : found;
     },
   });
-  const changed = byObject.watch();
-  let known: readonly DisplayedProblem[] = [];
+  const changed = problemsByObject.watch();
+  let cachedProblems: readonly DisplayedProblem[] = [];
 
   function keysOf(kind: StoredKind, table: Table<unknown>): Table<unknown> {
     return graph.index<unknown>(`names of ${kind}`, table, (_, key) => [`${kind} ${key}`]);
   }
 
-  function danglingIn(kind: string, key: string): readonly DanglingProblem[] {
+  function danglingInObject(kind: string, key: string): readonly DanglingProblem[] {
     if (isBackendKind(kind)) return danglingInBackend(kind, key);
     switch (kind) {
       case "Gateway":
@@ -120,12 +131,12 @@ export function createDanglingReferences(
       case "HTTPFilter":
         return danglingInFilter(
           objects.HTTPFilter.get(key),
-          filterUsers.some((table) => table.get(key) !== undefined),
+          filterReferrers.some((table) => table.get(key) !== undefined),
         );
       case "MeshConfig":
         // Unless the files are complete, a GatewayClass outside them may refer to it: classes are often installed
         // separately.
-        return !isComplete || configUsers.some((table) => table.get(key) !== undefined)
+        return !isComplete || meshConfigReferrers.some((table) => table.get(key) !== undefined)
           ? []
           : [{ message: "no GatewayClass or Gateway names it in a parametersRef, so it has no effect" }];
       case "ListenerSet": {
@@ -135,7 +146,8 @@ export function createDanglingReferences(
       case "BackendTLSPolicy":
         return danglingInPolicy(key);
       case "ServicePolicy":
-        return objects.ServicePolicy.get(key)?.spec.mtls === undefined || enablers.some((table) => table.get("mesh"))
+        return objects.ServicePolicy.get(key)?.spec.mtls === undefined ||
+          meshEnablerIndexes.some((table) => table.get("mesh"))
           ? []
           : [{ field: "spec.mtls", message: "it needs a cluster whose XMesh or MeshConfig enables the mesh" }];
       case "EndpointSlice":
@@ -151,7 +163,7 @@ export function createDanglingReferences(
     if (gateway === undefined) return [];
     const name = gateway.spec.gatewayClassName;
     const gatewayClass = objects.GatewayClass.get(name);
-    if (gatewayClass === undefined) return missing("GatewayClass", name, "spec.gatewayClassName");
+    if (gatewayClass === undefined) return problemIfMissing("GatewayClass", name, "spec.gatewayClassName");
     const controller = gatewayClass.spec.controllerName;
     if (controller === controllerName) return [];
     return [
@@ -185,9 +197,10 @@ export function createDanglingReferences(
     ownNamespace: string,
   ): readonly DanglingProblem[] {
     const key = `${namespace ?? ownNamespace}/${name}`;
-    if (group === gatewayGroup && (kind === "Gateway" || kind === "ListenerSet")) return missing(kind, key, field);
+    if (group === gatewayGroup && (kind === "Gateway" || kind === "ListenerSet"))
+      return problemIfMissing(kind, key, field);
     if ((group === "" || group === "core") && kind === "Service")
-      return enablers.some((table) => table.get("mesh"))
+      return meshEnablerIndexes.some((table) => table.get("mesh"))
         ? []
         : [{ field, message: "a Service as parent needs a cluster whose XMesh or MeshConfig enables the mesh" }];
     return [{ field, message: `routes cannot be attached to a ${kind}${group === "" ? "" : ` of ${group}`}` }];
@@ -196,7 +209,7 @@ export function createDanglingReferences(
   function danglingInSlice(key: string): readonly DanglingProblem[] {
     const slice = objects.EndpointSlice.get(key);
     if (slice === undefined) return [];
-    const owners = sliceOwners.flatMap(([kind, label]) => {
+    const owners = sliceLabelsByKind.flatMap(([kind, label]) => {
       const name = slice.metadata.labels?.[label];
       return name === undefined ? [] : [{ kind, key: `${namespaceOf(key)}/${name}`, label }];
     });
@@ -209,19 +222,19 @@ export function createDanglingReferences(
     return owners
       .slice(-1)
       .flatMap((owner) => [
-        ...missing(owner.kind, owner.key, `metadata.labels.${owner.label}`),
+        ...problemIfMissing(owner.kind, owner.key, `metadata.labels.${owner.label}`),
         ...unservedPorts(formatBackendName(owner)),
       ]);
   }
 
   /** Referenced ports that no EndpointSlice of the Service has. */
   function unservedPorts(key: string): readonly DanglingProblem[] {
-    const service = asService(store, key);
+    const service = backendAsService(store, key);
     if (service === undefined || service.spec?.type === "ExternalName") return [];
-    const own = [...(slices.get(key) ?? [])].flatMap((slice) => objects.EndpointSlice.get(slice) ?? []);
+    const serviceSlices = [...(slices.get(key) ?? [])].flatMap((slice) => objects.EndpointSlice.get(slice) ?? []);
     return (service.spec?.ports ?? [])
       .filter(({ port }) => isUsed(`${key} ${port}`))
-      .filter((port) => !own.some((slice) => hasPortOf(slice, port, service.spec?.ports)))
+      .filter((port) => !serviceSlices.some((slice) => sliceHasServicePort(slice, port, service.spec?.ports)))
       .map(({ name = "", port, protocol = "TCP" }) => ({
         field: "ports",
         message: `it has no ${protocol} port ${name === "" ? "without a name" : `named ${name}`} to match port ${port} of ${describeBackend(key)}, so requests to that port get 503`,
@@ -237,7 +250,9 @@ export function createDanglingReferences(
       if (name === undefined)
         return [{ field, message: `it applies only to Services, not to a ${ref.kind}`, isError: true }];
       const target = parseBackendName(name);
-      return isUsed(name) ? [] : missing(target.kind, target.key, field).map((each) => ({ ...each, isError: true }));
+      return isUsed(name)
+        ? []
+        : problemIfMissing(target.kind, target.key, field).map((each) => ({ ...each, isError: true }));
     });
   }
 
@@ -246,7 +261,7 @@ export function createDanglingReferences(
     const { targetRefs = [] } = objects.XTelemetryPolicy.get(key)?.spec ?? {};
     const gateways = targetRefs.flatMap(({ group, kind, name }, index) =>
       group === gatewayGroup && kind === "Gateway"
-        ? [missing(kind, `${namespaceOf(key)}/${name}`, `spec.targetRefs[${index}]`)]
+        ? [problemIfMissing(kind, `${namespaceOf(key)}/${name}`, `spec.targetRefs[${index}]`)]
         : [],
     );
     return gateways.length > 0
@@ -258,7 +273,7 @@ export function createDanglingReferences(
   function danglingInBackend(kind: BackendKind, key: string): readonly DanglingProblem[] {
     const [object, name] = [objects[kind].get(key), formatBackendName({ kind, key })];
     if (object === undefined || !isUsed(name)) return [];
-    if (definitionOf(kind).needsSlices(object) && slices.get(name) === undefined)
+    if (backendDefinitionOf(kind).needsSlices(object) && slices.get(name) === undefined)
       return [{ message: "it has no EndpointSlice, so its requests get 503; in a cdk8s app, add a LocalEndpoint" }];
     return podLabelsOf(object) === undefined || pods.get(namespaceOf(key))
       ? []
@@ -266,18 +281,18 @@ export function createDanglingReferences(
   }
 
   /** Whether a backend, or a port of it, is referred to. */
-  const isUsed = (key: string): boolean => serviceUsers.some((table) => table.get(key) !== undefined);
+  const isUsed = (key: string): boolean => backendReferrers.some((table) => table.get(key) !== undefined);
 
-  const missing = (kind: StoredKind, key: string, field: string): readonly DanglingProblem[] =>
+  const problemIfMissing = (kind: StoredKind, key: string, field: string): readonly DanglingProblem[] =>
     objects[kind].get(key) === undefined
       ? [{ field, subject: { kind, key, trouble: "missing" }, message: `${kind} ${key} does not exist` }]
       : [];
 
   function currentProblems(): readonly DisplayedProblem[] {
-    return [...byObject.keys()].toSorted().flatMap((object) => {
-      const blank = object.indexOf(" ");
-      const at = locate(object.slice(0, blank), object.slice(blank + 1));
-      return (byObject.get(object) ?? []).map(
+    return [...problemsByObject.keys()].toSorted().flatMap((object) => {
+      const spaceIndex = object.indexOf(" ");
+      const at = locate(object.slice(0, spaceIndex), object.slice(spaceIndex + 1));
+      return (problemsByObject.get(object) ?? []).map(
         ({ isError = false, ...each }): DisplayedProblem => ({
           object,
           ...each,
@@ -294,11 +309,11 @@ export function createDanglingReferences(
       graph.settle();
     },
     refreshPlaces: () => {
-      known = currentProblems();
+      cachedProblems = currentProblems();
     },
     problems: () => {
-      if (changed.take().size > 0) known = currentProblems();
-      return known;
+      if (changed.take().size > 0) cachedProblems = currentProblems();
+      return cachedProblems;
     },
   };
 }
@@ -317,20 +332,20 @@ function danglingInFilter(filter: HTTPFilter | undefined, isUsed: boolean): read
 }
 
 /** The keys of the HTTPFilters that a route, Gateway or ListenerSet refers to. */
-const filtersIn = (user: unknown, namespace: string): readonly string[] =>
-  refsIn(user, ["extensionRef"]).flatMap(({ group, kind, name }) =>
+const referencedFilters = (referrer: unknown, namespace: string): readonly string[] =>
+  refsIn(referrer, ["extensionRef"]).flatMap(({ group, kind, name }) =>
     group === filterGroup && kind === "HTTPFilter" ? [`${namespace}/${String(name)}`] : [],
   );
 
 /** The keys of the MeshConfigs that a GatewayClass, Gateway or XMesh refers to. */
-const configsIn = (user: unknown, namespace: string): readonly string[] =>
-  refsIn(user, ["parametersRef"]).flatMap(({ kind, namespace: at = namespace, name }) =>
+const referencedMeshConfigs = (referrer: unknown, namespace: string): readonly string[] =>
+  refsIn(referrer, ["parametersRef"]).flatMap(({ kind, namespace: at = namespace, name }) =>
     kind === "MeshConfig" ? [`${String(at)}/${String(name)}`] : [],
   );
 
 /** The names of the backends, alone and with their ports, that rules, mirrors and filters refer to. */
-const servicesIn = (user: unknown, namespace: string): readonly string[] =>
-  refsIn(user, ["backendRefs", "backendRef", "endpointPickerRef"]).flatMap(
+const referencedBackends = (referrer: unknown, namespace: string): readonly string[] =>
+  refsIn(referrer, ["backendRefs", "backendRef", "endpointPickerRef"]).flatMap(
     ({ group = "", kind = "Service", namespace: at = namespace, name, port }) => {
       const backend = targetedBackend({ group: String(group), kind: String(kind), name: String(name) }, String(at));
       return backend === undefined ? [] : [backend, `${backend} ${String(fieldOf(port, "number") ?? port)}`];

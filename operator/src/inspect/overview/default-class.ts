@@ -2,7 +2,10 @@ import type { GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import { latestDefaults } from "@gatewright/crd-types/internal";
 import type { Change } from "../../core/store/index.ts";
 
-/** Adds a default GatewayClass, so that a folder needs only a Gateway and routes. A file can replace it by name. */
+/**
+ * Adds a default GatewayClass, so that a folder needs only a Gateway and routes. A file can replace it by name.
+ * `initial` is the change that creates it, and `apply` turns a deletion of that name into the default again.
+ */
 export function withDefaultClass(name: string, controllerName: string) {
   const object: GatewayClass = {
     apiVersion: "gateway.networking.k8s.io/v1",
@@ -21,8 +24,8 @@ export function withDefaultClass(name: string, controllerName: string) {
 }
 
 /** Whether objects lack a GatewayClass of ours, so that nothing shows which defaults the cluster has. */
-export const lacksClass = (changes: readonly Change[], controllerName: string): boolean =>
+export const lacksOwnGatewayClass = (changes: readonly Change[], controllerName: string): boolean =>
   !changes.some(({ object }) => object?.kind === "GatewayClass" && object.spec.controllerName === controllerName);
 
 /** The note for input without a class or a name of defaults, if the latest defaults would change the result. */
-export const assumedDefaults = `The input has no GatewayClass, so the defaults "none" are assumed. A new installation has "${latestDefaults}", which changes the result; choose with --defaults.`;
+export const assumedDefaultsNote = `The input has no GatewayClass, so the defaults "none" are assumed. A new installation has "${latestDefaults}", which changes the result; choose with --defaults.`;

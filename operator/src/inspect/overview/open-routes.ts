@@ -36,53 +36,60 @@ export type PolicyLoss = {
   readonly isGuardLost: boolean;
 };
 
-const maxNamed = 3;
+const maxNamedRoutes = 3;
 
 /** Extends the warning about another implementation's policy with the routes that the policy was meant to cover. */
-export const withOpenRoutes = (message: string, policy: ForeignPolicy | undefined, served: TranslatedRoutes): string =>
-  policy === undefined ? message : describePolicyLoss(message, policy, served, () => true).message;
+export const appendUnprotectedRoutes = (
+  message: string,
+  policy: ForeignPolicy | undefined,
+  translation: TranslatedRoutes,
+): string => (policy === undefined ? message : describePolicyLoss(message, policy, translation, () => true).message);
 
 export function describePolicyLoss(
   message: string,
   policy: ForeignPolicy,
-  served: TranslatedRoutes,
+  translation: TranslatedRoutes,
   isOurs: (gateway: string) => boolean,
 ): PolicyLoss {
   const { substitutes = [] } = policy;
   const guards = substitutes.filter(({ forms }) => forms !== undefined);
-  const hasSubstitute = createSubstituteFinder(policy, served.store);
-  const lacking = ({ chains, isAnyEnough }: CoveredRoute) =>
+  const hasSubstitute = createSubstituteFinder(policy, translation.store);
+  const missingGuardsOf = ({ chains, isAnyEnough }: CoveredRoute) =>
     guards.filter((guard) => (isAnyEnough ? [chains.flat()] : chains).some((chain) => !hasSubstitute(guard, chain)));
-  const covered = policy.isNamedByRules ? routesNaming(policy, served) : routesCoveredBy(policy, served, isOurs);
-  const unguarded = covered.filter((each) => lacking(each).length > 0);
+  const covered = policy.isNamedByRules
+    ? routesUsingMiddleware(policy, translation)
+    : routesCoveredBy(policy, translation, isOurs);
+  const unguarded = covered.filter((each) => missingGuardsOf(each).length > 0);
   const isReplaced = ({ chains }: CoveredRoute) =>
     !policy.isNamedByRules && substitutes.every((setting) => chains.every((chain) => hasSubstitute(setting, chain)));
-  const concerned = guards.length > 0 ? unguarded : covered.filter((each) => !isReplaced(each));
-  if (concerned.length === 0) return { message, isGuardLost: false };
-  const rest = concerned.length > maxNamed ? ` and ${concerned.length - maxNamed} more` : "";
+  const affectedRoutes = guards.length > 0 ? unguarded : covered.filter((each) => !isReplaced(each));
+  if (affectedRoutes.length === 0) return { message, isGuardLost: false };
+  const rest = affectedRoutes.length > maxNamedRoutes ? ` and ${affectedRoutes.length - maxNamedRoutes} more` : "";
   const named =
-    concerned
-      .slice(0, maxNamed)
+    affectedRoutes
+      .slice(0, maxNamedRoutes)
       .map(({ name }) => name)
       .join(", ") + rest;
-  const needed = [...new Set((guards.length > 0 ? unguarded.flatMap(lacking) : substitutes).map(({ text }) => text))];
-  const unless = `unless ${needed.join(" and ")} ${needed.length > 1 ? "take" : "takes"} its place`;
+  const needed = [
+    ...new Set((guards.length > 0 ? unguarded.flatMap(missingGuardsOf) : substitutes).map(({ text }) => text)),
+  ];
+  const remedyText = `unless ${needed.join(" and ")} ${needed.length > 1 ? "take" : "takes"} its place`;
   const effect = guards.length > 0 ? "be open" : "be served without it";
   const isOnOurGateway = ({ chains }: CoveredRoute) => {
     const gateways = chains.flat().filter(({ kind }) => kind === "Gateway");
     return gateways.length === 0 || gateways.some(({ key }) => isOurs(key));
   };
-  const isRefused = policy.isNamedByRules === true && concerned.some(({ chains }) => chains.flat().length > 1);
+  const isRefused = policy.isNamedByRules === true && affectedRoutes.some(({ chains }) => chains.flat().length > 1);
   return {
-    message: `${message}: ${named} will ${isRefused ? "answer 500" : effect}, ${unless}`,
+    message: `${message}: ${named} will ${isRefused ? "answer 500" : effect}, ${remedyText}`,
     isGuardLost: unguarded.some(isOnOurGateway),
   };
 }
 
-const importedFrom = ({ kind, key }: ForeignPolicy, { metadata }: Pick<HTTPFilter, "metadata">): boolean =>
+const isImportedFrom = ({ kind, key }: ForeignPolicy, { metadata }: Pick<HTTPFilter, "metadata">): boolean =>
   metadata.annotations?.["gatewright.dev/imported-from"] === `${kind} ${key}`;
 
-const filtersIn = ({ objects: { HTTPFilter: filters } }: Store): readonly HTTPFilter[] =>
+const allHttpFilters = ({ objects: { HTTPFilter: filters } }: Store): readonly HTTPFilter[] =>
   [...filters.keys()].flatMap((key) => filters.get(key) ?? []);
 
 /** Removes the targets at which an older policy of Envoy Gateway takes precedence: only the oldest applies. */
@@ -92,7 +99,7 @@ export function withoutOverriddenTargets(
   store: Store,
 ): ForeignPolicy {
   const { kind: ownKind, key: ownKey = "", createdAt } = policy;
-  const isImported = (each: ForeignPolicy) => filtersIn(store).some((filter) => importedFrom(each, filter));
+  const isImported = (each: ForeignPolicy) => allHttpFilters(store).some((filter) => isImportedFrom(each, filter));
   // If the policies have no creation timestamps, `import` has asked the user which one is older.
   const isOlder = (other: ForeignPolicy) =>
     createdAt && other.createdAt
@@ -124,12 +131,12 @@ export function withoutOverriddenTargets(
   return { ...policy, targets };
 }
 
-function routesOf({ attachments, store }: TranslatedRoutes) {
+function attachedRoutes({ attachments, store }: TranslatedRoutes) {
   return [...attachments.keys()].toSorted().flatMap((id) => {
     const route = parseRouteKey(id);
     const spec: unknown = store.objects[route.kind].get(route.key)?.spec;
-    const stated = listOf(fieldOf(spec, "rules"));
-    const rules = (stated.length > 0 ? stated : [{}]).map((rule) => ({
+    const specRules = listOf(fieldOf(spec, "rules"));
+    const rules = (specRules.length > 0 ? specRules : [{}]).map((rule) => ({
       ...route,
       section: textOf(fieldOf(rule, "name")),
       rule,
@@ -151,12 +158,12 @@ function routesOf({ attachments, store }: TranslatedRoutes) {
 
 function routesCoveredBy(
   { targets }: ForeignPolicy,
-  served: TranslatedRoutes,
+  translation: TranslatedRoutes,
   isOurs: (gateway: string) => boolean,
 ): readonly CoveredRoute[] {
-  const { store } = served;
+  const { store } = translation;
   // A route can have the other implementation's Gateway as a second parent.
-  const routes = routesOf(served).map(({ name, chains, key, spec }) => {
+  const routes = attachedRoutes(translation).map(({ name, chains, key, spec }) => {
     const points = chains.flat();
     const parents = listOf(fieldOf(spec, "parentRefs"))
       .map(fieldsOf)
@@ -165,16 +172,18 @@ function routesCoveredBy(
         key: `${textOf(namespace) || namespaceOf(key)}/${textOf(parent)}`,
         ...(typeof sectionName === "string" && { section: sectionName }),
       }));
-    const others = parents.filter(
+    const foreignParents = parents.filter(
       (parent) => !points.some((point) => point.kind === parent.kind && point.key === parent.key),
     );
-    const ours = chains.filter((chain) => chain.some((point) => point.kind === "Gateway" && isOurs(point.key)));
-    const candidates = ours.length > 0 ? ours : chains;
+    const chainsOnOurGateways = chains.filter((chain) =>
+      chain.some((point) => point.kind === "Gateway" && isOurs(point.key)),
+    );
+    const candidates = chainsOnOurGateways.length > 0 ? chainsOnOurGateways : chains;
     const targeted = candidates.filter((chain) =>
       chain.some((point) => targets.some((target) => isTarget(target, point, store))),
     );
     const isAnyEnough = targeted.length === 0;
-    return { name, chains: isAnyEnough ? candidates : targeted, isAnyEnough, all: [...points, ...others] };
+    return { name, chains: isAnyEnough ? candidates : targeted, isAnyEnough, all: [...points, ...foreignParents] };
   });
   const covered = targets.flatMap((target): readonly CoveredRoute[] => {
     const known = routes.filter(({ all }) => all.some((point) => isTarget(target, point, store)));
@@ -200,14 +209,17 @@ const extensionRefsIn = (rule: unknown): readonly Fields[] =>
   listOf(fieldOf(rule, "filters")).map((filter) => fieldsOf(fieldOf(filter, "extensionRef")));
 
 /** The routes whose rules name a Middleware. Without any, an entry point may apply it to all routes of its namespace. */
-function routesNaming({ kind, key = "" }: ForeignPolicy, served: TranslatedRoutes): readonly CoveredRoute[] {
-  const naming = routesOf(served).filter((route) =>
+function routesUsingMiddleware(
+  { kind, key = "" }: ForeignPolicy,
+  translation: TranslatedRoutes,
+): readonly CoveredRoute[] {
+  const referringRoutes = attachedRoutes(translation).filter((route) =>
     listOf(fieldOf(route.spec, "rules"))
       .flatMap(extensionRefsIn)
       .some((ref) => ref["kind"] === kind && `${namespaceOf(route.key)}/${textOf(ref["name"])}` === key),
   );
   const chains = [[{ kind: "Namespace", key }]];
-  return naming.length > 0 ? naming : [{ name: "routes that get it from an entry point", chains }];
+  return referringRoutes.length > 0 ? referringRoutes : [{ name: "routes that get it from an entry point", chains }];
 }
 
 const isEnforced = (form: unknown): boolean => form !== undefined && !textOf(fieldOf(form, "mode")).endsWith("AUDIT");
@@ -217,14 +229,18 @@ const refusesAll = ({ spec: { rbac } }: HTTPFilter): boolean =>
   rbac?.action === "DENY" &&
   listOf(rbac.policies).some((each) => Object.keys(fieldsOf(each)).join() === "name");
 
-/** Returns a test for whether one of some attachment points has a substitute for a guard or setting of the policy. */
+/**
+ * Returns a test for whether one of some attachment points has a substitute for a guard or setting of the policy. A
+ * substitute's `forms` are the kinds of filter that can replace a guard, and its `signs` are the fields that can
+ * replace another setting.
+ */
 function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
   const { TrafficExtension: extensions, Gateway: gateways } = store.objects;
-  const all = filtersIn(store);
+  const all = allHttpFilters(store);
   const specAt = ({ kind, key }: AttachmentPoint): unknown =>
     isStoredKind(kind) ? fieldOf(store.objects[kind].get(key), "spec") : undefined;
 
-  function appliesAt({ metadata: { name, namespace = "" }, spec }: HTTPFilter, point: AttachmentPoint): boolean {
+  function filterAppliesAt({ metadata: { name, namespace = "" }, spec }: HTTPFilter, point: AttachmentPoint): boolean {
     if (namespace !== namespaceOf(point.key)) return false;
     // We cannot know the labels of a route that the files lack.
     const isSelected = (selector: Fields) =>
@@ -239,27 +255,28 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
     );
   }
 
-  function runsAt(extension: string, point: AttachmentPoint): boolean {
+  function extensionRunsAt(extension: string, point: AttachmentPoint): boolean {
     const { targetRefs = [], selector } = extensions.get(extension)?.spec ?? {};
     const gateway = point.kind === "Gateway" ? gateways.get(point.key) : undefined;
     if (targetRefs.some(({ kind, name }) => kind === "GatewayClass" && name === gateway?.spec.gatewayClassName))
       return true;
     if (namespaceOf(extension) !== namespaceOf(point.key)) return false;
     if (point.kind === "Namespace") return true;
-    const names = (kind: string, name: unknown) => targetRefs.some((ref) => ref.kind === kind && ref.name === name);
+    const targetsObject = (kind: string, name: unknown) =>
+      targetRefs.some((ref) => ref.kind === kind && ref.name === name);
     if (gateway === undefined) {
       const backends = listOf(fieldOf(point.rule, "backendRefs"));
-      return backends.length > 0 && backends.every((backend) => names("Service", fieldOf(backend, "name")));
+      return backends.length > 0 && backends.every((backend) => targetsObject("Service", fieldOf(backend, "name")));
     }
     const { name = "" } = gateway.metadata;
     const labels = { ...gateway.spec.infrastructure?.labels, "gateway.networking.k8s.io/gateway-name": name };
     return targetRefs.length > 0
-      ? names("Gateway", name)
+      ? targetsObject("Gateway", name)
       : matchesSelector(labelSelectorOf(fieldsOf(selector)), labels);
   }
 
   /** Whether the rule, one of its filters, a ServicePolicy of its backends or a MeshConfig has this setting. */
-  function hasSetting(sign: string, points: readonly AttachmentPoint[]): boolean {
+  function hasSetting(settingField: string, points: readonly AttachmentPoint[]): boolean {
     const { ServicePolicy: policies, MeshConfig: configs } = store.objects;
     const [rule, namespace] = [points[0]?.rule, namespaceOf(points[0]?.key ?? "")];
     const backends = listOf(fieldOf(rule, "backendRefs")).map((backend) => fieldOf(backend, "name"));
@@ -269,20 +286,20 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
     const holders = [
       rule,
       ...listOf(fieldOf(rule, "filters")),
-      ...all.filter((filter) => points.some((point) => appliesAt(filter, point))).map(({ spec }) => spec),
+      ...all.filter((filter) => points.some((point) => filterAppliesAt(filter, point))).map(({ spec }) => spec),
       ...[...configs.keys()].map((name) => configs.get(name)?.spec),
     ];
-    return sign === "ServicePolicy"
+    return settingField === "ServicePolicy"
       ? [...policies.keys()].some(isOfBackend)
-      : holders.some((holder) => fieldOf(holder, sign) !== undefined);
+      : holders.some((holder) => fieldOf(holder, settingField) !== undefined);
   }
 
   return ({ forms, signs = [] }: Substitute, points: readonly AttachmentPoint[]): boolean => {
-    if (forms === undefined) return signs.some((sign) => hasSetting(sign, points));
-    const fits = (filter: HTTPFilter) => {
+    if (forms === undefined) return signs.some((settingField) => hasSetting(settingField, points));
+    const replacesGuard = (filter: HTTPFilter) => {
       const { spec } = filter;
       // An imported filter only audits, or has exceptions, where the policy did the same.
-      const isImported = importedFrom(policy, filter);
+      const isImported = isImportedFrom(policy, filter);
       const has = (form: unknown) => (isImported ? form !== undefined : isEnforced(form));
       return (
         (refusesAll(filter) && (isImported || spec.except === undefined)) ||
@@ -290,9 +307,9 @@ function createSubstituteFinder(policy: ForeignPolicy, store: Store) {
       );
     };
     return (
-      all.some((filter) => fits(filter) && points.some((point) => appliesAt(filter, point))) ||
+      all.some((filter) => replacesGuard(filter) && points.some((point) => filterAppliesAt(filter, point))) ||
       (forms.includes("TrafficExtension") &&
-        [...extensions.keys()].some((key) => points.some((point) => runsAt(key, point)))) ||
+        [...extensions.keys()].some((key) => points.some((point) => extensionRunsAt(key, point)))) ||
       (forms.includes("client-ca") &&
         points.some((point) =>
           /"gatewright\.dev\/client-ca"|"caCertificateRefs"/.test(JSON.stringify(specAt(point) ?? "")),

@@ -1,7 +1,7 @@
 // Finds the references between Kubernetes objects, such as from a route to its Services, for offline analysis.
 import { fieldOf, type Fields, isFields, namespaceOf, textOf } from "../../core/lib/index.ts";
 import { isStoredKind, type Store, storedKinds } from "../../core/store/index.ts";
-import { defaultRateLimitService, selectsLabels, sliceOwners } from "../../gatewayapi/index.ts";
+import { defaultRateLimitService, selectsLabels, sliceLabelsByKind } from "../../gatewayapi/index.ts";
 
 export type ObjectFieldRef = { readonly kind: string; readonly key: string; readonly field?: string | undefined };
 
@@ -25,8 +25,11 @@ export function findReferences({ kind, key }: ObjectFieldRef, object: unknown): 
   function add(field: string, fields: Fields, defaultKind: string): void {
     const target = textOf(fields["kind"]) || defaultKind;
     const name = textOf(fields["name"]);
-    const isGlobal = isStoredKind(target) && !storedKinds[target].namespaced;
-    const to = { kind: target, key: isGlobal ? name : `${textOf(fields["namespace"]) || namespaceOf(key)}/${name}` };
+    const isClusterScoped = isStoredKind(target) && !storedKinds[target].namespaced;
+    const to = {
+      kind: target,
+      key: isClusterScoped ? name : `${textOf(fields["namespace"]) || namespaceOf(key)}/${name}`,
+    };
     if (name !== "") found.push({ from: { kind, key, field }, to, fields });
   }
   function visit(value: unknown, field: string, name: string): void {
@@ -41,7 +44,7 @@ export function findReferences({ kind, key }: ObjectFieldRef, object: unknown): 
   visit(fieldOf(object, "spec"), "spec", "spec");
   if (kind === "EndpointSlice") {
     const labels = fieldOf(fieldOf(object, "metadata"), "labels");
-    for (const [owner, label] of sliceOwners) add("metadata.labels", { name: fieldOf(labels, label) }, owner);
+    for (const [owner, label] of sliceLabelsByKind) add("metadata.labels", { name: fieldOf(labels, label) }, owner);
   }
   return found;
 }

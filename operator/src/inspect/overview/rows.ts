@@ -66,24 +66,27 @@ export type DisplayedProblem = {
   readonly isWarning?: boolean;
 };
 
-/** The displayed state of a Gateway's local Envoy. */
-type ShownEnvoy = {
+/**
+ * The displayed state of a Gateway's local Envoy. `spot` is the address and ports that it binds, or why it has none.
+ * `RowContext.member` looks it up by the Gateway's key.
+ */
+type LocalEnvoyView = {
   readonly spot:
     | {
         readonly kind: "placed";
         readonly address: string;
         /** Keyed by the port that the Gateway states. */
-        readonly ports: ReadonlyMap<number, ShownPort>;
+        readonly ports: ReadonlyMap<number, PortBinding>;
       }
     | { readonly kind: "unplaced"; readonly reason: string };
   readonly state: ProxyState;
 };
 
-type ShownPort =
+type PortBinding =
   { readonly kind: "bound"; readonly port: number; readonly note?: string } | { readonly kind: "unavailable" };
 
 export type RowContext = {
-  readonly member: (gateway: string) => ShownEnvoy | undefined;
+  readonly member: (gateway: string) => LocalEnvoyView | undefined;
   readonly listeners: (kind: ListenerParentKind, key: string) => ListenersSpec | undefined;
   readonly filters?: (kind: ListenerParentKind, key: string, listener: string) => readonly string[];
   readonly hostnames: (kind: string, key: string) => readonly string[];
@@ -157,12 +160,14 @@ function rowOfConditions(desired: DesiredStatus, context: RowContext): Row {
     };
   }
   // Policies and backends have conditions for each Gateway that they reach.
-  const ofAncestors = recordsIn(status["ancestors"] ?? status["parents"]).flatMap(conditionsOf);
-  const problems = [...conditionsOf(status), ...ofAncestors].filter(isProblem).map((condition) => problemAt(condition));
+  const ancestorConditions = recordsIn(status["ancestors"] ?? status["parents"]).flatMap(conditionsOf);
+  const problems = [...conditionsOf(status), ...ancestorConditions]
+    .filter(isProblem)
+    .map((condition) => problemAt(condition));
   // Without other problems, true conditions only name Envoys that are not ready, or repeat the warnings.
   const notices = desired.problems?.every(({ reason }) => isWarningRule(reason))
     ? []
-    : warningsInTrueConditions(ofAncestors, problemAt);
+    : warningsInTrueConditions(ancestorConditions, problemAt);
   return { kind: "other", name, problems: deduplicate([...problems, ...notices]) };
 }
 
@@ -173,17 +178,17 @@ function gatewayRow(
   context: RowContext,
   problemAt: (condition: RowCondition, field?: string) => DisplayedProblem,
 ): GatewayRow {
-  const { gateway = key, listeners: stated = [] } = context.listeners(kind, key) ?? {};
-  const member = context.member(gateway);
-  const states = new Map(recordsIn(status["listeners"]).map((entry) => [String(entry["name"]), entry]));
-  const isUp = member?.state.kind === "ready";
+  const { gateway = key, listeners: specListeners = [] } = context.listeners(kind, key) ?? {};
+  const envoy = context.member(gateway);
+  const listenerStatuses = new Map(recordsIn(status["listeners"]).map((entry) => [String(entry["name"]), entry]));
+  const isUp = envoy?.state.kind === "ready";
   // A ListenerSet that is not accepted is not served, even if its ports are bound for other listeners.
-  const isLeftOut =
+  const isRejectedSet =
     kind === "ListenerSet" &&
     conditionsOf(status).some(({ type, status: value }) => type === "Accepted" && value === "False");
-  const listeners = (isLeftOut ? [] : stated).map(({ name, port, protocol, hostname }): ListenerRow => {
-    const entry = states.get(name) ?? {};
-    const spot = member?.spot.kind === "placed" ? member.spot.ports.get(port) : undefined;
+  const listeners = (isRejectedSet ? [] : specListeners).map(({ name, port, protocol, hostname }): ListenerRow => {
+    const entry = listenerStatuses.get(name) ?? {};
+    const portBinding = envoy?.spot.kind === "placed" ? envoy.spot.ports.get(port) : undefined;
     const isProgrammed = conditionsOf(entry).some(
       ({ type, status: value }) => type === "Programmed" && value === "True",
     );
@@ -196,52 +201,56 @@ function gatewayRow(
       hostname: hostname ?? "*",
       routes: typeof routes === "number" ? routes : 0,
       // A listener that has just become valid waits for its port.
-      isServing: isUp && isProgrammed && spot?.kind === "bound",
-      ...(spot?.kind === "bound" && member?.spot.kind === "placed"
+      isServing: isUp && isProgrammed && portBinding?.kind === "bound",
+      ...(portBinding?.kind === "bound" && envoy?.spot.kind === "placed"
         ? {
-            url: urlOf(protocol, member.spot.address, spot.port),
-            ...(spot.note === undefined ? {} : { note: spot.note }),
+            url: urlOf(protocol, envoy.spot.address, portBinding.port),
+            ...(portBinding.note === undefined ? {} : { note: portBinding.note }),
           }
         : {}),
     };
   });
-  const ofListeners = [...states].flatMap(([name, entry]) =>
+  const listenerProblems = [...listenerStatuses].flatMap(([name, entry]) =>
     conditionsOf(entry)
       .filter(isProblem)
       .map((condition) => problemAt(condition, `listener ${name}`)),
   );
-  const notices = [...states].flatMap(([name, entry]) =>
+  const notices = [...listenerStatuses].flatMap(([name, entry]) =>
     warningsInTrueConditions(conditionsOf(entry), (condition) => problemAt(condition, `listener ${name}`)),
   );
-  const own = conditionsOf(status)
+  const gatewayProblems = conditionsOf(status)
     .filter(isProblem)
     .map((condition) => problemAt(condition));
   const addressProblems =
     // Only the Gateway's row reports a missing address, not those of its ListenerSets.
-    member?.spot.kind === "unplaced" && kind === "Gateway"
-      ? [problemAt({ type: "", status: "", reason: "AddressNotAssigned", message: member.spot.reason })]
+    envoy?.spot.kind === "unplaced" && kind === "Gateway"
+      ? [problemAt({ type: "", status: "", reason: "AddressNotAssigned", message: envoy.spot.reason })]
       : [];
   const isServing = isUp && listeners.some((listener) => listener.isServing);
   return {
     kind: "gateway",
     name: kind === "Gateway" ? key : `${kind} ${key}`,
     gateway,
-    state: isLeftOut ? "not accepted" : describeEnvoyState(member, isServing),
+    state: isRejectedSet ? "not accepted" : describeEnvoyState(envoy, isServing),
     isServing,
     listeners,
     // The Gateway's own conditions would only repeat a problem of its address or listeners.
     problems: deduplicate([
-      ...(addressProblems.length > 0 ? addressProblems : ofListeners.length > 0 ? ofListeners : own),
+      ...(addressProblems.length > 0
+        ? addressProblems
+        : listenerProblems.length > 0
+          ? listenerProblems
+          : gatewayProblems),
       ...notices,
     ]),
   };
 }
 
-function describeEnvoyState(member: ShownEnvoy | undefined, isServing: boolean): string {
+function describeEnvoyState(envoy: LocalEnvoyView | undefined, isServing: boolean): string {
   if (isServing) return "serving";
-  if (member === undefined) return "waiting for an address";
-  if (member.spot.kind === "unplaced") return "no address";
-  return member.state.kind === "ready" ? "not serving" : member.state.message;
+  if (envoy === undefined) return "waiting for an address";
+  if (envoy.spot.kind === "unplaced") return "no address";
+  return envoy.state.kind === "ready" ? "not serving" : envoy.state.message;
 }
 
 function urlOf(protocol: string, address: string, port: number): string {
@@ -308,8 +317,8 @@ const recordsIn = (value: unknown): readonly Readonly<Record<string, unknown>>[]
 function deduplicate(problems: readonly DisplayedProblem[]): readonly DisplayedProblem[] {
   const byText = new Map<string, DisplayedProblem>();
   for (const problem of problems) {
-    const { reason: _, ...said } = problem;
-    const text = formatDisplayedProblem(said);
+    const { reason: _, ...withoutReason } = problem;
+    const text = formatDisplayedProblem(withoutReason);
     if (!byText.has(text)) byText.set(text, problem);
   }
   return [...byText.values()];

@@ -1,14 +1,14 @@
-// Makes up valid stubs (stand-ins) for missing Services, Secrets and the like. Only offline analysis uses them.
+// Makes up valid stubs for missing Services, Secrets and the like. Only offline analysis uses them.
 import { createPrivateKey, createPublicKey, hash } from "node:crypto";
 import { kinds } from "@gatewright/crd-types";
 import { readObjects } from "../../cluster/source/index.ts";
 import { fieldOf, type Fields, namespaceOf, textOf } from "../../core/lib/index.ts";
 import { type BackendKind, type Change, isBackendKind, isStoredKind, storedKinds } from "../../core/store/index.ts";
-import { definitionOf, placeholderUid } from "../../gatewayapi/index.ts";
+import { backendDefinitionOf, placeholderUid } from "../../gatewayapi/index.ts";
 import { findReferences, type ObjectFieldRef, type ObjectReference } from "./references.ts";
 
-/** The certificate of stand-ins: a self-signed CA, valid from 1970 to 9999. Its private key is the number 1. */
-const certificate = `-----BEGIN CERTIFICATE-----
+/** The certificate of stubs: a self-signed CA, valid from 1970 to 9999. Its private key is the number 1. */
+const stubCertificatePem = `-----BEGIN CERTIFICATE-----
 MIIBKjCB0KADAgECAgEBMAoGCCqGSM49BAMCMBMxETAPBgNVBAMMCHN0YW5kLWlu
 MCAXDTcwMDEwMTAwMDAwMFoYDzk5OTkxMjMxMDAwMDAwWjATMREwDwYDVQQDDAhz
 dGFuZC1pbjBZMBMGByqGSM49AgEGCCqGSM49AwEHA0IABGsX0fLhLEJH+Lzm5WOk
@@ -19,7 +19,7 @@ TY3xCauD4J6/l2OvLTQ=
 -----END CERTIFICATE-----
 `;
 
-const privateKey = (): string =>
+const stubPrivateKey = (): string =>
   createPrivateKey({
     key: Buffer.from(`30310201010420${"1".padStart(64, "0")}a00a06082a8648ce3d030107`, "hex"),
     format: "der",
@@ -28,33 +28,33 @@ const privateKey = (): string =>
     .export({ format: "pem", type: "pkcs8" })
     .toString();
 
-/** The content of each stand-in depends on its name, so that `diff` sees a reference to another one as a change. */
+/** The content of each stub depends on its name, so that `diff` sees a reference to another one as a change. */
 const contentMarker = (name: string): string => hash("sha256", name).slice(0, 8);
 
-/** The stand-in certificate, with a marker in place of its name. Nothing verifies its signature. */
-function certificateFor({ key }: ObjectFieldRef): string {
-  const [begin, ...lines] = certificate.trimEnd().split("\n");
+/** The stub certificate, with a marker in place of its name. Nothing verifies its signature. */
+function stubCertificateFor({ key }: ObjectFieldRef): string {
+  const [begin, ...lines] = stubCertificatePem.trimEnd().split("\n");
   const marked = btoa(atob(lines.slice(0, -1).join("")).replaceAll("stand-in", contentMarker(key)));
   return [begin, ...(marked.match(/.{1,64}/g) ?? []), lines.at(-1), ""].join("\n");
 }
 
-const keySet = (kid: string): string =>
-  JSON.stringify({ keys: [{ ...createPublicKey(certificate).export({ format: "jwk" }), kid }] });
+const stubJwks = (kid: string): string =>
+  JSON.stringify({ keys: [{ ...createPublicKey(stubCertificatePem).export({ format: "jwk" }), kid }] });
 
 /** Makes up an object that satisfies all `uses`. Returns none for kinds whose content cannot be assumed. */
-export function standInFor(
+export function createStubFor(
   ref: ObjectFieldRef,
   uses: readonly ObjectReference[],
   controllerName: string,
 ): readonly Change[] {
-  if (isBackendKind(ref.kind)) return backendFor(ref.kind, ref.key, uses);
+  if (isBackendKind(ref.kind)) return stubBackendFor(ref.kind, ref.key, uses);
   switch (ref.kind) {
     case "Secret":
-      return createValidObject(ref, secretFor(ref, uses));
+      return createValidObject(ref, stubSecretFor(ref, uses));
     case "ConfigMap":
-      return createValidObject(ref, { data: { "ca.crt": certificateFor(ref), ...entriesFor(uses) } });
+      return createValidObject(ref, { data: { "ca.crt": stubCertificateFor(ref), ...stubDataEntriesFor(uses) } });
     case "ClusterTrustBundle":
-      return createValidObject(ref, { spec: { ...signerOf(ref.key), trustBundle: certificateFor(ref) } });
+      return createValidObject(ref, { spec: { ...signerOf(ref.key), trustBundle: stubCertificateFor(ref) } });
     case "GatewayClass":
       return createValidObject(ref, { spec: { controllerName } });
     case "MeshConfig":
@@ -76,37 +76,42 @@ export function referenceGrantFor(from: ObjectFieldRef, to: ObjectFieldRef): rea
   );
 }
 
-function backendFor(kind: BackendKind, key: string, uses: readonly ObjectReference[]): readonly Change[] {
-  const stated = uses.map(({ fields }) => fields["port"]).find((port) => typeof port === "number");
-  const own = createValidObject({ kind, key }, { spec: definitionOf(kind).standIn({ all: portsFor(uses), stated }) });
-  // A stand-in may itself refer to a backend, such as the Service of an endpoint picker. That needs a stand-in too.
-  const needed = own.flatMap(({ object }) => findReferences({ kind, key }, object));
+function stubBackendFor(kind: BackendKind, key: string, uses: readonly ObjectReference[]): readonly Change[] {
+  const referencedPort = uses.map(({ fields }) => fields["port"]).find((port) => typeof port === "number");
+  const backendStub = createValidObject(
+    { kind, key },
+    { spec: backendDefinitionOf(kind).standIn({ all: stubPortsFor(uses), stated: referencedPort }) },
+  );
+  // A stub may itself refer to a backend, such as the Service of an endpoint picker. That needs a stub too.
+  const nestedReferences = backendStub.flatMap(({ object }) => findReferences({ kind, key }, object));
   return [
-    ...own,
-    ...needed.flatMap((use) => (isBackendKind(use.to.kind) ? backendFor(use.to.kind, use.to.key, [use]) : [])),
+    ...backendStub,
+    ...nestedReferences.flatMap((use) =>
+      isBackendKind(use.to.kind) ? stubBackendFor(use.to.kind, use.to.key, [use]) : [],
+    ),
   ];
 }
 
-function secretFor(ref: ObjectFieldRef, uses: readonly ObjectReference[]): Fields {
+function stubSecretFor(ref: ObjectFieldRef, uses: readonly ObjectReference[]): Fields {
   if (uses.some(({ from }) => from.field?.endsWith("imagePullSecret")))
     return { type: "kubernetes.io/dockerconfigjson", stringData: { ".dockerconfigjson": '{"auths":{}}' } };
-  const entries = entriesFor(uses);
+  const entries = stubDataEntriesFor(uses);
   if (uses.length > 0 && uses.every(({ from }) => from.kind === "HTTPFilter")) return { stringData: entries };
-  const tls = { "tls.crt": certificateFor(ref), "tls.key": privateKey(), "ca.crt": certificateFor(ref) };
+  const tls = { "tls.crt": stubCertificateFor(ref), "tls.key": stubPrivateKey(), "ca.crt": stubCertificateFor(ref) };
   return { type: "kubernetes.io/tls", stringData: { ...entries, ...tls } };
 }
 
-/** The entries of a stand-in that HTTPFilters read. The name of the referring field says what each must contain. */
-const entriesFor = (uses: readonly ObjectReference[]): Fields =>
+/** The entries of a stub that HTTPFilters read. The name of the referring field says what each must contain. */
+const stubDataEntriesFor = (uses: readonly ObjectReference[]): Fields =>
   Object.fromEntries(
     uses
       .filter(({ from }) => from.kind === "HTTPFilter")
       .map(({ from: { field = "" }, to, fields }) => {
         const purpose = `${field} ${textOf(fields["field"])}`;
         const key = textOf(fields["key"]) || ".htpasswd";
-        const mark = contentMarker(`${to.kind} ${to.key} ${key}`);
-        if (/users/i.test(purpose)) return [key, `user:{SHA}${btoa(mark.padEnd(20, "-"))}`];
-        return [key, /jwt|jwks/i.test(purpose) ? keySet(mark) : `value${mark}`];
+        const marker = contentMarker(`${to.kind} ${to.key} ${key}`);
+        if (/users/i.test(purpose)) return [key, `user:{SHA}${btoa(marker.padEnd(20, "-"))}`];
+        return [key, /jwt|jwks/i.test(purpose) ? stubJwks(marker) : `value${marker}`];
       }),
   );
 
@@ -117,7 +122,7 @@ function signerOf(name: string): Fields {
 }
 
 /** The ports that references name, and the ports `http` and `tls` for references without a port. */
-function portsFor(uses: readonly ObjectReference[]): readonly Fields[] {
+function stubPortsFor(uses: readonly ObjectReference[]): readonly Fields[] {
   const ports = new Map<string, Fields>();
   for (const { from, fields } of uses) {
     const protocol = from.kind === "UDPRoute" ? "UDP" : "TCP";

@@ -1,5 +1,6 @@
-// Reduces Envoy clusters to backends with fingerprints, so that `diff` can compare two configurations.
-import { type Cluster, membersOf } from "../../core/ir/index.ts";
+// Reduces Envoy clusters to backends with fingerprints, so that `diff` can compare two configurations. A backend's
+// `standbys` are its failover backends.
+import { type Cluster, failoverMemberClusters } from "../../core/ir/index.ts";
 import { isBackendKind, podLabelsOf } from "../../core/store/index.ts";
 import { backendOfCluster, isSameDestination } from "../../gatewayapi/index.ts";
 import { clusterTitle, originToRef, routeKeyOf } from "../explain/index.ts";
@@ -18,27 +19,27 @@ export type ComparedBackend = {
   readonly standbys: readonly ComparedBackend[];
 };
 
-const described = new WeakMap<Cluster, ComparedBackend>();
+const backendCache = new WeakMap<Cluster, ComparedBackend>();
 
 /** Undefined if the cluster does not exist. */
 export function toComparedBackend(configuration: Configuration, name: string): ComparedBackend | undefined {
   const cluster = configuration.ir.clusters.get(name);
   if (cluster === undefined) return undefined;
-  const backend = described.get(cluster) ?? describe(configuration, cluster);
-  described.set(cluster, backend);
+  const backend = backendCache.get(cluster) ?? fingerprintCluster(configuration, cluster);
+  backendCache.set(cluster, backend);
   return backend;
 }
 
-function describe(configuration: Configuration, cluster: Cluster): ComparedBackend {
+function fingerprintCluster(configuration: Configuration, cluster: Cluster): ComparedBackend {
   const { name, origin, ruleRetries: _, credentials, ...settings } = cluster;
-  const members = membersOf(cluster).flatMap((member) => toComparedBackend(configuration, member) ?? []);
+  const members = failoverMemberClusters(cluster).flatMap((member) => toComparedBackend(configuration, member) ?? []);
   const title = clusterTitle(configuration, name);
   const ref = { ...originToRef(origin), field: undefined };
   const selection = endpointSelection(configuration, name, ref);
   const selector =
     ref.kind === "Service" ? configuration.store.objects.Service.get(ref.key)?.spec?.selector : undefined;
-  const selects = Object.keys(selector ?? {}).length > 0 && !configuration.isAssumed?.(ref);
-  const pods = selects ? fingerprint([namespaceOf(ref.key), selection]) : undefined;
+  const selectsPods = Object.keys(selector ?? {}).length > 0 && !configuration.isAssumed?.(ref);
+  const pods = selectsPods ? fingerprint([namespaceOf(ref.key), selection]) : undefined;
   const id = fingerprint([
     title,
     { ...settings, endpoints: withoutExceptions(settings.endpoints) },
@@ -83,19 +84,19 @@ export function splitClusterWeight(
   weight: number,
 ): readonly WeightedPart[] {
   const origin = configuration.ir.clusters.get(name)?.origin;
-  const merged = configuration.rules
+  const mergedCluster = configuration.rules
     .get(origin ? routeKeyOf(originToRef(origin)) : "")
     ?.weighted?.find(({ cluster }) => isSameDestination(cluster.name, name));
-  if (merged === undefined) return [{ backend: toComparedBackend(configuration, name), weight }];
-  const total = merged.shares.reduce((sum, share) => sum + share.weight, merged.failingWeight);
-  const { name: _, origin: __, ruleRetries: ___, ...settings } = merged.cluster;
-  const parts = merged.shares.map((share): WeightedPart => {
+  if (mergedCluster === undefined) return [{ backend: toComparedBackend(configuration, name), weight }];
+  const total = mergedCluster.shares.reduce((sum, share) => sum + share.weight, mergedCluster.failingWeight);
+  const { name: _, origin: __, ruleRetries: ___, ...settings } = mergedCluster.cluster;
+  const parts = mergedCluster.shares.map((share): WeightedPart => {
     const { kind = "", key = "", port } = backendOfCluster(share.cluster) ?? {};
     const title = `${kind} ${key}:${port}`;
     const id = fingerprint([title, settings, endpointSelection(configuration, share.cluster, { kind, key })]);
     const backend = { name: title, ref: { kind, key }, id, standbys: [] };
     return { backend, weight: (weight * share.weight) / (total || 1) };
   });
-  const failing = { backend: undefined, weight: (weight * merged.failingWeight) / total };
-  return merged.failingWeight > 0 ? [...parts, failing] : parts;
+  const failing = { backend: undefined, weight: (weight * mergedCluster.failingWeight) / total };
+  return mergedCluster.failingWeight > 0 ? [...parts, failing] : parts;
 }

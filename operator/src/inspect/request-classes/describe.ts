@@ -41,7 +41,7 @@ export function urlOriginOf(
 
 export const isHttpLocation = ({ listenerHost }: HostComparison): boolean => listenerHost.scheme.startsWith("http");
 
-function mayHold(condition: RequestCondition, space: RequestSpace | undefined): boolean {
+function maybeSatisfiable(condition: RequestCondition, space: RequestSpace | undefined): boolean {
   try {
     return space === undefined || findRequest(condition, space) !== undefined;
   } catch (error) {
@@ -50,19 +50,23 @@ function mayHold(condition: RequestCondition, space: RequestSpace | undefined): 
   }
 }
 
-/** Whether a class has only unusual spellings of its path, to which a filter's exception does not apply. */
-export const hasOnlyOddPaths = ({ shown, space, outcomes }: RequestClass): boolean =>
-  outcomes[1].shares.some(({ filters }) => filters.some(({ cases }) => cases.length > 1)) && !mayHold(shown, space);
+/**
+ * Whether a class has only unusual spellings of its path, such as with `;` parameters, to which a filter's exception
+ * does not apply.
+ */
+export const hasOnlyUnusualPaths = ({ shown, space, outcomes }: RequestClass): boolean =>
+  outcomes[1].shares.some(({ filters }) => filters.some(({ cases }) => cases.length > 1)) &&
+  !maybeSatisfiable(shown, space);
 
-const isPath = (part: RequestCondition): part is PartTest => part.kind === "test" && part.on === "path";
+const isPathTest = (part: RequestCondition): part is PartTest => part.kind === "test" && part.on === "path";
 
-const narrowness = ({ by, value }: PartTest): number =>
+const pathSpecificity = ({ by, value }: PartTest): number =>
   by === "exact" ? Number.MAX_SAFE_INTEGER : by === "regex" ? literalPrefix(value).length + 0.5 : value.length;
 
 const conditionKey = (condition: RequestCondition): string => JSON.stringify(condition);
 
 /** How the paths of an unusual class differ from the one that is shown. */
-function spellingOf(requests: RequestClass | UndecidedClass, { value }: PartTest): readonly string[] {
+function describePathSpelling(requests: RequestClass | UndecidedClass, { value }: PartTest): readonly string[] {
   const [sent = ""] = (requests.kind === "class" && requests.isUnusual && requests.sample.get("path")) || [];
   if (sent.includes(";") && !value.includes(";")) return ['path with ";"'];
   return !sent.startsWith(value) && sent.toLowerCase().startsWith(value.toLowerCase()) ? ["path in another case"] : [];
@@ -72,10 +76,12 @@ export function describeRequests(requests: RequestClass | UndecidedClass): Reque
   const { listenerHost } = requests;
   const space = requests.kind === "class" ? requests.space : undefined;
   const parts = [...new Map(operandsOf("all", requests.shown).map((part) => [conditionKey(part), part])).values()];
-  const wanted = parts.filter((part) => part.kind !== "not" && conditionKey(part) !== conditionKey(anyPathTest));
-  const [path = anyPathTest] = wanted.filter(isPath).toSorted((left, right) => narrowness(right) - narrowness(left));
+  const required = parts.filter((part) => part.kind !== "not" && conditionKey(part) !== conditionKey(anyPathTest));
+  const [path = anyPathTest] = required
+    .filter(isPathTest)
+    .toSorted((left, right) => pathSpecificity(right) - pathSpecificity(left));
   const [sampleHost] = (requests.kind === "class" && requests.sample.get("host")) || [];
-  const isOneHost = wanted.some((part) => part.kind === "test" && part.on === "host" && part.by === "exact");
+  const isOneHost = required.some((part) => part.kind === "test" && part.on === "host" && part.by === "exact");
   const origin = urlOriginOf(requests, (isOneHost && sampleHost) || listenerHost.host);
   const hostNotes = [
     ...(listenerHost.serverName === undefined ? [] : [`on a connection for ${listenerHost.serverName}`]),
@@ -84,43 +90,47 @@ export function describeRequests(requests: RequestClass | UndecidedClass): Reque
       : []),
   ];
   if (!isHttpLocation(requests)) return { url: origin, when: hostNotes, except: [] };
-  const others = wanted.filter((part) => part !== path && mayHold(all([path, not(part)]), space));
-  const known = new Set(wanted.map(conditionKey));
-  const unwanted = parts.flatMap((part) => (part.kind === "not" ? operandsOf("any", part.of) : []));
+  const extraConditions = required.filter((part) => part !== path && maybeSatisfiable(all([path, not(part)]), space));
+  const requiredKeys = new Set(required.map(conditionKey));
+  const excluded = parts.flatMap((part) => (part.kind === "not" ? operandsOf("any", part.of) : []));
   return {
     url: origin + (path.value.replace(/^\^/, "").startsWith("/") ? "" : "/") + path.value.replace(/^\^/, ""),
     pathType: path.by === "exact" ? "Exact" : path.by === "regex" ? "RegularExpression" : "PathPrefix",
     when: [
       ...hostNotes,
-      ...spellingOf(requests, path),
-      ...others.filter((part) => !isOneHost || part.kind !== "test" || part.on !== "host").map(describeCondition),
+      ...describePathSpelling(requests, path),
+      ...extraConditions
+        .filter((part) => !isOneHost || part.kind !== "test" || part.on !== "host")
+        .map(describeCondition),
     ],
-    except: listExceptions(all(wanted), unwanted, known, space),
+    except: listExceptions(all(required), excluded, requiredKeys, space),
   };
 }
 
 /** Leaves out the exceptions that concern none of the requests, or that a wider one covers. */
 function listExceptions(
-  wanted: RequestCondition,
-  unwanted: readonly RequestCondition[],
-  known: ReadonlySet<string>,
+  required: RequestCondition,
+  excluded: readonly RequestCondition[],
+  requiredKeys: ReadonlySet<string>,
   space: RequestSpace | undefined,
 ): readonly string[] {
   const listed: RequestCondition[] = [];
   // Envoy tries the narrow routes first, so the wide ones are at the end.
-  const isNew = (part: RequestCondition) =>
-    !known.has(conditionKey(part)) && conditionKey(part) !== conditionKey(anyPathTest);
+  const isNotAlreadyRequired = (part: RequestCondition) =>
+    !requiredKeys.has(conditionKey(part)) && conditionKey(part) !== conditionKey(anyPathTest);
   // A class of unusual paths has the same match as the rule for the usual ones, which is thus no exception.
-  const widestFirst = unwanted.filter((each) => operandsOf("all", each).some(isNew)).toReversed();
+  const widestFirst = excluded.filter((each) => operandsOf("all", each).some(isNotAlreadyRequired)).toReversed();
   for (const [index, each] of widestFirst.entries()) {
-    if (!mayHold(all([wanted, each, ...listed.map(not)]), space)) continue;
+    if (!maybeSatisfiable(all([required, each, ...listed.map(not)]), space)) continue;
     if (listed.length === maxExceptions) return [...texts(), `up to ${widestFirst.length - index} more`];
     listed.push(each);
   }
   return texts();
 
   function texts(): readonly string[] {
-    return listed.map((each) => describeCondition(all(operandsOf("all", each).filter(isNew)))).toSorted();
+    return listed
+      .map((each) => describeCondition(all(operandsOf("all", each).filter(isNotAlreadyRequired))))
+      .toSorted();
   }
 }
 

@@ -26,7 +26,7 @@ import type { RequestClass } from "./derive.ts";
 import { isHttpLocation, urlOriginOf } from "./describe.ts";
 import { mostRevealingRequests } from "./policies.ts";
 import { type ListenerHost, mapPair, type SelectedChain } from "./listener-hosts.ts";
-import { usualClient } from "./space.ts";
+import { sampleClientAddress } from "./space.ts";
 import { sumOf } from "../../core/lib/index.ts";
 
 export type Example = {
@@ -35,36 +35,37 @@ export type Example = {
   readonly from?: string;
 };
 
-const valueOf = (sample: SampleRequest, subject: string): string => sample.get(subject)?.[0] ?? "";
+const sampleValue = (sample: SampleRequest, subject: string): string => sample.get(subject)?.[0] ?? "";
 
-const pairsOf = (sample: SampleRequest, part: string): readonly (readonly [name: string, value: string])[] =>
+const namedSampleValues = (sample: SampleRequest, part: string): readonly (readonly [name: string, value: string])[] =>
   [...sample].flatMap(([subject, values]) =>
     subject.startsWith(`${part} `) ? values.map((value) => [subject.slice(part.length + 1), value] as const) : [],
   );
 
 function pathOf(sample: SampleRequest): string {
   // Envoy would resolve a dot segment with parameters, unless its dots are encoded.
-  const path = valueOf(sample, "path").replaceAll(/(?<=\/)\.\.?(?=;)/g, (dots) => "%2e".repeat(dots.length));
-  const query = pairsOf(sample, "query").map((pair) => pair.join("="));
+  const path = sampleValue(sample, "path").replaceAll(/(?<=\/)\.\.?(?=;)/g, (dots) => "%2e".repeat(dots.length));
+  const query = namedSampleValues(sample, "query").map((pair) => pair.join("="));
   return query.length === 0 ? path : `${path}?${query.join("&")}`;
 }
 
-const quote = (word: string): string => (/^[\w%+,./:=@-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
+const shellQuote = (word: string): string =>
+  /^[\w%+,./:=@-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 
 export function formatExample(requests: RequestClass, sample = requests.sample): Example {
   const { listenerHost } = requests;
-  const host = valueOf(sample, "host");
+  const host = sampleValue(sample, "host");
   const origin = urlOriginOf(requests, listenerHost.serverName ?? host);
   // curl cannot send datagrams.
   if (listenerHost.scheme === "udp") return { curl: `nc -u ${host} ${listenerHost.port}` };
   if (!isHttpLocation(requests))
-    return { curl: `curl ${quote(origin.replace(/^tcp/, "telnet").replace(/^tls/, "https"))}` };
-  const method = valueOf(sample, "method");
+    return { curl: `curl ${shellQuote(origin.replace(/^tcp/, "telnet").replace(/^tls/, "https"))}` };
+  const method = sampleValue(sample, "method");
   const url = origin + pathOf(sample);
   const tested = new Set(testsIn(requests.core).map(({ on }) => on));
   const headers = [
     ...(listenerHost.serverName === undefined ? [] : [`host: ${host}`]),
-    ...pairsOf(sample, "header").map(([name, value]) => (value === "" ? `${name};` : `${name}: ${value}`)),
+    ...namedSampleValues(sample, "header").map(([name, value]) => (value === "" ? `${name};` : `${name}: ${value}`)),
     // curl adds these by itself.
     ...["accept", "user-agent"]
       .filter((name) => tested.has(`header ${name}`) && !sample.get(`header ${name}`)?.length)
@@ -79,8 +80,8 @@ export function formatExample(requests: RequestClass, sample = requests.sample):
     ...headers.flatMap((header) => ["-H", header]),
     url,
   ];
-  const from = valueOf(sample, "client");
-  return { curl: `curl ${words.map(quote).join(" ")}`, ...(from !== usualClient && { from }) };
+  const from = sampleValue(sample, "client");
+  return { curl: `curl ${words.map(shellQuote).join(" ")}`, ...(from !== sampleClientAddress && { from }) };
 }
 
 export type ChosenExample = {
@@ -101,48 +102,58 @@ export function chooseExample(requests: RequestClass): ChosenExample {
     (aspect) => requests.outcomes[0].aspects[aspect].id !== requests.outcomes[1].aspects[aspect].id,
   );
   const corsTests = hasOtherFilters ? origins.slice(0, 1).map((origin) => test("header origin", "exact", origin)) : [];
-  const narrow = (condition: RequestCondition, wishes: readonly RequestCondition[]) =>
-    wishes.map((wish) => all([condition, wish])).find((each) => tryFind(each, requests.space)) ?? condition;
-  const best = narrow(narrow(requests.core, mostRevealingRequests(requests.outcomes)), corsTests);
-  let first: ChosenExample | undefined;
+  const narrowByPreference = (condition: RequestCondition, preferences: readonly RequestCondition[]) =>
+    preferences
+      .map((preference) => all([condition, preference]))
+      .find((each) => findSampleIfDecidable(each, requests.space)) ?? condition;
+  const best = narrowByPreference(
+    narrowByPreference(requests.core, mostRevealingRequests(requests.outcomes)),
+    corsTests,
+  );
+  let fallbackExample: ChosenExample | undefined;
   for (const path of [always, ...longerPaths]) {
-    const sample = tryFind(all([best, path]), requests.space);
+    const sample = findSampleIfDecidable(all([best, path]), requests.space);
     if (sample === undefined) continue;
-    const [left, right] = mapPair(requests.selected, (selection) => simulate(selection, requests.listenerHost, sample));
+    const [left, right] = mapPair(requests.selected, (selection) =>
+      simulateRouting(selection, requests.listenerHost, sample),
+    );
     const differs = left === undefined || right === undefined ? undefined : left !== right;
     if (differs) return { sample, differs };
-    first ??= { sample, differs };
+    fallbackExample ??= { sample, differs };
   }
-  return first ?? { sample: requests.sample, differs: undefined };
+  return fallbackExample ?? { sample: requests.sample, differs: undefined };
 }
 
-function tryFind(condition: RequestCondition, space: RequestSpace): SampleRequest | undefined {
+function findSampleIfDecidable(condition: RequestCondition, space: RequestSpace): SampleRequest | undefined {
   const found = tryFindRequest(condition, space);
   return typeof found === "string" ? undefined : found;
 }
 
-const managers = new WeakMap<FilterChain, HttpConnectionManager>();
+const managerCache = new WeakMap<FilterChain, HttpConnectionManager>();
 
 /** The chain's connection manager without filters, and with its route table decoded once. */
-function managerOf({ configuration, listener }: SelectedChain, chain: FilterChain): HttpConnectionManager | undefined {
-  if (listener === undefined || managers.has(chain)) return managers.get(chain);
+function filterlessManagerOf(
+  { configuration, listener }: SelectedChain,
+  chain: FilterChain,
+): HttpConnectionManager | undefined {
+  if (listener === undefined || managerCache.has(chain)) return managerCache.get(chain);
   const sent = resourcesSentTo(configuration, listener.proxy);
-  const own = readListener(sent, listener.name)?.filterChains.find(({ name }) => name === chain.name);
-  const handler = own && terminalFilterOf(own);
+  const sentChain = readListener(sent, listener.name)?.filterChains.find(({ name }) => name === chain.name);
+  const handler = sentChain && terminalFilterOf(sentChain);
   if (handler?.kind !== "http") return undefined;
   const routeSpecifier = { case: "routeConfig", value: readRouteTable(sent, handler.manager) } as const;
-  return managers.set(chain, { ...handler.manager, httpFilters: [], routeSpecifier }).get(chain);
+  return managerCache.set(chain, { ...handler.manager, httpFilters: [], routeSpecifier }).get(chain);
 }
 
 function requestOf(listenerHost: ListenerHost, sample: SampleRequest): ReplayRequest {
   const headers: ReplayRequest["headers"] = new Map();
-  for (const [name, value] of pairsOf(sample, "header")) addHeader(headers, name, value);
-  const client = valueOf(sample, "client");
+  for (const [name, value] of namedSampleValues(sample, "header")) addHeader(headers, name, value);
+  const client = sampleValue(sample, "client");
   return {
-    method: valueOf(sample, "method"),
+    method: sampleValue(sample, "method"),
     scheme: listenerHost.scheme === "https" ? "https" : "http",
     port: listenerHost.port,
-    authority: `${valueOf(sample, "host")}${listenerHost.port === 80 || listenerHost.port === 443 ? "" : `:${listenerHost.port}`}`,
+    authority: `${sampleValue(sample, "host")}${listenerHost.port === 80 || listenerHost.port === 443 ? "" : `:${listenerHost.port}`}`,
     path: pathOf(sample),
     headers,
     peer: client,
@@ -153,11 +164,15 @@ function requestOf(listenerHost: ListenerHost, sample: SampleRequest): ReplayReq
 }
 
 /** What becomes of a request if no filter stops it, as a text to compare. Undefined if the replay cannot say. */
-function simulate(selection: SelectedChain, listenerHost: ListenerHost, sample: SampleRequest): string | undefined {
+function simulateRouting(
+  selection: SelectedChain,
+  listenerHost: ListenerHost,
+  sample: SampleRequest,
+): string | undefined {
   const { configuration, listener, chain } = selection;
   if (listener === undefined || chain?.http === undefined) return "no HTTP";
   try {
-    const manager = managerOf(selection, chain);
+    const manager = filterlessManagerOf(selection, chain);
     if (manager === undefined) return undefined;
     const { host, ...arrival } = selectVirtualHost(
       resourcesSentTo(configuration, listener.proxy),
@@ -168,15 +183,17 @@ function simulate(selection: SelectedChain, listenerHost: ListenerHost, sample: 
     const routes =
       host?.routes.filter(({ match }) => match && findMismatch(match, arrival.request)?.by !== "path") ?? [];
     const routing = selectRoute({ ...arrival, host: host && { ...host, routes } }, () => false);
-    const ends = routing.route
+    const clusterOutcomes = routing.route
       ? followRoute(routing, routing.route, () => false)
       : [{ ...routing, weight: 1, cluster: undefined }];
-    const total = sumOf(ends, ({ weight }) => weight);
-    const seen = ends.map(({ weight, cluster, request: { authority, path, headers }, response }) => [
-      weight / total,
-      response ? [response.status, response.location] : [cluster, authority, path, [...headers]],
-    ]);
-    return JSON.stringify(seen);
+    const total = sumOf(clusterOutcomes, ({ weight }) => weight);
+    const comparableResults = clusterOutcomes.map(
+      ({ weight, cluster, request: { authority, path, headers }, response }) => [
+        weight / total,
+        response ? [response.status, response.location] : [cluster, authority, path, [...headers]],
+      ],
+    );
+    return JSON.stringify(comparableResults);
   } catch (error) {
     if (error instanceof CannotSay) return undefined;
     throw error;

@@ -18,19 +18,22 @@ import { all, always, any, type DescribedCondition, not, type RequestCondition, 
 import { conditionOfPath, conditionOfRule } from "./matchers.ts";
 import { hostTest } from "./space.ts";
 
-const noRule = { kind: "", namespace: "", name: "" };
+const emptyOrigin = { kind: "", namespace: "", name: "" };
 
-/** One for each entry of `except`. A listener's filter with entries for some routes must come from `filterPathOf`. */
+/**
+ * Returns a condition for each entry of `except`: `when` is the predicate that Envoy evaluates, and `shown` is the
+ * entry as the user wrote it. A listener's filter with entries for some routes must come from `filterPathOf`.
+ */
 export const exceptionConditions = (filter: RequestFilter): readonly DescribedCondition[] =>
-  (withRuleExceptions(noRule, filter).except ?? []).map((entry) => ({
+  (withRuleExceptions(emptyOrigin, filter).except ?? []).map((entry) => ({
     when:
       Object.keys(entry).length === 0
         ? always
         : predicateToCondition(create(PredicateSchema, matchesExceptions({ ...filter, except: [entry] }))),
-    shown: asWritten(entry),
+    shown: conditionAsWritten(entry),
   }));
 
-const asWritten = ({
+const conditionAsWritten = ({
   hostnames,
   path,
   methods,
@@ -46,12 +49,15 @@ const asWritten = ({
       ? any(clients.map(({ address, prefixLength }) => test("client", "range", `${address}/${prefixLength}`)))
       : always,
     ...unless.map((rule) => not(conditionOfPath(rule.path))),
-    ...detours.map(({ shown, shownOpen = [] }) => not(all([requestsOf(shown), ...shownOpen.map(requestsOf).map(not)]))),
+    ...detours.map(({ shown, shownOpen = [] }) =>
+      not(all([conditionOfBypass(shown), ...shownOpen.map(conditionOfBypass).map(not)])),
+    ),
   ]);
 
-const requestsOf = (shown: ExceptionBypass["shown"]) => conditionOfRule({ ...shown, headers: [], queryParams: [] });
+const conditionOfBypass = (shown: ExceptionBypass["shown"]) =>
+  conditionOfRule({ ...shown, headers: [], queryParams: [] });
 
-const subjects = new Map(Object.entries({ ":path": "path", ":method": "method", ":authority": "host" }));
+const pseudoHeaderSubjects = new Map(Object.entries({ ":path": "path", ":method": "method", ":authority": "host" }));
 
 function predicateToCondition({ matchType: type }: Predicate): RequestCondition {
   if (type.case === "andMatcher") return all(type.value.predicate.map(predicateToCondition));
@@ -65,7 +71,7 @@ function predicateToCondition({ matchType: type }: Predicate): RequestCondition 
     );
   }
   const { headerName } = unpack(HttpRequestHeaderMatchInputSchema, input?.typedConfig);
-  const subject = subjects.get(headerName) ?? `header ${headerName}`;
+  const subject = pseudoHeaderSubjects.get(headerName) ?? `header ${headerName}`;
   const pattern = matcher?.value?.matchPattern;
   if (pattern?.case !== "safeRegex") throw new CannotSay("this kind of exception");
   return test(subject, "regex", pattern.value.regex);

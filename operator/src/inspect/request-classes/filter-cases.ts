@@ -12,13 +12,17 @@ import {
 } from "./condition.ts";
 import type { ComparedFilter } from "./filters.ts";
 import { createRequestOutcome, type MatchedRule } from "./outcome.ts";
-import { applyEffects, type OutcomeCase, type SharePlan } from "./rule-outcomes.ts";
+import { applyFilterEffects, type OutcomeCase, type SharePlan } from "./rule-outcomes.ts";
 
 const maxOutcomes = 500;
 
 type FilterCaseSplit = DescribedCondition & { readonly effects: ReadonlyMap<ComparedFilter, EffectCase> };
 
-/** Divides the requests that meet `match` by the cases of the filters that they pass. */
+/**
+ * Divides the requests that meet `match` by the cases of the filters that they pass, and returns the outcome of each
+ * non-empty part. A filter's first matching case applies, so each part excludes the earlier cases. `when` is the exact
+ * condition, and `shown` its simpler variant for reports.
+ */
 export function splitByFilterCases(
   rule: MatchedRule | undefined,
   plans: readonly SharePlan[],
@@ -26,28 +30,30 @@ export function splitByFilterCases(
   space: RequestSpace,
 ): readonly OutcomeCase[] {
   const filters = [...new Set(plans.flatMap((plan) => plan.filters))];
-  let divisions: readonly FilterCaseSplit[] = [{ when: always, shown: always, effects: new Map() }];
+  let splits: readonly FilterCaseSplit[] = [{ when: always, shown: always, effects: new Map() }];
   for (const filter of filters.filter(({ cases }) => cases.length > 1)) {
-    divisions = divisions.flatMap((division) =>
-      filter.cases.flatMap((own, index): readonly FilterCaseSplit[] => {
-        const earlier = filter.cases.slice(0, index);
-        const narrow = (form: keyof DescribedCondition) =>
+    splits = splits.flatMap((split) =>
+      filter.cases.flatMap((filterCase, index): readonly FilterCaseSplit[] => {
+        const earlierCases = filter.cases.slice(0, index);
+        const conditionWithCase = (variant: keyof DescribedCondition) =>
           all([
-            division[form],
-            own[form],
-            ...earlier.flatMap((each) => (form === "shown" && each.isUnusual ? [] : not(each[form]))),
+            split[variant],
+            filterCase[variant],
+            ...earlierCases.flatMap((each) => (variant === "shown" && each.isUnusual ? [] : not(each[variant]))),
           ]);
-        const when = narrow("when");
+        const when = conditionWithCase("when");
         if (findRequest(all([match, when]), space) === undefined) return [];
-        return [{ when, shown: narrow("shown"), effects: new Map([...division.effects, [filter, own]]) }];
+        return [
+          { when, shown: conditionWithCase("shown"), effects: new Map([...split.effects, [filter, filterCase]]) },
+        ];
       }),
     );
-    if (divisions.length > maxOutcomes) throw new CannotSay(`more than ${maxOutcomes} combinations of exceptions`);
+    if (splits.length > maxOutcomes) throw new CannotSay(`more than ${maxOutcomes} combinations of exceptions`);
   }
-  return divisions.map(({ when, shown, effects }) => ({
+  return splits.map(({ when, shown, effects }) => ({
     when,
     shown,
     isUnusual: effects.values().some(({ isUnusual }) => isUnusual),
-    outcome: createRequestOutcome(rule, applyEffects(plans, effects)),
+    outcome: createRequestOutcome(rule, applyFilterEffects(plans, effects)),
   }));
 }

@@ -2,16 +2,16 @@
 // authentication or other fail-closed filter.
 import { type Cause, filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import {
-  asksServer,
+  checksPreRewritePaths,
   type ClientNetwork,
   type EffectCase,
   guardContextOf,
   type GuardEffects,
   guardEffectsOf,
   guardsOfUnroutedPaths,
-  knowsSentPaths,
-  only,
+  isExtAuthzFilter,
   uncheckedRewritesOf,
+  unconditionalEffect,
   withAssumptions,
 } from "../../access/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
@@ -24,7 +24,7 @@ import type { Configuration } from "./configuration.ts";
 import { exceptionConditions } from "./exceptions.ts";
 import { fingerprint } from "./fingerprint.ts";
 
-export { type GuardEffect, only } from "../../access/index.ts";
+export { type GuardEffect, unconditionalEffect } from "../../access/index.ts";
 
 export type ComparedFilter = GuardEffects & {
   /** In the form `HTTPFilter demo/login (oidc)`. */
@@ -42,17 +42,21 @@ export type ComparedFilter = GuardEffects & {
   readonly count?: { readonly name: string; readonly isLocal: boolean };
 };
 
-const described = new WeakMap<Configuration, WeakMap<RequestFilter, Map<string, ComparedFilter>>>();
+const filterCache = new WeakMap<Configuration, WeakMap<RequestFilter, Map<string, ComparedFilter>>>();
 
 export function describeFilter(
   configuration: Configuration,
   filter: RequestFilter,
   network: ClientNetwork = {},
 ): ComparedFilter {
-  const known = described.get(configuration) ?? new WeakMap<RequestFilter, Map<string, ComparedFilter>>();
-  const [variants, id] = [known.get(filter) ?? new Map<string, ComparedFilter>(), JSON.stringify(network)];
-  const result = variants.get(id) ?? describe(configuration, filter, network);
-  described.set(configuration, known.set(filter, variants.set(id, result)));
+  const cacheOfConfiguration =
+    filterCache.get(configuration) ?? new WeakMap<RequestFilter, Map<string, ComparedFilter>>();
+  const [variants, id] = [
+    cacheOfConfiguration.get(filter) ?? new Map<string, ComparedFilter>(),
+    JSON.stringify(network),
+  ];
+  const result = variants.get(id) ?? toComparedFilter(configuration, filter, network);
+  filterCache.set(configuration, cacheOfConfiguration.set(filter, variants.set(id, result)));
   return result;
 }
 
@@ -63,68 +67,82 @@ const ignoredMembers = Object.fromEntries(
     .map((name) => [name, undefined]),
 );
 
-function describe(configuration: Configuration, filter: RequestFilter, network: ClientNetwork): ComparedFilter {
+function toComparedFilter(configuration: Configuration, filter: RequestFilter, network: ClientNetwork): ComparedFilter {
   const { origin, servers, config } = filter;
   const ref = origin && originToRef(origin);
   if (ref !== undefined && configuration.isAssumed?.(ref)) {
     const name = `${ref.kind} ${ref.key} (not in the input)`;
-    return { name, type: name, ref, id: name, isGuard: true, cases: only("unknown") };
+    return { name, type: name, ref, id: name, isGuard: true, cases: unconditionalEffect("unknown") };
   }
   const type = shortNameOf(filter.filter);
-  const own = guardEffectsOf(
+  const guardEffects = guardEffectsOf(
     filter,
     guardContextOf(configuration.store.objects.HTTPFilter.get(ref?.key ?? ""), network),
   );
   const pages =
     traitsOf(filter).replacesResponses && servers?.[0] && toComparedBackend(configuration, servers[0].cluster);
-  const calls = servers?.map(({ cluster, authority }) => [toComparedBackend(configuration, cluster)?.id, authority]);
+  const calledServers = servers?.map(({ cluster, authority }) => [
+    toComparedBackend(configuration, cluster)?.id,
+    authority,
+  ]);
   return {
     name: ref ? `${ref.kind} ${ref.key} (${type})` : type,
     type,
     ref,
     id: fingerprint([
       { ...filter, ...ignoredMembers },
-      calls,
+      calledServers,
       isFilterOf(forwardAuth, filter) ? { ...filter.config, rewrites: undefined } : config,
     ]),
-    isGuard: own.cases.every(({ effect }) => effect !== "changes"),
+    isGuard: guardEffects.cases.every(({ effect }) => effect !== "changes"),
     ...(pages && { pages }),
     ...(filter.causes && { causes: filter.causes }),
     ...(traitsOf(filter).limit && { count: { name: filter.counter ?? ref?.key ?? "", isLocal: "counter" in filter } }),
-    ...own,
-    cases: afterExceptions(filter, own.cases),
+    ...guardEffects,
+    cases: prependExceptionCases(filter, guardEffects.cases),
   };
 }
 
-const guardsOnlyOn = (route: Route, other: Route): readonly RequestFilter[] =>
+const guardsMissingFromOther = (route: Route, other: Route): readonly RequestFilter[] =>
   filtersOfRoute(route).filter(
-    (own) => traitsOf(own).isGuard && !filtersOfRoute(other).some(({ origin }) => deepEqual(origin, own.origin)),
+    (guardEffects) =>
+      traitsOf(guardEffects).isGuard &&
+      !filtersOfRoute(other).some(({ origin }) => deepEqual(origin, guardEffects.origin)),
   );
 
 /** The authorization servers that take the place of another rule's guards, for the paths to which a route rewrites. */
-const serversInPlaceOf = (other: Route, route: Route): readonly RequestFilter[] =>
-  guardsOnlyOn(other, route).length > 0 ? guardsOnlyOn(route, other).filter(asksServer) : [];
+const replacingAuthServers = (other: Route, route: Route): readonly RequestFilter[] =>
+  guardsMissingFromOther(other, route).length > 0 ? guardsMissingFromOther(route, other).filter(isExtAuthzFilter) : [];
 
-/** Returns a function that adds an assumption to the guards that do not see to which paths a route rewrites. */
-export function assumingSentPaths(
+/**
+ * Returns a function that adds an assumption (`checksPreRewritePaths`) to guards that see a request's path only before
+ * the route rewrites it. The assumption is that such a guard checks the paths as clients send them.
+ */
+export function rewriteAssumptionAdder(
   host: VirtualHost | undefined,
   route: Route,
 ): (filter: ComparedFilter) => ComparedFilter {
-  const unseen = host ? uncheckedRewritesOf(host, route) : [];
-  const alone = host && guardsOfUnroutedPaths(host, route);
-  const types = unseen
-    .flatMap(({ other, shared, others }) => [...shared, ...others, ...serversInPlaceOf(other, route)])
-    .concat(alone ?? [])
+  const uncheckedRewrites = host ? uncheckedRewritesOf(host, route) : [];
+  const unroutedPathGuards = host && guardsOfUnroutedPaths(host, route);
+  const types = uncheckedRewrites
+    .flatMap(({ other, shared, others }) => [...shared, ...others, ...replacingAuthServers(other, route)])
+    .concat(unroutedPathGuards ?? [])
     .map(({ filter }) => shortNameOf(filter));
   return (filter) =>
-    types.includes(filter.type) || ((unseen.length > 0 || alone) && filter.type === "program")
-      ? { ...filter, cases: filter.cases.map((each) => withAssumptions([knowsSentPaths], each)) }
+    types.includes(filter.type) || ((uncheckedRewrites.length > 0 || unroutedPathGuards) && filter.type === "program")
+      ? { ...filter, cases: filter.cases.map((each) => withAssumptions([checksPreRewritePaths], each)) }
       : filter;
 }
 
-/** Puts the cases in which a request skips the filter before its other ones. */
-export const afterExceptions = (filter: RequestFilter, cases: readonly EffectCase[]): readonly EffectCase[] =>
-  reachable([...exceptionConditions(filter).map((each): EffectCase => ({ ...each, effect: "skipped" })), ...cases]);
+/**
+ * Returns the filter's cases, preceded by one `skipped` case for each of its exceptions. The first matching case
+ * applies.
+ */
+export const prependExceptionCases = (filter: RequestFilter, cases: readonly EffectCase[]): readonly EffectCase[] =>
+  reachableCases([
+    ...exceptionConditions(filter).map((each): EffectCase => ({ ...each, effect: "skipped" })),
+    ...cases,
+  ]);
 
-const reachable = (cases: readonly EffectCase[]): readonly EffectCase[] =>
+const reachableCases = (cases: readonly EffectCase[]): readonly EffectCase[] =>
   cases.slice(0, cases.findIndex(({ when }) => when === always) + 1).filter(({ when }) => when !== never);

@@ -10,7 +10,7 @@ import { mapPair, type SelectedChain } from "./listener-hosts.ts";
 const filterCache = new WeakMap<object, ReadonlyMap<string, RequestFilter>>();
 
 /** The filters of a host, by their ids. */
-function filtersAt({ configuration, host }: SelectedChain): ReadonlyMap<string, RequestFilter> {
+function hostFiltersById({ configuration, host }: SelectedChain): ReadonlyMap<string, RequestFilter> {
   if (host === undefined) return new Map();
   const all = () =>
     host.routes.flatMap((route) =>
@@ -23,7 +23,7 @@ function filtersAt({ configuration, host }: SelectedChain): ReadonlyMap<string, 
   return filters;
 }
 
-function mayInfluence(filter: RequestFilter | undefined, guard: RequestFilter | undefined): boolean {
+function mayChangeGuardInput(filter: RequestFilter | undefined, guard: RequestFilter | undefined): boolean {
   if (filter === undefined) return false;
   const { writes = [], writesUnnamed, removesUnnamed } = headerUseOf(filter) ?? {};
   const { writesMetadata, provides, changesAnyHeader } = traitsOf(filter);
@@ -45,7 +45,7 @@ function isReordered({ outcomes }: RequestClass): boolean {
 export const reorderedNote = "the filters run in another order, which may or may not matter";
 
 /** Reports reordered filters, and one that precedes a guard in only one version and may change its input. */
-export function changedGuardInputs(requests: RequestClass): readonly string[] {
+export function guardInputWarnings(requests: RequestClass): readonly string[] {
   const { outcomes, selected } = requests;
   const chains = mapPair(outcomes, filterChainsOf);
   const filtersBefore = (path: readonly AppliedFilter[], guard: AppliedFilter) =>
@@ -56,15 +56,18 @@ export function changedGuardInputs(requests: RequestClass): readonly string[] {
   const warnings = ([0, 1] as const).flatMap((side) =>
     chains[side].flatMap((path) =>
       path.flatMap((guard) => {
-        const others = chains[side === 0 ? 1 : 0].filter((other) => other.some(({ id }) => id === guard.id));
-        if (!guard.isGuard || others.length === 0) return [];
-        const filterOf = ({ id }: AppliedFilter) => filtersAt(selected[side]).get(id);
+        const otherVersionChains = chains[side === 0 ? 1 : 0].filter((other) =>
+          other.some(({ id }) => id === guard.id),
+        );
+        if (!guard.isGuard || otherVersionChains.length === 0) return [];
+        const filterOf = ({ id }: AppliedFilter) => hostFiltersById(selected[side]).get(id);
         return filtersBefore(path, guard)
           .filter(
             ({ id, isGuard }) =>
-              !isGuard && !others.some((other) => filtersBefore(other, guard).some((each) => each.id === id)),
+              !isGuard &&
+              !otherVersionChains.some((other) => filtersBefore(other, guard).some((each) => each.id === id)),
           )
-          .filter((filter) => mayInfluence(filterOf(filter), filterOf(guard)))
+          .filter((filter) => mayChangeGuardInput(filterOf(filter), filterOf(guard)))
           .map(({ name }) => `${name} runs before ${guard.name}, and may change the input of that guard`);
       }),
     ),

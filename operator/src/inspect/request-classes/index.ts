@@ -12,12 +12,12 @@
 export { splitClusterWeight } from "./backends.ts";
 export { always, holdsForSample, type RequestCondition, type SampleRequest, testsIn } from "./condition.ts";
 export type { Configuration } from "./configuration.ts";
-export { deriveChanges, deriveServed, type RequestClass, type UndecidedClass } from "./derive.ts";
-export { describeRequests, hasOnlyOddPaths } from "./describe.ts";
-export { whyRerouted } from "./rerouting.ts";
+export { deriveChangedClasses, deriveServedClasses, type RequestClass, type UndecidedClass } from "./derive.ts";
+export { describeRequests, hasOnlyUnusualPaths } from "./describe.ts";
+export { preRoutingChangeReason } from "./rerouting.ts";
 export { chooseExample, formatExample } from "./example.ts";
 export { describeFilter } from "./filters.ts";
-export { changedGuardInputs, reorderedNote } from "./guard-inputs.ts";
+export { guardInputWarnings, reorderedNote } from "./guard-inputs.ts";
 export {
   type AppliedFilter,
   type Aspect,
@@ -25,7 +25,7 @@ export {
   describeDestinations,
   guardAssumptions,
   guardsOf,
-  isProgram,
+  isOpaqueProgram,
   type RequestOutcome,
   shareAccess,
   type TrafficShare,

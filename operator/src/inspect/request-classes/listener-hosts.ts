@@ -1,13 +1,13 @@
 // Divides requests for `diff` by what Envoy matches before any route: Gateway, port, SNI and host.
 import {
-  consumerChain,
+  consumerChainName,
   type FilterChain,
   type Listener,
   type VirtualHost,
   virtualHostKey,
 } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
-import { lookupNames } from "../../core/replay/index.ts";
+import { hostnameLookupOrder } from "../../core/replay/index.ts";
 import type { Configuration } from "./configuration.ts";
 
 export type ListenerHost = {
@@ -60,10 +60,10 @@ export function pairListeners(
         return [[key.replace(listener.proxy, names?.get(listener.proxy) ?? listener.proxy), listener] as const];
       }),
     );
-  const [earlier, later] = [listenersOf(before, renamed), listenersOf(after)];
-  return [...new Set([...earlier.keys(), ...later.keys()])].toSorted(compareText).map((key) => [
-    { configuration: before ?? after, listener: earlier.get(key) },
-    { configuration: after, listener: later.get(key) },
+  const [oldListeners, newListeners] = [listenersOf(before, renamed), listenersOf(after)];
+  return [...new Set([...oldListeners.keys(), ...newListeners.keys()])].toSorted(compareText).map((key) => [
+    { configuration: before ?? after, listener: oldListeners.get(key) },
+    { configuration: after, listener: newListeners.get(key) },
   ]);
 }
 
@@ -71,9 +71,9 @@ type HostnameSet = Pick<ReadonlySet<string>, "has">;
 
 /** The name or wildcard among `names` that Envoy chooses for a host. */
 const matchingDomain = (host: string, names: HostnameSet): string =>
-  lookupNames(host).find((name) => names.has(name)) ?? "*";
+  hostnameLookupOrder(host).find((name) => names.has(name)) ?? "*";
 
-function exampleOf(host: string, hosts: HostnameSet): string {
+function exampleHostnameFor(host: string, hosts: HostnameSet): string {
   if (!host.startsWith("*")) return host;
   for (let count = 0; ; count++) {
     const example = host === "*" ? `any.example${count || ""}` : `any${count || ""}${host.slice(1)}`;
@@ -88,30 +88,32 @@ export function* listenerHostsOf(port: Pair<SelectedChain>): Generator<HostCompa
   if (listener === undefined) return;
   if (listener.captures) return yield* meshHostsOf(port, listener);
   const chains = mapPair(port, (each) => each.listener?.filterChains ?? []);
-  const plain = mapPair(chains, (all) => all.find((chain) => !isTls(chain)));
+  const plaintextChains = mapPair(chains, (all) => all.find((chain) => !isTls(chain)));
   const base = { gateway: listener.proxy, port: listener.port };
-  if (listener.udp || plain.some(Boolean)) {
-    const selected = mapPair(port, (each, side) => ({ ...each, chain: plain[side] }));
-    const scheme = listener.udp ? "udp" : plain.some((chain) => chain?.http) ? "http" : "tcp";
-    yield* hostsAt(selected, { ...base, scheme }, "*", new Set());
+  if (listener.udp || plaintextChains.some(Boolean)) {
+    const selected = mapPair(port, (each, side) => ({ ...each, chain: plaintextChains[side] }));
+    const scheme = listener.udp ? "udp" : plaintextChains.some((chain) => chain?.http) ? "http" : "tcp";
+    yield* hostComparisonsOfChain(selected, { ...base, scheme }, "*", new Set());
   }
-  const named = mapPair(chains, (all) => {
+  const tlsChainsBySni = mapPair(chains, (all) => {
     const namesOf = ({ serverNames }: FilterChain) => (serverNames.length > 0 ? serverNames : ["*"]);
     return new Map(all.filter(isTls).flatMap((chain) => namesOf(chain).map((name) => [name, chain] as const)));
   });
-  const serverNames = new Set(named.flatMap((each) => [...each.keys()]));
+  const serverNames = new Set(tlsChainsBySni.flatMap((each) => [...each.keys()]));
   for (const name of serverNames) {
     // A TCP proxy takes a TLS connection like any other.
     const selected = mapPair(port, (each, side) => ({
       ...each,
-      chain: named[side].get(matchingDomain(name, named[side])) ?? (plain[side]?.tcp && plain[side]),
+      chain:
+        tlsChainsBySni[side].get(matchingDomain(name, tlsChainsBySni[side])) ??
+        (plaintextChains[side]?.tcp && plaintextChains[side]),
     }));
     const scheme = selected.some(({ chain }) => chain?.http) ? "https" : "tls";
-    yield* hostsAt(selected, { ...base, scheme }, name, serverNames);
+    yield* hostComparisonsOfChain(selected, { ...base, scheme }, name, serverNames);
   }
 }
 
-function* hostsAt(
+function* hostComparisonsOfChain(
   selected: Pair<SelectedChain>,
   base: Pick<ListenerHost, "gateway" | "port" | "scheme">,
   serverName: string,
@@ -121,11 +123,11 @@ function* hostsAt(
     const keys = [...(ir.virtualHostsOf.get(chain?.http?.routeTable ?? "") ?? [])];
     return new Set(keys.map((key) => key.slice(key.lastIndexOf("/") + 1)));
   });
-  const own = new Set([serverName, ...domains[0], ...domains[1]]);
-  const hosts = { has: (name: string) => own.has(name) || serverNames.has(name) };
-  const all = serverName.startsWith("*") && serverNames.size > 0 ? own.union(serverNames) : own;
-  for (const host of own) {
-    const exampleHost = exampleOf(host, hosts);
+  const hostsOfChain = new Set([serverName, ...domains[0], ...domains[1]]);
+  const hosts = { has: (name: string) => hostsOfChain.has(name) || serverNames.has(name) };
+  const all = serverName.startsWith("*") && serverNames.size > 0 ? hostsOfChain.union(serverNames) : hostsOfChain;
+  for (const host of hostsOfChain) {
+    const exampleHost = exampleHostnameFor(host, hosts);
     const isMisdirected = serverNames.size > 0 && matchingDomain(exampleHost, serverNames) !== serverName;
     yield {
       listenerHost: {
@@ -133,17 +135,17 @@ function* hostsAt(
         host,
         hosts: all,
         exampleHost,
-        ...(isMisdirected && { serverName: exampleOf(serverName, hosts) }),
+        ...(isMisdirected && { serverName: exampleHostnameFor(serverName, hosts) }),
       },
       selected: mapPair(selected, (each, side) => ({
         ...each,
-        host: hostAt(each, matchingDomain(host, domains[side])),
+        host: virtualHostAt(each, matchingDomain(host, domains[side])),
       })),
     };
   }
 }
 
-const hostAt = ({ configuration, chain }: SelectedChain, domain: string): VirtualHost | undefined =>
+const virtualHostAt = ({ configuration, chain }: SelectedChain, domain: string): VirtualHost | undefined =>
   chain?.http && configuration.ir.virtualHosts.get(virtualHostKey(chain.http.routeTable, domain));
 
 function* meshHostsOf(port: Pair<SelectedChain>, { name, port: number }: Listener): Generator<HostComparison> {
@@ -153,9 +155,10 @@ function* meshHostsOf(port: Pair<SelectedChain>, { name, port: number }: Listene
   for (const namespace of [undefined, ...consumers]) {
     const selected = mapPair(port, (each): SelectedChain => {
       const { captures, filterChains = [] } = each.listener ?? {};
-      const wanted = namespace && captures?.consumers.includes(namespace) ? consumerChain(namespace) : captures?.others;
-      const selection = { ...each, service, chain: filterChains.find((chain) => chain.name === wanted) };
-      return { ...selection, host: hostAt(selection, "*") };
+      const chainName =
+        namespace && captures?.consumers.includes(namespace) ? consumerChainName(namespace) : captures?.others;
+      const selection = { ...each, service, chain: filterChains.find((chain) => chain.name === chainName) };
+      return { ...selection, host: virtualHostAt(selection, "*") };
     });
     const scheme = selected.some(({ chain }) => chain?.http) ? "http" : "tcp";
     const listenerHost = {

@@ -3,5 +3,5 @@ export {
   conditionOfMatch,
   conditionOfPath,
   conditionOfRule,
-  preflight,
+  corsPreflightCondition,
 } from "../../core/conditions/index.ts";

@@ -1,8 +1,9 @@
 // What happens to a set of requests, in a form that `diff` can compare; names of routes and filters do not count. A
-// share is a weighted part of the traffic. A guard is an authentication or other fail-closed filter.
+// share is a weighted part of the traffic. A guard is an authentication or other fail-closed filter. An aspect is a
+// group of settings that is compared and reported as one; `remainder` has those that no other aspect covers.
 import type { Cause } from "../../core/ir/index.ts";
 import { compareText, sumOf } from "../../core/lib/index.ts";
-import { accessVerdictOf, type ClientAccess, codeRefuses, type Judgement } from "../../access/index.ts";
+import { accessVerdictOf, type ClientAccess, codeRefusesAnonymous, type Judgement } from "../../access/index.ts";
 import type { ObjectFieldRef } from "../overview/index.ts";
 import type { ComparedBackend } from "./backends.ts";
 import type { ComparedFilter, GuardEffect } from "./filters.ts";
@@ -30,7 +31,7 @@ export type ComparedSetting = {
 export const comparedSetting = (text: string, id = text): ComparedSetting => ({ id, text });
 
 /** The type of an entry that only marks a position among the filters. Its settings are compared elsewhere. */
-export const positionMark = "position";
+export const positionMarkerType = "position";
 
 export type AppliedFilter = ComparedFilter & Judgement;
 
@@ -76,79 +77,90 @@ export const guardAssumptions = ({ filters }: TrafficShare): readonly string[] =
   );
 
 /** Whether we cannot tell what a filter does, even if its author has declared it a guard. */
-export const isProgram = ({ effect, premises = [] }: AppliedFilter): boolean =>
-  effect === "unknown" || premises.includes(codeRefuses);
+export const isOpaqueProgram = ({ effect, premises = [] }: AppliedFilter): boolean =>
+  effect === "unknown" || premises.includes(codeRefusesAnonymous);
 
 export const guardsOf = ({ filters }: TrafficShare): readonly AppliedFilter[] =>
   filters.filter(({ isGuard }) => isGuard);
 
 const effectSuffixes: Partial<Record<GuardEffect, string>> = { restricts: ", which lets unauthenticated clients pass" };
 
-const settingOf = ({ name, id, effect }: AppliedFilter): ComparedSetting =>
+const filterAsSetting = ({ name, id, effect }: AppliedFilter): ComparedSetting =>
   comparedSetting(name + (effectSuffixes[effect] ?? ""), id);
 
-function join(settings: readonly ComparedSetting[]): ComparedSetting {
+function joinSettings(settings: readonly ComparedSetting[]): ComparedSetting {
   const ids = settings.map(({ id }) => id).toSorted();
   return { id: JSON.stringify(ids), text: settings.map(({ text }) => text).join(", ") };
 }
 
-const settingsOf: Readonly<Record<Exclude<Aspect, "status" | "backends">, (share: TrafficShare) => ComparedSetting>> = {
-  guards: (share) => join(guardsOf(share).map(settingOf)),
-  rewrites: ({ settings }) => join(settings.rewrites ?? []),
-  timeouts: ({ settings }) => join(settings.timeouts ?? []),
+const aspectReaders: Readonly<
+  Record<Exclude<Aspect, "status" | "backends">, (share: TrafficShare) => ComparedSetting>
+> = {
+  guards: (share) => joinSettings(guardsOf(share).map(filterAsSetting)),
+  rewrites: ({ settings }) => joinSettings(settings.rewrites ?? []),
+  timeouts: ({ settings }) => joinSettings(settings.timeouts ?? []),
   filters: ({ settings, filters }) =>
-    join([
-      ...filters.filter(({ isGuard, type }) => !isGuard && type !== positionMark).map(settingOf),
+    joinSettings([
+      ...filters.filter(({ isGuard, type }) => !isGuard && type !== positionMarkerType).map(filterAsSetting),
       ...(settings.filters ?? []),
     ]),
-  remainder: ({ settings }) => join(settings.remainder ?? []),
+  remainder: ({ settings }) => joinSettings(settings.remainder ?? []),
   order: ({ filters }) =>
     comparedSetting(filters.map(({ name }) => name).join(", then "), filters.map(({ id }) => id).join()),
 };
 
 const percent = (weight: number): string => `${Number((weight * 100).toPrecision(3))}%`;
 
-/** The destinations of the shares, with their weights. */
-export function describeDestinations(shares: readonly TrafficShare[], isWhole = true): ComparedSetting {
-  const groups = [...Map.groupBy(shares, ({ end }) => end.id)].map(([id, own]) => ({
+/** The destinations of the shares, with their weights. If `isAllTraffic`, a sole destination has no percentage. */
+export function describeDestinations(shares: readonly TrafficShare[], isAllTraffic = true): ComparedSetting {
+  const groups = [...Map.groupBy(shares, ({ end }) => end.id)].map(([id, members]) => ({
     id,
-    text: own[0]?.end.text ?? "",
-    weight: sumOf(own, ({ weight }) => weight),
+    text: members[0]?.end.text ?? "",
+    weight: sumOf(members, ({ weight }) => weight),
   }));
-  const isAlone = isWhole && groups.length === 1;
-  return join(
+  const isSoleDestination = isAllTraffic && groups.length === 1;
+  return joinSettings(
     groups.map(({ id, text, weight }) =>
-      comparedSetting(isAlone ? text : `${percent(weight)} ${text}`, `${weight.toFixed(9)} ${id}`),
+      comparedSetting(isSoleDestination ? text : `${percent(weight)} ${text}`, `${weight.toFixed(9)} ${id}`),
     ),
   );
 }
 
-/** One setting if all shares agree, and else one for each. */
-function summarize(shares: readonly TrafficShare[], pick: (share: TrafficShare) => ComparedSetting): ComparedSetting {
+/**
+ * Returns the setting that `pick` reads, if all shares agree on it. Otherwise it lists each value with the destinations
+ * that have it.
+ */
+function summarizeAspect(
+  shares: readonly TrafficShare[],
+  pick: (share: TrafficShare) => ComparedSetting,
+): ComparedSetting {
   const groups = [...Map.groupBy(shares, (share) => pick(share).id)].toSorted(([left], [right]) =>
     compareText(left, right),
   );
   const [first] = shares;
   if (first !== undefined && groups.length === 1) return pick(first);
-  const parts = groups.map(([id, own]) => {
-    const ends = describeDestinations(own, false);
-    return comparedSetting(`${(own[0] && pick(own[0]).text) || "none"} for ${ends.text}`, id + ends.id);
+  const parts = groups.map(([id, members]) => {
+    const destinations = describeDestinations(members, false);
+    return comparedSetting(
+      `${(members[0] && pick(members[0]).text) || "none"} for ${destinations.text}`,
+      id + destinations.id,
+    );
   });
   return comparedSetting(parts.map(({ text }) => text).join("; "), parts.map(({ id }) => id).join());
 }
 
 export function createRequestOutcome(rule: MatchedRule | undefined, shares: readonly TrafficShare[]): RequestOutcome {
   const statuses = shares.map((share) => (share.backend ? { ...share, end: comparedSetting("forwarded") } : share));
-  const { guards, rewrites, timeouts, filters, order, remainder } = settingsOf;
-  const own = {
+  const { guards, rewrites, timeouts, filters, order, remainder } = aspectReaders;
+  const members = {
     status: describeDestinations(statuses),
     backends: describeDestinations(shares),
-    guards: summarize(shares, guards),
-    rewrites: summarize(shares, rewrites),
-    timeouts: summarize(shares, timeouts),
-    filters: summarize(shares, filters),
-    order: summarize(shares, order),
-    remainder: summarize(shares, remainder),
+    guards: summarizeAspect(shares, guards),
+    rewrites: summarizeAspect(shares, rewrites),
+    timeouts: summarizeAspect(shares, timeouts),
+    filters: summarizeAspect(shares, filters),
+    order: summarizeAspect(shares, order),
+    remainder: summarizeAspect(shares, remainder),
   };
-  return { rule, shares, aspects: own, id: aspects.map((aspect) => own[aspect].id).join("\n") };
+  return { rule, shares, aspects: members, id: aspects.map((aspect) => members[aspect].id).join("\n") };
 }

@@ -22,31 +22,31 @@ const firstExactTest = (route: ConditionalRoute | undefined): PartTest | undefin
 export function indexRoutes(routes: readonly ConditionalRoute[]): RouteIndex {
   const byStart = Map.groupBy(routes.keys(), (index) => routes[index]?.start ?? "");
   const byExactTest = new Map(
-    [...byStart].map(([start, own]) => [
+    [...byStart].map(([start, positions]) => [
       start,
-      [...Map.groupBy(own, (index) => firstExactTest(routes[index])?.on)].map(([on, all]) => ({
+      [...Map.groupBy(positions, (index) => firstExactTest(routes[index])?.on)].map(([on, all]) => ({
         on,
         all,
         byValue: Map.groupBy(all, (index) => firstExactTest(routes[index])?.value),
       })),
     ]),
   );
-  const starts = [...byStart.keys()].toSorted();
-  const firsts = new Map(routes.map(({ key }, index) => [key, index] as const).toReversed());
+  const sortedPrefixes = [...byStart.keys()].toSorted();
+  const firstPositionByKey = new Map(routes.map(({ key }, index) => [key, index] as const).toReversed());
 
   function near(start: string, beside?: ConditionalRoute): readonly number[] {
-    const found = Array.from({ length: start.length }, (_, length) => start.slice(0, length));
+    const relatedPrefixes = Array.from({ length: start.length }, (_, length) => start.slice(0, length));
     // In sorted order, all texts that start with a given text follow it without a gap.
-    let [low, high] = [0, starts.length];
+    let [low, high] = [0, sortedPrefixes.length];
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((starts[middle] ?? "") < start) low = middle + 1;
+      if ((sortedPrefixes[middle] ?? "") < start) low = middle + 1;
       else high = middle;
     }
-    const isBelow = (index: number) => starts[index]?.startsWith(start);
-    for (; isBelow(low); low++) found.push(starts[low] ?? "");
+    const extendsPrefix = (index: number) => sortedPrefixes[index]?.startsWith(start);
+    for (; extendsPrefix(low); low++) relatedPrefixes.push(sortedPrefixes[low] ?? "");
     const exactTest = firstExactTest(beside);
-    return found
+    return relatedPrefixes
       .flatMap((each) => byExactTest.get(each) ?? [])
       .flatMap(({ on, all, byValue }) =>
         exactTest !== undefined && on === exactTest.on ? (byValue.get(exactTest.value) ?? []) : all,
@@ -54,5 +54,5 @@ export function indexRoutes(routes: readonly ConditionalRoute[]): RouteIndex {
       .toSorted((left, right) => left - right);
   }
 
-  return { near, hasEarlier: (key, position) => (firsts.get(key) ?? position) < position };
+  return { near, hasEarlier: (key, position) => (firstPositionByKey.get(key) ?? position) < position };
 }

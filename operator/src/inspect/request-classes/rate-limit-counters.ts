@@ -14,37 +14,40 @@ const counterName = ({ gateway, port }: ListenerHost, { count }: ComparedFilter)
   JSON.stringify([count?.name, count?.isLocal && [gateway, port]]);
 
 /** The counters' names in both versions, for each limit that the requests pass with the same settings. */
-function counterNames({ listenerHost, outcomes }: ComparedClass): readonly Pair<string>[] {
+function counterNamePairs({ listenerHost, outcomes }: ComparedClass): readonly Pair<string>[] {
   const [before, after] = outcomes.map((outcome) => Map.groupBy(rateLimitsOf(outcome), ({ id }) => id));
   return [...(before ?? [])].flatMap(([id, limits]) => {
-    const [earlier, later] = mapPair(
+    const [oldNames, newNames] = mapPair(
       [limits, after?.get(id) ?? []],
       (own) => new Set(own.map((each) => counterName(listenerHost, each))),
     );
-    const added = [...later.difference(earlier)];
-    return [...earlier].flatMap((name): Pair<string>[] => {
-      const next = later.has(name) ? name : (added.shift() ?? [...later][0]);
+    const added = [...newNames.difference(oldNames)];
+    return [...oldNames].flatMap((name): Pair<string>[] => {
+      const next = newNames.has(name) ? name : (added.shift() ?? [...newNames][0]);
       return next === undefined ? [] : [[name, next]];
     });
   });
 }
 
-/** The classes of requests whose counter is regrouped. `unchanged` are the hosts without classes. */
+/**
+ * Returns the classes whose counter is split or merged, and not merely renamed. `unchanged` are the hosts that are
+ * equal in both versions; their counters keep their names.
+ */
 export function classesWithRegroupedCounters(
   classes: readonly ComparedClass[],
   unchanged: readonly HostComparison[],
 ): ReadonlySet<ComparedClass> {
-  const renamed = classes.filter((each) => counterNames(each).some(([from, to]) => from !== to));
+  const renamed = classes.filter((each) => counterNamePairs(each).some(([from, to]) => from !== to));
   if (renamed.length === 0) return new Set();
-  const kept = unchanged.flatMap(({ listenerHost, selected: [{ configuration, host }] }) =>
+  const unchangedCounters = unchanged.flatMap(({ listenerHost, selected: [{ configuration, host }] }) =>
     (host ? filtersOfHost(host) : []).map((filter) => counterName(listenerHost, describeFilter(configuration, filter))),
   );
-  const all = [...classes.flatMap(counterNames), ...kept.map((name) => [name, name] as const)];
+  const all = [...classes.flatMap(counterNamePairs), ...unchangedCounters.map((name) => [name, name] as const)];
   const pairs = [...new Map(all.map((pair) => [pair.join(), pair])).values()];
-  const partners = mapPair([0, 1] as const, (side) => Map.groupBy(pairs, (pair) => pair[side]));
+  const pairsByName = mapPair([0, 1] as const, (side) => Map.groupBy(pairs, (pair) => pair[side]));
   const isOnlyRenamed = ([from, to]: Pair<string>) =>
-    from === to || (partners[0].get(from)?.length === 1 && partners[1].get(to)?.length === 1);
-  return new Set(renamed.filter((each) => !counterNames(each).every(isOnlyRenamed)));
+    from === to || (pairsByName[0].get(from)?.length === 1 && pairsByName[1].get(to)?.length === 1);
+  return new Set(renamed.filter((each) => !counterNamePairs(each).every(isOnlyRenamed)));
 }
 
 export function withRegroupedCounter(outcome: RequestOutcome): RequestOutcome {

@@ -5,8 +5,8 @@ import { fieldsOf, isFields } from "../../core/lib/index.ts";
 import { fingerprint } from "./fingerprint.ts";
 import { comparedSetting, type ComparedSetting } from "./outcome.ts";
 
-/** The members that `planShares` describes, that follow from these, or that only say where something comes from. */
-const described = {
+/** The members that `planTrafficShares` describes, that follow from these, or that only say where something comes from. */
+const describedMembers = {
   host: "proxy routeTable host routes filterSettings rerouting hasFirstExtension pathScripts ignoresCase modules",
   route: "name origin match action requestHeaders responseHeaders cors overrides",
   action:
@@ -33,10 +33,10 @@ const hasOnlyFilters = (value: unknown): boolean =>
 export function remainingSettings(host: VirtualHost | undefined, route: Route): readonly ComparedSetting[] {
   const { action } = route;
   const parts = [
-    omit(host, described.host),
-    omit(route, described.route),
-    omit(action, described.action),
-    ...(action.kind === "forward" ? action.backends : []).map((backend) => omit(backend, described.backend)),
+    omit(host, describedMembers.host),
+    omit(route, describedMembers.route),
+    omit(action, describedMembers.action),
+    ...(action.kind === "forward" ? action.backends : []).map((backend) => omit(backend, describedMembers.backend)),
     omit(action.kind === "forward" && action.rewrite, "host path"),
     omit(action.kind === "forward" && action.retry, "attempts statusCodes backoffMs"),
     omit(action.kind === "respond" && action.answer, "body"),

@@ -11,12 +11,12 @@ const envoySetHeaders = /^header (host$|x-forwarded-|x-envoy-|x-request-id$)/;
 const causeCache = new WeakMap<RequestClass["siblings"], string | undefined>();
 
 /** Why requests may change before routing; undefined if nothing changes them. Cached for each host. */
-export function whyRerouted(requestClass: RequestClass): string | undefined {
-  if (!causeCache.has(requestClass.siblings)) causeCache.set(requestClass.siblings, findCause(requestClass));
+export function preRoutingChangeReason(requestClass: RequestClass): string | undefined {
+  if (!causeCache.has(requestClass.siblings)) causeCache.set(requestClass.siblings, findPreRoutingChange(requestClass));
   return causeCache.get(requestClass.siblings);
 }
 
-function findCause({ selected, siblings }: RequestClass): string | undefined {
+function findPreRoutingChange({ selected, siblings }: RequestClass): string | undefined {
   const routes = siblings.flat().filter(({ isAdded }) => !isAdded);
   const matchedParts = [...new Set(routes.flatMap(({ when }) => testsIn(when).map(({ on: part }) => part)))].filter(
     (part) => part.includes(" "),

@@ -1,4 +1,5 @@
 // Turns the Envoy routes of a host into conditions on requests, each with its outcomes, for `diff` and `exposure`.
+// `when` is the exact condition that Envoy evaluates, and `shown` is the match as the user wrote it, for reports.
 import { create } from "@bufbuild/protobuf";
 import type { RouteConfiguration } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import {
@@ -17,14 +18,19 @@ import {
 } from "../../core/ir/index.ts";
 import { literalPrefix } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
-import { ignoringParameters, markPrefix, skipMarkOfFilter, skippingParameters } from "../../filters/index.ts";
 import {
-  ambiguousPathRoute,
+  patternIgnoringParameters,
+  prefixIgnoringParameters,
+  skipFlagOfFilter,
+  skipFlagPrefix,
+} from "../../filters/index.ts";
+import {
+  ambiguousPathRouteName,
   buildMatch,
-  buildStep,
-  dotSegments,
-  dotSegmentsFilter,
-  isForUploads,
+  buildPlannedRoute,
+  dotSegmentMatchers,
+  dotSegmentsFilterName,
+  isUploadRouteMatch,
 } from "../../xds/index.ts";
 import { originToRef, readRouteTable, readVirtualHost, resourcesSentTo } from "../explain/index.ts";
 import {
@@ -43,7 +49,7 @@ import {
   localReplyPlans,
   type OutcomeCase,
   outcomeOfConnections,
-  planShares,
+  planTrafficShares,
   toMatchedRule,
   withPreflights,
 } from "./rule-outcomes.ts";
@@ -63,14 +69,16 @@ export type ConditionalRoute = DescribedCondition & {
   readonly outcomes: readonly OutcomeCase[];
 };
 
-/** In the order in which Envoy tries them. The last one takes every request. */
-export function routesAt(
+/**
+ * Returns the routes of the selected host, in the order in which Envoy tries them. The last one takes every request.
+ */
+export function conditionalRoutesOfHost(
   selection: SelectedChain,
   listenerHost: ListenerHost,
   space: RequestSpace,
   tables: DecodedTables,
 ): readonly ConditionalRoute[] {
-  const last = (outcomes: readonly OutcomeCase[]): ConditionalRoute => ({
+  const catchAllRoute = (outcomes: readonly OutcomeCase[]): ConditionalRoute => ({
     name: "",
     key: "",
     start: "",
@@ -80,21 +88,22 @@ export function routesAt(
     outcomes,
   });
   if (selection.chain?.http === undefined)
-    return [last([outcomeOfConnections(selection, listenerHost.exampleHost, listenerHost.port)])];
+    return [catchAllRoute([outcomeOfConnections(selection, listenerHost.exampleHost, listenerHost.port)])];
   const rules = Map.groupBy(selection.host ? routesServedOn(selection.host) : [], ({ name }) => name);
-  const sent = sentRoutes(selection, tables).map((route) => {
+  const sent = decodeHostRoutes(selection, tables).map((route) => {
     const when = route.match ? conditionOfMatch(route.match) : always;
     return { route, when, parts: conjunctKeys(when) };
   });
-  const shownSteps = shownStepsOf(selection);
+  const rewriteRoutes = rewriteRoutesByMatch(selection);
   const routes = sent.flatMap(({ route, when, parts }, index): readonly ConditionalRoute[] => {
     const { name, action } = route;
-    const own = rules.get(name) ?? [];
+    const matching = rules.get(name) ?? [];
     // An HTTPRoute and a GRPCRoute can have the same name.
-    const rule = own.find(({ match }) => conjunctKeys(conditionOfRule(match)).join() === parts.join()) ?? own.at(-1);
+    const rule =
+      matching.find(({ match }) => conjunctKeys(conditionOfRule(match)).join() === parts.join()) ?? matching.at(-1);
     const common = { name, when, key: parts.toSorted().join(), start: commonPathPrefix(when) };
-    const step = shownSteps.get(`${name} ${parts.join()}`);
-    if (step?.shown) return [routeOfStep(selection, route, { ...step, shown: step.shown }, common, space)];
+    const step = rewriteRoutes.get(`${name} ${parts.join()}`);
+    if (step?.shown) return [toRewriteSubRoute(selection, route, { ...step, shown: step.shown }, common, space)];
     if (rule === undefined || rule.origin.kind === "Gateway") {
       const status = action.case === "directResponse" ? action.value.status : 404;
       // The filter for dot segments runs before those of the listener.
@@ -103,25 +112,25 @@ export function routesAt(
       return [{ ...common, shown: anyPathTest, isAdded: status === 400 || status === 403, outcomes }];
     }
     // A copy of a route for upgrades, sessions or CORS precedes the rule's own route, and behaves as the rule says.
-    for (let next = index + 1; sent[next]?.route.name === name && own.length === 1; next++)
+    for (let next = index + 1; sent[next]?.route.name === name && matching.length === 1; next++)
       if (sent[next]?.parts.every((part) => parts.includes(part))) return [];
-    const stated = conditionOfRule(rule.match);
+    const declared = conditionOfRule(rule.match);
     const isAdded =
       parts.join() !== conjunctKeys(conditionOfMatch(create(RouteMatchSchema, buildMatch(rule.match)))).join();
-    const skipping = skippingOf(selection, rule, route);
-    const narrowed = all([when, skipping.when]);
+    const exceptionCondition = exceptionConditionOf(selection, rule, route);
+    const narrowed = all([when, exceptionCondition.when]);
     const key = conjunctKeys(narrowed).toSorted().join();
     const outcomes = outcomesOfRule(selection, route, rule, { when: narrowed, isAdded }, space);
-    return [{ ...common, key, when: narrowed, shown: all([stated, skipping.shown]), isAdded, outcomes }];
+    return [{ ...common, key, when: narrowed, shown: all([declared, exceptionCondition.shown]), isAdded, outcomes }];
   });
-  return [...routes, last(splitByFilterCases(undefined, localReplyPlans(selection, 404), always, space))];
+  return [...routes, catchAllRoute(splitByFilterCases(undefined, localReplyPlans(selection, 404), always, space))];
 }
 
 /** The routes that we add for ordinary requests of a rewriting rule, by their name and match. */
-const shownStepsOf = ({ host }: SelectedChain): ReadonlyMap<string, PlannedRoute> =>
+const rewriteRoutesByMatch = ({ host }: SelectedChain): ReadonlyMap<string, PlannedRoute> =>
   new Map(
     (host?.routes.some(pathChangeOf) ? planRoutes(host) : []).flatMap((step) =>
-      (step.shown ? buildStep(step, ({ name, match }) => [{ name, match: buildMatch(match) }]) : []).map(
+      (step.shown ? buildPlannedRoute(step, ({ name, match }) => [{ name, match: buildMatch(match) }]) : []).map(
         ({ name, match }) => [
           `${name} ${conjunctKeys(conditionOfMatch(create(RouteMatchSchema, match))).join()}`,
           step,
@@ -130,37 +139,45 @@ const shownStepsOf = ({ host }: SelectedChain): ReadonlyMap<string, PlannedRoute
     ),
   );
 
-/** A part of a rewriting rule that is refused, or has other filters, is listed like a rule of its own. */
-function routeOfStep(
+/**
+ * Converts a route that we add for some paths of a rewriting rule. It refuses them or runs other filters, since their
+ * rewritten path is guarded, and is listed like a rule of its own.
+ */
+function toRewriteSubRoute(
   selection: SelectedChain,
   sent: SentRoute,
   { index, route, refusal, shown: path }: PlannedRoute & { readonly shown: Rule["match"]["path"] },
   common: Pick<ConditionalRoute, "name" | "when" | "start">,
   space: RequestSpace,
 ): ConditionalRoute {
-  const skipping = skippingOf(selection, route, sent);
-  const when = all([common.when, skipping.when]);
+  const exceptionCondition = exceptionConditionOf(selection, route, sent);
+  const when = all([common.when, exceptionCondition.when]);
   const { rule } = toMatchedRule(selection, originToRef(route.origin), route.name);
-  const refusing = (plan: ReturnType<typeof localReplyPlans>[number]) => ({
+  const asRefusalPlan = (plan: ReturnType<typeof localReplyPlans>[number]) => ({
     ...plan,
     end: comparedSetting(`403 (${refusal})`, "403"),
   });
   const { match } = selection.host?.routes[index] ?? route;
   const outcomes = refusal
-    ? splitByFilterCases(rule, localReplyPlans(selection, 403).map(refusing), when, space)
+    ? splitByFilterCases(rule, localReplyPlans(selection, 403).map(asRefusalPlan), when, space)
     : outcomesOfRule(selection, sent, { ...route, match }, { when, isAdded: false }, space);
-  const shown = all([conditionOfRule({ ...route.match, path }), skipping.shown]);
+  const shown = all([conditionOfRule({ ...route.match, path }), exceptionCondition.shown]);
   return { ...common, key: conjunctKeys(when).toSorted().join(), when, shown, isAdded: false, outcomes };
 }
 
-/** The requests that skip the listener's filters whose marks (filter state) this route matches. */
-function skippingOf({ host }: SelectedChain, rule: Rule, { match }: SentRoute): DescribedCondition {
-  const marks = new Set(match?.filterState.map(({ key }) => key));
+/**
+ * The condition under which a request has the filter state that this route matches. A listener's filter sets that state
+ * for the requests that its exceptions cover.
+ */
+function exceptionConditionOf({ host }: SelectedChain, rule: Rule, { match }: SentRoute): DescribedCondition {
+  const filterStateKeys = new Set(match?.filterState.map(({ key }) => key));
   const { listener: ofListener } = filterPathOf(host ?? {}, rule);
-  const gates = [...marks].flatMap((mark) => ofListener.find((each) => skipMarkOfFilter(each) === mark) ?? []);
-  const inForm = (form: keyof DescribedCondition) =>
-    all(gates.map((gate) => any(exceptionConditions(gate).map((each) => each[form]))));
-  return { when: inForm("when"), shown: inForm("shown") };
+  const skippedFilters = [...filterStateKeys].flatMap(
+    (stateKey) => ofListener.find((each) => skipFlagOfFilter(each) === stateKey) ?? [],
+  );
+  const conditionVariant = (variant: keyof DescribedCondition) =>
+    all(skippedFilters.map((gate) => any(exceptionConditions(gate).map((each) => each[variant]))));
+  return { when: conditionVariant("when"), shown: conditionVariant("shown") };
 }
 
 const conjunctKeys = (match: RequestCondition): readonly string[] =>
@@ -169,22 +186,22 @@ const conjunctKeys = (match: RequestCondition): readonly string[] =>
 function outcomesOfRule(
   selection: SelectedChain,
   { action }: SentRoute,
-  stated: Rule,
+  declared: Rule,
   { when, isAdded }: Pick<ConditionalRoute, "when" | "isAdded">,
   space: RequestSpace,
 ): readonly OutcomeCase[] {
-  const { name, origin, match } = stated;
+  const { name, origin, match } = declared;
   // A rule that Envoy would reject is sent as one that returns 500.
-  const isRejected = action.case === "directResponse" && stated.action.kind !== "respond";
+  const isRejected = action.case === "directResponse" && declared.action.kind !== "respond";
   const failing: Rule = { name, origin, match, action: { kind: "respond", status: 500 }, extensions: [] };
-  const route = isRejected ? failing : stated;
+  const route = isRejected ? failing : declared;
   const { rule, reason } = toMatchedRule(selection, originToRef(origin), name);
   const remainder = isSubstituteResponse(route.action) ? [] : remainingSettings(selection.host, route);
-  const own = planShares(selection, route, reason, isAdded).map((plan) => ({
+  const matching = planTrafficShares(selection, route, reason, isAdded).map((plan) => ({
     ...plan,
     settings: { ...plan.settings, remainder: [...(plan.settings.remainder ?? []), ...remainder] },
   }));
-  const outcomes = (plans: Parameters<typeof splitByFilterCases>[1] = own) =>
+  const outcomes = (plans: Parameters<typeof splitByFilterCases>[1] = matching) =>
     splitByFilterCases(rule, plans, when, space);
   return isSubstituteResponse(route.action) ? outcomes() : withPreflights(selection, route, outcomes);
 }
@@ -193,41 +210,45 @@ export type DecodedTables = Map<RouteTable, RouteConfiguration>;
 
 /** Stands for the filter that refuses dot segments, unless a host switches it off. */
 const dotSegmentsRoute = create(RouteSchema, {
-  name: ambiguousPathRoute,
-  match: { pathSpecifier: { case: "prefix", value: "/" }, headers: dotSegments },
+  name: ambiguousPathRouteName,
+  match: { pathSpecifier: { case: "prefix", value: "/" }, headers: dotSegmentMatchers },
   action: { case: "directResponse", value: { status: 400 } },
 });
 
-function sentRoutes({ configuration, chain, host }: SelectedChain, tables: DecodedTables): readonly SentRoute[] {
-  const stated = configuration.ir.routeTables.get(chain?.http?.routeTable ?? "");
-  if (stated === undefined || host === undefined) return [dotSegmentsRoute];
-  const sent = resourcesSentTo(configuration, stated.proxy);
-  const routeSpecifier = { case: "rds", value: { routeConfigName: stated.name } } as const;
-  const table = tables.get(stated) ?? readRouteTable(sent, create(HttpConnectionManagerSchema, { routeSpecifier }));
-  tables.set(stated, table);
-  const own = readVirtualHost(sent, table, host.host);
-  if (own === undefined) throw new CannotSay("a host that is not sent to Envoy");
-  // Routes that match by metadata, or by filter state other than the marks of exceptions, are temporary: the request is
+function decodeHostRoutes({ configuration, chain, host }: SelectedChain, tables: DecodedTables): readonly SentRoute[] {
+  const declared = configuration.ir.routeTables.get(chain?.http?.routeTable ?? "");
+  if (declared === undefined || host === undefined) return [dotSegmentsRoute];
+  const sent = resourcesSentTo(configuration, declared.proxy);
+  const routeSpecifier = { case: "rds", value: { routeConfigName: declared.name } } as const;
+  const table = tables.get(declared) ?? readRouteTable(sent, create(HttpConnectionManagerSchema, { routeSpecifier }));
+  tables.set(declared, table);
+  const matching = readVirtualHost(sent, table, host.host);
+  if (matching === undefined) throw new CannotSay("a host that is not sent to Envoy");
+  // Routes that match by metadata, or by filter state other than the flags of exceptions, are temporary: the request is
   // routed again afterwards.
-  const routes = own.routes.filter(
+  const routes = matching.routes.filter(
     ({ match }) =>
-      !isForUploads(match) &&
+      !isUploadRouteMatch(match) &&
       !match?.dynamicMetadata.length &&
-      !match?.filterState.some(({ key }) => !key.startsWith(markPrefix)),
+      !match?.filterState.some(({ key }) => !key.startsWith(skipFlagPrefix)),
   );
   // A host can switch a filter off only for the requests that have a route.
-  return dotSegmentsFilter in own.typedPerFilterConfig ? [...routes, dotSegmentsRoute] : [dotSegmentsRoute, ...routes];
+  return dotSegmentsFilterName in matching.typedPerFilterConfig
+    ? [...routes, dotSegmentsRoute]
+    : [dotSegmentsRoute, ...routes];
 }
 
-const skippedSlash = skippingParameters("/");
-const skippedEnd = ignoringParameters("")?.slice("(?:".length) ?? "";
+const slashWithParamsPattern = prefixIgnoringParameters("/");
+const trailingParamsPattern = patternIgnoringParameters("")?.slice("(?:".length) ?? "";
 
 function commonPathPrefix(when: RequestCondition): string {
   const [path] = operandsOf("all", when);
   if (path?.kind !== "test") return "";
   const { by, value } = path;
-  const isWrapped = by === "regex" && value.startsWith("(?:") && value.endsWith(skippedEnd);
-  const pattern = isWrapped ? value.slice("(?:".length, -skippedEnd.length).replaceAll(skippedSlash, "/") : value;
+  const isWrapped = by === "regex" && value.startsWith("(?:") && value.endsWith(trailingParamsPattern);
+  const pattern = isWrapped
+    ? value.slice("(?:".length, -trailingParamsPattern.length).replaceAll(slashWithParamsPattern, "/")
+    : value;
   const start = by === "regex" ? literalPrefix(pattern.replace(/^\(\?i\)/, "")) : by === "prefix" ? value : `${value}/`;
   return start.replace(/(?:[;%]|\/\/).*/, "").toLowerCase();
 }

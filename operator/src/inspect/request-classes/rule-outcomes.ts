@@ -1,9 +1,9 @@
 // Computes from the IR what a rule does with its requests, for `diff` and `exposure`. A share is a weighted part of the
 // traffic. A guard is an authentication or other fail-closed filter.
 import {
+  casesForAllRequests,
   type ClientNetwork,
   clientNetworkOf,
-  forAllRequests,
   formatRange,
   guardContextOf,
   guardEffectsOf,
@@ -16,7 +16,7 @@ import {
   type AddressRange,
   admitsNobody,
   type Cause,
-  causesOf,
+  failClosedCausesOf,
   type FilterChain,
   filterPathOf,
   filtersInOrder,
@@ -24,35 +24,48 @@ import {
   formatHashSources,
   type ForwardAction,
   gatewayOf,
-  isGuardedLater,
   isGuardExtension,
   isSubstituteResponse,
   keyOfOrigin,
+  mayHaveReceiverGuards,
   type RequestFilter,
+  resourceUseKey,
   type Route,
   type TrafficExtension,
-  useKey,
 } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
-import { extensionGate, extensionMark, gateName, guardingGate, hasSettings, isFilterOf } from "../../filters/index.ts";
-import { isDeclaredGuard, listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
-import { connectionWinner, originToRef, problemsOfRule, routeLabel, rulesAtGateway } from "../explain/index.ts";
+import {
+  exceptionGateName,
+  extensionGate,
+  extensionMark,
+  guardExtensionStub,
+  hasClassSettings,
+  isFilterOf,
+} from "../../filters/index.ts";
+import { isDeclaredGuard, listenerServingHost, listenersOfGateway } from "../../gatewayapi/index.ts";
+import { findWinningL4Route, originToRef, problemsOfRule, routeLabel, rulesAtGateway } from "../explain/index.ts";
 import type { ObjectFieldRef } from "../overview/index.ts";
 import { type ComparedBackend, splitClusterWeight, toComparedBackend } from "./backends.ts";
 import { all, always, any, type DescribedCondition, not, type RequestCondition, test } from "./condition.ts";
 import { withCredentialSkips } from "./credentials.ts";
-import { afterExceptions, assumingSentPaths, type ComparedFilter, describeFilter, only } from "./filters.ts";
+import {
+  type ComparedFilter,
+  describeFilter,
+  prependExceptionCases,
+  rewriteAssumptionAdder,
+  unconditionalEffect,
+} from "./filters.ts";
 import { fingerprint } from "./fingerprint.ts";
 import {
   comparedSetting,
   type ComparedSetting,
   createRequestOutcome,
   type MatchedRule,
-  positionMark,
+  positionMarkerType,
   type RequestOutcome,
   type TrafficShare,
 } from "./outcome.ts";
-import { preflight } from "./matchers.ts";
+import { corsPreflightCondition } from "./matchers.ts";
 import {
   corsSettings,
   headerSettings,
@@ -72,7 +85,10 @@ export type OutcomeCase = DescribedCondition & {
   readonly origins?: readonly string[];
 };
 
-/** A share before we know which of its filters apply. */
+/**
+ * A share with all filters on its way. `applyFilterEffects` later removes those that a set of requests skips or never
+ * reaches.
+ */
 export type SharePlan = Omit<TrafficShare, "filters"> & {
   readonly filters: readonly ComparedFilter[];
   /** The settings that also apply to a filter's refusal. Only a route that forwards has any. */
@@ -82,7 +98,7 @@ export type SharePlan = Omit<TrafficShare, "filters"> & {
 const addressListsAt = ({ listener, chain }: Pick<SelectedChain, "listener" | "chain">) =>
   (listener?.udp ?? chain?.tcp)?.addressLists ?? [];
 
-function networkAt({ configuration: { ir, isAssumed }, listener }: SelectedChain): ClientNetwork {
+function clientNetworkAt({ configuration: { ir, isAssumed }, listener }: SelectedChain): ClientNetwork {
   const key = listener && gatewayOf(listener.proxy);
   return key === undefined || isAssumed?.({ kind: "Gateway", key })
     ? {}
@@ -94,42 +110,45 @@ export function filtersOfChain({ configuration, listener, chain }: SelectedChain
   const extensions = (chain && listener?.extensions) ?? [];
   return [
     ...addressListsAt({ listener, chain }).map((list) =>
-      describeAddressList(list, listener?.udp !== undefined, networkAt({ configuration, listener })),
+      describeAddressList(list, listener?.udp !== undefined, clientNetworkAt({ configuration, listener })),
     ),
-    ...clientCertificates(chain),
+    ...clientCertificateGuards(chain),
     ...extensions
       .filter(({ stage }) => chain?.http ?? stage === "network")
       .map((each) => describeExtension({ configuration, listener }, each)),
   ];
 }
 
-function clientCertificates(chain: FilterChain | undefined): readonly ComparedFilter[] {
+function clientCertificateGuards(chain: FilterChain | undefined): readonly ComparedFilter[] {
   const clients = chain?.tls?.clients;
   if (clients === undefined) return [];
-  const [name, cases] = ["client certificate", forAllRequests(judgeClientValidation(clients))];
+  const [name, cases] = ["client certificate", casesForAllRequests(judgeClientValidation(clients))];
   return [{ name, type: name, ref: undefined, id: fingerprint(clients), isGuard: true, cases }];
 }
 
-/** `standIn` is the filter that has the extension's exceptions on a rule. */
+/** `placeholder` is the filter that holds the extension's place, and its exceptions, among a rule's filters. */
 function describeExtension(
   selection: Pick<SelectedChain, "configuration" | "listener">,
   extension: TrafficExtension,
-  standIn?: RequestFilter,
+  placeholder?: RequestFilter,
 ): ComparedFilter {
   const { store } = selection.configuration;
   const ref = originToRef(extension.origin);
   // The spec is compared in place of the code, since modules are not fetched.
   const spec = { ...store.objects.TrafficExtension.get(ref.key)?.spec, targetRefs: undefined, except: undefined };
   const isDeclared = isDeclaredGuard(store.objects.TrafficExtension.get(ref.key));
-  const gate = guardingGate(extension.origin, standIn?.except);
-  const { cases } = guardEffectsOf(gate, { ...guardContextOf(undefined, networkAt(selection)), isDeclared });
+  const gate = guardExtensionStub(extension.origin, placeholder?.except);
+  const { cases } = guardEffectsOf(gate, {
+    ...guardContextOf(undefined, clientNetworkAt(selection)),
+    isDeclared: isDeclared,
+  });
   return {
     name: `${ref.kind} ${ref.key}`,
     type: "program",
     ref,
     id: fingerprint([spec, spec.valuesFrom && "config" in extension.code && extension.code.config]),
     isGuard: isGuardExtension(extension),
-    cases: standIn ? afterExceptions(standIn, cases) : cases,
+    cases: placeholder ? prependExceptionCases(placeholder, cases) : cases,
   };
 }
 
@@ -140,19 +159,19 @@ function commonFilters(selection: SelectedChain): readonly ComparedFilter[] {
   return filtersOfChain(listener && extensions ? { ...selection, listener: { ...listener, extensions } } : selection);
 }
 
-const describeAll = (
+const describeRequestFilters = (
   { configuration, listener }: SelectedChain,
   filters: readonly RequestFilter[] = [],
 ): readonly ComparedFilter[] =>
   filters.flatMap((filter) => {
     if (isFilterOf(extensionMark, filter) || isFilterOf(extensionGate, filter)) {
       const key = keyOfOrigin(filter.origin);
-      const own = listener?.extensions?.find(({ ofService, skipKey }) => (ofService?.key ?? skipKey) === key);
-      return own ? describeExtension({ configuration, listener }, own, filter) : [];
+      const current = listener?.extensions?.find(({ ofService, skipKey }) => (ofService?.key ?? skipKey) === key);
+      return current ? describeExtension({ configuration, listener }, current, filter) : [];
     }
-    return filter.filter === gateName
+    return filter.filter === exceptionGateName
       ? []
-      : describeFilter(configuration, filter, networkAt({ configuration, listener }));
+      : describeFilter(configuration, filter, clientNetworkAt({ configuration, listener }));
   });
 
 const localReply = (status: number, text = String(status), id = String(status)) => ({
@@ -162,12 +181,12 @@ const localReply = (status: number, text = String(status), id = String(status)) 
 
 const toBackend = (backend: ComparedBackend) => ({ backend, end: comparedSetting(backend.name, backend.id) });
 
-/** Envoy responds by itself, after the listener's filters. */
+/** The single share of requests that get a local reply with `status`, after the listener's filters. */
 export const localReplyPlans = (selection: SelectedChain, status: number): readonly SharePlan[] => [
   {
     weight: 1,
     ...localReply(status),
-    filters: [...commonFilters(selection), ...describeAll(selection, selection.host?.filters)],
+    filters: [...commonFilters(selection), ...describeRequestFilters(selection, selection.host?.filters)],
     settings: {},
   },
 ];
@@ -179,24 +198,27 @@ export function toMatchedRule({ configuration, listener }: SelectedChain, ref: O
   return { rule, reason: problems[0]?.reason };
 }
 
-/** Why Envoy does not get a cluster. A mere default does not count, since the input may lack the MeshConfig. */
+/**
+ * The errors for which Envoy does not get a cluster. A denial that is only a default does not count, since the input
+ * may lack the MeshConfig that lifts it.
+ */
 function denialsOf({ configuration, listener }: SelectedChain, { origin }: Route, cluster: string): readonly Cause[] {
   const proxy = listener?.proxy ?? "";
-  if (configuration.ir.clusterUses.get(useKey(proxy, cluster)) !== undefined) return [];
+  if (configuration.ir.clusterUses.get(resourceUseKey(proxy, cluster)) !== undefined) return [];
   const denials = rulesAtGateway(configuration, originToRef(origin), proxy).flatMap((view) => view.denials);
   return denials.filter(({ isByDefault }) => !isByDefault);
 }
 
 /** The shares of an HTTP rule. `reason` says why it is invalid. `isLiteral` is as for `pathSettings`. */
-export function planShares(
+export function planTrafficShares(
   selection: SelectedChain,
   route: Route,
   reason: string | undefined,
   isLiteral: boolean,
 ): readonly SharePlan[] {
   const { action, match, overrides = [] } = route;
-  const ofRule = filtersInOrder(filterPathOf(selection.host ?? {}, route));
-  const first = [
+  const ruleFilters = filtersInOrder(filterPathOf(selection.host ?? {}, route));
+  const leadingFilters = [
     ...commonFilters(selection),
     ...overrides.map(({ origin, extension, config, filterName }): ComparedFilter => {
       const ref = originToRef(origin);
@@ -207,14 +229,14 @@ export function planShares(
         ref,
         id: fingerprint([extension, config, filterName]),
         isGuard: false,
-        cases: only("unknown"),
+        cases: unconditionalEffect("unknown"),
       };
     }),
   ];
-  const ofHeaders = headerSettings("response", route.responseHeaders, action.kind === "respond");
-  const ofResponses = [...ofHeaders, ...corsSettings(route.cors)];
-  const common = { weight: 1, filters: [...first, ...describeAll(selection, ofRule)] };
-  const failure = (status: number, causes = causesOf(action)) => {
+  const responseHeaderSettings = headerSettings("response", route.responseHeaders, action.kind === "respond");
+  const ofResponses = [...responseHeaderSettings, ...corsSettings(route.cors)];
+  const common = { weight: 1, filters: [...leadingFilters, ...describeRequestFilters(selection, ruleFilters)] };
+  const failureReply = (status: number, causes = failClosedCausesOf(action)) => {
     const name = causes[0]?.reason ?? reason;
     return { ...localReply(status, name ? `${status} (${name})` : String(status)), causes };
   };
@@ -224,11 +246,11 @@ export function planShares(
     return [{ ...common, ...end, settings: { rewrites, filters: ofResponses } }];
   }
   if (action.kind === "respond") {
-    const { status, answer: stated } = action;
-    const own = route.origin.kind === "HTTPFilter" && localReply(status, "the filter's own answer", "own");
-    const end = stated
-      ? localReply(status, `${status} (fixed response)`, `${status} ${stated.body}`)
-      : own || failure(status);
+    const { status, answer: declared } = action;
+    const current = route.origin.kind === "HTTPFilter" && localReply(status, "the filter's own answer", "own");
+    const end = declared
+      ? localReply(status, `${status} (fixed response)`, `${status} ${declared.body}`)
+      : current || failureReply(status);
     return [
       {
         ...common,
@@ -236,7 +258,7 @@ export function planShares(
         settings: {
           filters:
             isSubstituteResponse(action) && route.cors
-              ? [...ofHeaders, comparedSetting("adds response header vary: Origin")]
+              ? [...responseHeaderSettings, comparedSetting("adds response header vary: Origin")]
               : ofResponses,
         },
       },
@@ -244,19 +266,19 @@ export function planShares(
   }
   const { backends, failing } = action;
   const total = backends.reduce((sum, { weight }) => sum + weight, failing?.weight ?? 0) || 1;
-  const failed = (weight: number, causes?: readonly Cause[]): SharePlan => ({
+  const failedShare = (weight: number, causes?: readonly Cause[]): SharePlan => ({
     ...common,
     ofResponses,
     weight,
-    ...failure(failing?.status ?? 500, causes),
+    ...failureReply(failing?.status ?? 500, causes),
     settings: {},
   });
-  const beforeRewrite = assumingSentPaths(selection.host, route);
-  const shares = backends.flatMap((own) => {
-    const denials = denialsOf(selection, route, own.cluster);
-    if (denials.length > 0) return [failed(own.weight / total, denials)];
-    const filterPath = selection.host ? filtersToBackend(selection.host, route, own) : [];
-    const host = own.hostRewrite ?? action.rewrite?.host;
+  const addRewriteAssumption = rewriteAssumptionAdder(selection.host, route);
+  const shares = backends.flatMap((current) => {
+    const denials = denialsOf(selection, route, current.cluster);
+    if (denials.length > 0) return [failedShare(current.weight / total, denials)];
+    const filterPath = selection.host ? filtersToBackend(selection.host, route, current) : [];
+    const host = current.hostRewrite ?? action.rewrite?.host;
     const settings = {
       rewrites: [
         ...(host === undefined ? [] : [comparedSetting(`host becomes ${host}`)]),
@@ -268,49 +290,53 @@ export function planShares(
       filters: [
         ...[
           ...headerSettings("request", route.requestHeaders),
-          ...headerSettings("backend's request", own.requestHeaders),
+          ...headerSettings("backend's request", current.requestHeaders),
         ].map((each): ComparedSetting => ({ ...each, needsForwarding: true })),
-        ...headerSettings("backend's response", own.responseHeaders),
+        ...headerSettings("backend's response", current.responseHeaders),
         ...ofResponses,
         ...mirrorsOf(selection, action),
-        ...filterPath.filter(hasSettings).map(({ filter }) => classSettings(selection, filter)),
+        ...filterPath.filter(hasClassSettings).map(({ filter }) => classSettings(selection, filter)),
       ],
     };
-    const { credentials = [] } = selection.configuration.ir.clusters.get(own.members?.[0] ?? own.cluster) ?? {};
-    const pathFilters = describeAll(selection, filterPath).map((filter) => {
+    const { credentials = [] } = selection.configuration.ir.clusters.get(current.members?.[0] ?? current.cluster) ?? {};
+    const pathFilters = describeRequestFilters(selection, filterPath).map((filter) => {
       const credential = credentials.find(({ origin }) => origin && deepEqual(originToRef(origin), filter.ref));
       return credential ? withCredentialSkips(filter, credential, route) : filter;
     });
-    const passed = [
-      ...first,
+    const filtersInPath = [
+      ...leadingFilters,
       ...(route.cors
-        ? pathFilters.toSpliced(describeAll(selection, selection.host?.filters).length, 0, corsPosition)
+        ? pathFilters.toSpliced(describeRequestFilters(selection, selection.host?.filters).length, 0, corsPosition)
         : pathFilters),
-      ...(isGuardedLater(own) ? [nodeGuards(own.receiver)] : []),
-    ].map(beforeRewrite);
-    return splitClusterWeight(selection.configuration, own.cluster, own.weight / total).map(({ backend, weight }) =>
-      backend ? { weight, ...toBackend(backend), filters: passed, settings, ofResponses } : failed(weight),
+      ...(mayHaveReceiverGuards(current) ? [backendNodeGuards(current.receiver)] : []),
+    ].map(addRewriteAssumption);
+    return splitClusterWeight(selection.configuration, current.cluster, current.weight / total).map(
+      ({ backend, weight }) =>
+        backend
+          ? { weight, ...toBackend(backend), filters: filtersInPath, settings, ofResponses }
+          : failedShare(weight),
     );
   });
-  return [...shares, ...(failing?.weight ? [failed(failing.weight / total)] : [])];
+  return [...shares, ...(failing?.weight ? [failedShare(failing.weight / total)] : [])];
 }
 
 /** CORS runs after the listener's filters, so only the refusals of later guards get its headers. */
 const corsPosition: ComparedFilter = {
   name: "CORS",
-  type: positionMark,
+  type: positionMarkerType,
   ref: undefined,
   id: "CORS",
   isGuard: false,
-  cases: only("changes"),
+  cases: unconditionalEffect("changes"),
 };
 
 const classSettings = ({ host }: SelectedChain, filter: string): ComparedSetting =>
   comparedSetting(`the class's settings for ${filter}`, fingerprint([host?.filterSettings?.[filter]]));
 
-function nodeGuards(receiver: unknown): ComparedFilter {
+function backendNodeGuards(receiver: unknown): ComparedFilter {
   const name = "the guards at the backend's node";
-  return { name, type: name, ref: undefined, id: fingerprint([receiver]), isGuard: true, cases: only("unknown") };
+  const cases = unconditionalEffect("unknown");
+  return { name, type: name, ref: undefined, id: fingerprint([receiver]), isGuard: true, cases };
 }
 
 /** The order of the backends counts, since it decides which hashes each of them gets. */
@@ -333,24 +359,24 @@ const mirrorsOf = ({ configuration }: SelectedChain, { mirrors }: ForwardAction)
     );
   });
 
-const closed = { weight: 1, end: comparedSetting("no connection"), filters: [], settings: {} };
+const closedConnectionShare = { weight: 1, end: comparedSetting("no connection"), filters: [], settings: {} };
 
 /** A route that `requireGuards` closes keeps its line in `exposure`, as an HTTP rule does. */
-const closedBy = (
-  found: ReturnType<typeof toMatchedRule> | undefined,
+const closedConnectionPlan = (
+  matchedRule: ReturnType<typeof toMatchedRule> | undefined,
 ): [MatchedRule | undefined, readonly SharePlan[]] =>
-  found?.reason !== "GuardRequired"
-    ? [undefined, [closed]]
-    : [found.rule, [{ ...closed, end: comparedSetting(`no connection (${found.reason})`) }]];
+  matchedRule?.reason !== "GuardRequired"
+    ? [undefined, [closedConnectionShare]]
+    : [matchedRule.rule, [{ ...closedConnectionShare, end: comparedSetting(`no connection (${matchedRule.reason})`) }]];
 
 function ruleOfConnections(selection: SelectedChain, host: string, port: number) {
   const { configuration, listener } = selection;
   if (listener === undefined) return undefined;
-  const stated = listenersOfGateway(configuration.listenerGroups, listener.proxy).filter(
+  const declared = listenersOfGateway(configuration.listenerGroups, listener.proxy).filter(
     (each) => each.port === port && (each.protocol === "UDP") === (listener.udp !== undefined),
   );
-  const owner = ownerOfHost(stated, host);
-  const winner = connectionWinner(configuration, {
+  const owner = listenerServingHost(declared, host);
+  const winner = findWinningL4Route(configuration, {
     entry: undefined,
     host,
     listener: owner,
@@ -362,35 +388,37 @@ function ruleOfConnections(selection: SelectedChain, host: string, port: number)
 /** What happens to connections that no HTTP filter chain takes. */
 export function outcomeOfConnections(selection: SelectedChain, host: string, port: number): OutcomeCase {
   const { configuration, listener, chain, service } = selection;
-  const whole = (rule: MatchedRule | undefined, shares: readonly SharePlan[]) => ({
+  const unconditionalCase = (rule: MatchedRule | undefined, shares: readonly SharePlan[]) => ({
     when: always,
     shown: always,
-    outcome: createRequestOutcome(rule, applyEffects(shares, new Map())),
+    outcome: createRequestOutcome(rule, applyFilterEffects(shares, new Map())),
   });
   if (chain === undefined && service !== undefined) {
     const name = `Service ${service}:${port}, without Envoy`;
     const backend = { name, ref: { kind: "Service", key: service }, id: name, standbys: [] };
-    return whole(undefined, [{ ...closed, ...toBackend(backend) }]);
+    return unconditionalCase(undefined, [{ ...closedConnectionShare, ...toBackend(backend) }]);
   }
   const cluster = listener?.udp?.cluster;
   const { backends = cluster ? [{ cluster, weight: 1 }] : [], failingWeight = 0 } = chain?.tcp ?? {};
   if ((chain ?? listener?.udp) === undefined || addressListsAt(selection).some(admitsNobody))
-    return whole(undefined, [closed]);
-  const found = ruleOfConnections(selection, host, port);
-  if (backends.length === 0) return whole(...closedBy(found));
+    return unconditionalCase(undefined, [closedConnectionShare]);
+  const matchedRule = ruleOfConnections(selection, host, port);
+  if (backends.length === 0) return unconditionalCase(...closedConnectionPlan(matchedRule));
   const total = backends.reduce((sum, { weight }) => sum + weight, failingWeight);
   const settings = { filters: chain?.tls ? [comparedSetting("terminates TLS")] : [] };
   const shares = [
     ...backends.flatMap((each) => splitClusterWeight(configuration, each.cluster, each.weight / total)),
     ...(failingWeight > 0 ? [{ backend: undefined, weight: failingWeight / total }] : []),
   ].map(({ backend, weight }) =>
-    backend ? { weight, ...toBackend(backend), filters: filtersOfChain(selection), settings } : { ...closed, weight },
+    backend
+      ? { weight, ...toBackend(backend), filters: filtersOfChain(selection), settings }
+      : { ...closedConnectionShare, weight },
   );
-  return whole(found?.rule, shares);
+  return unconditionalCase(matchedRule?.rule, shares);
 }
 
 /** Leaves out the filters that are skipped, and ends a share at a filter that refuses it. */
-export const applyEffects = (
+export const applyFilterEffects = (
   plans: readonly SharePlan[],
   effects: ReadonlyMap<ComparedFilter, Judgement>,
 ): readonly TrafficShare[] =>
@@ -400,7 +428,8 @@ export const applyEffects = (
       .filter(({ effect }) => effect !== "skipped")
       // A request that has passed a guard also passes a copy of that guard.
       .filter(
-        ({ id, effect }, index, passed) => effect !== "guards" || passed.findIndex((each) => each.id === id) === index,
+        ({ id, effect }, index, filtersInPath) =>
+          effect !== "guards" || filtersInPath.findIndex((each) => each.id === id) === index,
       );
     const end = applied.findIndex(({ effect }) => effect === "refuses");
     const refusedBy = applied[end];
@@ -427,7 +456,7 @@ export function withPreflights(
   outcomes: (plans?: readonly SharePlan[]) => readonly OutcomeCase[],
 ): readonly OutcomeCase[] {
   if (cors === undefined) return outcomes();
-  const answered = localReplyPlans(selection, 200).map((plan) => ({
+  const preflightPlans = localReplyPlans(selection, 200).map((plan) => ({
     ...plan,
     end: comparedSetting("the answer to a CORS preflight"),
     settings: { filters: corsSettings(cors) },
@@ -443,7 +472,10 @@ export function withPreflights(
     origins,
     isPreflight,
   });
-  return [...outcomes().map(narrow(not(preflight), false)), ...outcomes(answered).map(narrow(preflight, true))];
+  return [
+    ...outcomes().map(narrow(not(corsPreflightCondition), false)),
+    ...outcomes(preflightPlans).map(narrow(corsPreflightCondition, true)),
+  ];
 }
 
 const clientIn = (ranges: readonly AddressRange[]) =>
@@ -459,7 +491,7 @@ function describeAddressList({ origin, ...list }: AddressList, isUdp: boolean, n
     ref,
     id: fingerprint([list]),
     isGuard: true,
-    cases: forAllRequests(judgeAddressList({ origin, ...list }, isUdp, network)),
+    cases: casesForAllRequests(judgeAddressList({ origin, ...list }, isUdp, network)),
     admits: {
       when: any([clientIn(except), action === "allow" ? clientIn(ranges) : not(clientIn(ranges))]),
       isExact: true,

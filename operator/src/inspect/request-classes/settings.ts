@@ -46,7 +46,7 @@ export const locationSettings = ({ scheme, host, port }: RedirectAction): readon
   );
 
 /** Header names whose values may be credentials. Reports have more readers than the manifests. */
-const mayBeCredential = /auth|cookie|credential|key|passw|secret|token/i;
+const credentialHeaderPattern = /auth|cookie|credential|key|passw|secret|token/i;
 
 /** `isSecret` leaves all values out of the text. */
 export function headerSettings(
@@ -55,14 +55,17 @@ export function headerSettings(
   isSecret = false,
 ): readonly ComparedSetting[] {
   if (change === undefined) return [];
-  const written = (verb: string, headers: HeaderChange["set"]) =>
+  const describeWrites = (verb: string, headers: HeaderChange["set"]) =>
     headers.map(({ name, value }) => {
       const text = `${verb} ${what} header ${name}`;
-      return comparedSetting(isSecret || mayBeCredential.test(name) ? text : `${text}: ${value}`, `${text}: ${value}`);
+      return comparedSetting(
+        isSecret || credentialHeaderPattern.test(name) ? text : `${text}: ${value}`,
+        `${text}: ${value}`,
+      );
     });
   return [
-    ...written("sets", change.set),
-    ...written("adds", change.add),
+    ...describeWrites("sets", change.set),
+    ...describeWrites("adds", change.add),
     ...change.remove.map((name) => comparedSetting(`removes ${what} header ${name}`)),
   ];
 }

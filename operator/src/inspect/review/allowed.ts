@@ -19,15 +19,16 @@ export type ParsedAllowList =
 
 const isText = (value: unknown): boolean => typeof value === "string";
 const isTexts = (value: unknown): boolean => Array.isArray(value) && value.every(isText);
-const fields = new Map(
+const fieldValidators = new Map(
   Object.entries({ url: isText, gateway: isText, pathType: isText, when: isTexts, backends: isTexts }),
 );
 
 function validateEntry(entry: unknown): string | undefined {
   if (!isFields(entry)) return "must be a URL, or an object with the field url";
   for (const [name, value] of Object.entries(entry)) {
-    const accepts = fields.get(name);
-    if (accepts === undefined) return `has the unknown field ${name}; known are ${[...fields.keys()].join(", ")}`;
+    const accepts = fieldValidators.get(name);
+    if (accepts === undefined)
+      return `has the unknown field ${name}; known are ${[...fieldValidators.keys()].join(", ")}`;
     if (!accepts(value)) return `needs ${accepts === isText ? "a string" : "a list of strings"} as ${name}`;
   }
   return /^(https?|tcp|tls|udp):\/\/[^/\s]/.test(textOf(entry["url"]))
@@ -52,18 +53,20 @@ export function parseAllowList(value: unknown): ParsedAllowList {
 
 /** The entry that allows this line, as a line of the list. */
 export function formatAllowListEntry({ url, gateway, pathType, when }: ExposureLine): string {
-  const stated = { url, gateway, ...(pathType !== "PathPrefix" && { pathType }), ...(when.length > 0 && { when }) };
-  const members = Object.entries(stated).flatMap(([name, value]) => (value ? `${name}: ${JSON.stringify(value)}` : []));
+  const entryValue = { url, gateway, ...(pathType !== "PathPrefix" && { pathType }), ...(when.length > 0 && { when }) };
+  const members = Object.entries(entryValue).flatMap(([name, value]) =>
+    value ? `${name}: ${JSON.stringify(value)}` : [],
+  );
   return `- {${members.join(", ")}}`;
 }
 
-const withPath = (url: string): string => (/^https?:\/\/[^/]*$/.test(url) ? `${url}/` : url);
+const withRootPath = (url: string): string => (/^https?:\/\/[^/]*$/.test(url) ? `${url}/` : url);
 
 export function entryAllowsLine(
-  { url: stated, gateway, pathType, when = [], backends }: AllowListEntry,
+  { url: entryValue, gateway, pathType, when = [], backends }: AllowListEntry,
   line: ExposureLine,
 ): boolean {
-  const url = withPath(stated);
+  const url = withRootPath(entryValue);
   const isPattern = /^https?:\/\/[^/]*\/(.*\/)?\*$/.test(url);
   return (
     (isPattern ? `${line.url}/`.startsWith(url.slice(0, -1)) && !mayMatchOutside(line, url) : line.url === url) &&

@@ -1,18 +1,18 @@
-// Makes up stubs (stand-ins) for the referenced objects that the input of `diff` or `exposure` lacks. Each version gets
-// the same stubs, so an object that no version has is not a difference.
+// Makes up stubs for the referenced objects that the input of `diff` or `exposure` lacks. Each version gets the same
+// stubs, so an object that no version has is not a difference.
 import type { Change } from "../../core/store/index.ts";
 import { assumeMissingParents } from "../check/index.ts";
 import {
+  createStubFor,
   createValidObject,
   findReferences,
   impliedReferences,
   namespaceOf,
   type ObjectFieldRef,
   referenceGrantFor,
-  standInFor,
 } from "../overview/index.ts";
 
-export type StandInOptions = {
+export type StubOptions = {
   readonly controllerName: string;
   readonly gatewayClass: string;
   readonly rootNamespace: string;
@@ -20,14 +20,14 @@ export type StandInOptions = {
   readonly mayLack: (kind: string, namespace: string) => boolean;
   /** The objects that some version has, valid or not, each as `kind key`. */
   readonly written: ReadonlySet<string>;
-  /** Those of `written` whose data are encrypted or filled in later, and so get stand-ins too. */
+  /** Those of `written` whose data are encrypted or filled in later, and so get stubs too. */
   readonly withUnknownData: ReadonlySet<string>;
 };
 
 export const kindAndKey = ({ kind, key }: ObjectFieldRef): string => `${kind} ${key}`;
 
-/** `changes` has the objects of all versions, the earlier version first. */
-export function assumeMissing(changes: readonly Change[], options: StandInOptions): readonly Change[] {
+/** Returns the stubs. `changes` has the objects of all versions, the earlier version first. */
+export function stubMissingObjects(changes: readonly Change[], options: StubOptions): readonly Change[] {
   const { controllerName, gatewayClass, rootNamespace, mayLack, written } = options;
   const isMissing = (ref: ObjectFieldRef) => !written.has(kindAndKey(ref)) && mayLack(ref.kind, namespaceOf(ref.key));
   const isWritten = (kind: string, key: string) => !isMissing({ kind, key });
@@ -43,22 +43,22 @@ export function assumeMissing(changes: readonly Change[], options: StandInOption
     const to = uses[0]?.to;
     // A compressor conflicts with no other filter. What the real filter does stays unknown.
     if (to?.kind === "HTTPFilter") return createValidObject(to, { spec: { compression: { algorithm: "Gzip" } } });
-    return to === undefined ? [] : standInFor(to, uses, controllerName);
+    return to === undefined ? [] : createStubFor(to, uses, controllerName);
   });
   const namespaces = new Set(changes.map(({ key }) => namespaceOf(key)));
   const grants = references
     .filter(({ to }) => mayLack("ReferenceGrant", namespaceOf(to.key)) && !namespaces.has(namespaceOf(to.key)))
     .flatMap(({ from, to }) => referenceGrantFor(from, to));
   const labels = selectedLabels(changes);
-  const labelled = [...(Object.keys(labels).length > 0 ? namespaces : [])]
+  const namespaceStubs = [...(Object.keys(labels).length > 0 ? namespaces : [])]
     .map((key) => ({ kind: "Namespace", key }))
     .flatMap((ref) => (ref.key !== "" && isMissing(ref) ? createValidObject(ref, {}, labels) : []));
-  return [...parents, ...objects, ...grants, ...labelled];
+  return [...parents, ...objects, ...grants, ...namespaceStubs];
 }
 
 /** The labels by which listeners select namespaces. The old selector wins, so that a new one shows as a change. */
 function selectedLabels(changes: readonly Change[]): Readonly<Record<string, string>> {
-  const selecting = changes.flatMap((change) => {
+  const selectorsByListener = changes.flatMap((change) => {
     const { kind, object } = change;
     if ((kind !== "Gateway" && kind !== "ListenerSet") || object === undefined) return [];
     const sets = object.kind === "Gateway" ? object.spec.allowedListeners : undefined;
@@ -70,7 +70,7 @@ function selectedLabels(changes: readonly Change[]): Readonly<Record<string, str
       { name: "", selector: sets?.namespaces?.selector },
     ].map(({ name, selector }) => [`${kindAndKey(change)} ${name}`, selector] as const);
   });
-  const labels = [...new Map(selecting.toReversed()).values()].flatMap(
+  const labels = [...new Map(selectorsByListener.toReversed()).values()].flatMap(
     ({ matchLabels = {}, matchExpressions = [] } = {}) => [
       ...matchExpressions
         .filter(({ operator }) => operator === "In" || operator === "Exists")

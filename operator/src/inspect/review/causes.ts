@@ -1,6 +1,7 @@
 // Finds the edited objects and fields that `diff` names as the cause when a set of requests is handled differently.
+// `side` is 0 for the old version and 1 for the new one.
 import { deepEqual, fieldOf, fieldsOf, isFields, listOf } from "../../core/lib/index.ts";
-import { listenersOfGateway, ownerOfHost } from "../../gatewayapi/index.ts";
+import { listenerServingHost, listenersOfGateway } from "../../gatewayapi/index.ts";
 import { refOfListener } from "../explain/index.ts";
 import { findReferences, namespaceOf, type ObjectFieldRef } from "../overview/index.ts";
 import type {
@@ -50,35 +51,39 @@ function firstDifference(before: unknown, after: unknown, path: string): string 
 const maxCauses = 3;
 
 /** The kinds that can affect any request, without a reference from its rule. */
-const settings = new Set(["GatewayClass", "MeshConfig", "XMesh"]);
+const globalSettingsKinds = new Set(["GatewayClass", "MeshConfig", "XMesh"]);
 
 export function createCauseFinder(versions: Pair<ReviewVersion>, changed: readonly ObjectFieldRef[]) {
   const [before, after] = versions;
   const objectIn = (version: ReviewVersion, ref: ObjectFieldRef) => version.objects.get(kindAndKey(ref))?.object;
-  const isChanged = new Set(changed.map(kindAndKey));
-  const targetsOf = (ref: ObjectFieldRef) => versions.flatMap((version) => findReferences(ref, objectIn(version, ref)));
-  const policies = Map.groupBy(
+  const changedKeys = new Set(changed.map(kindAndKey));
+  const referencesOf = (ref: ObjectFieldRef) =>
+    versions.flatMap((version) => findReferences(ref, objectIn(version, ref)));
+  const changedPoliciesByTarget = Map.groupBy(
     changed
       .filter(({ kind }) => kind !== "HTTPFilter" && kind !== "TrafficExtension")
-      .flatMap(targetsOf)
+      .flatMap(referencesOf)
       .filter(({ from }) => from.kind === "EndpointSlice" || from.field?.startsWith("spec.targetRef")),
     ({ to }) => kindAndKey(to),
   );
 
-  /** Where the edit of an object is. For a rule or listener of it, edits of its siblings do not count. */
-  function causeAt(ref: ObjectFieldRef, side: 0 | 1): DiffChange["causes"] {
-    if (!isChanged.has(kindAndKey(ref))) return [];
+  /**
+   * Locates the edit in an object; empty if it has none. For a rule or listener of it, edits of its siblings do not
+   * count.
+   */
+  function locateEdit(ref: ObjectFieldRef, side: 0 | 1): DiffChange["causes"] {
+    if (!changedKeys.has(kindAndKey(ref))) return [];
     const objects = [objectIn(before, ref), objectIn(after, ref)] as const;
     const [, list = "", index] = /^spec\.(rules|listeners)\[(\d+)\]/.exec(ref.field ?? "") ?? [];
     const part = { ...ref, field: index === undefined ? undefined : `spec.${list}[${index}]` };
     if (objects[1] === undefined) return [{ ...locateObject(before, part), isRemoved: true }];
     if (objects[0] === undefined) return [locateObject(after, part)];
     const [earlier = [], later = []] = objects.map((object) => listOf(fieldOf(fieldOf(object, "spec"), list)));
-    const [own, others] = side === 0 ? [earlier, later] : [later, earlier];
-    const item = own[Number(index)];
-    if (item !== undefined && !others.some((other) => deepEqual(other, item))) {
-      const counterpart = others[Number(index)];
-      const isReplaced = counterpart !== undefined && !own.some((each) => deepEqual(each, counterpart));
+    const [current, otherSideItems] = side === 0 ? [earlier, later] : [later, earlier];
+    const item = current[Number(index)];
+    if (item !== undefined && !otherSideItems.some((other) => deepEqual(other, item))) {
+      const counterpart = otherSideItems[Number(index)];
+      const isReplaced = counterpart !== undefined && !current.some((each) => deepEqual(each, counterpart));
       if (!isReplaced)
         return [side === 0 ? { ...locateObject(before, part), isRemoved: true } : locateObject(after, part)];
       const field = firstDifference(earlier[Number(index)], later[Number(index)], part.field ?? "");
@@ -93,18 +98,18 @@ export function createCauseFinder(versions: Pair<ReviewVersion>, changed: readon
   }
 
   /** The edit of a route's hostnames or parents, if a rule's requests change although its matches do not. */
-  function causeOfReach(ref: ObjectFieldRef, side: 0 | 1): DiffChange["causes"] {
+  function locateAttachmentEdit(ref: ObjectFieldRef, side: 0 | 1): DiffChange["causes"] {
     const specs = versions.map((version) => fieldsOf(fieldOf(objectIn(version, ref), "spec")));
     const matchesOf = (at: number) => listOf(specs[at]?.["rules"]).map((rule) => fieldOf(rule, "matches"));
-    const own = matchesOf(side)[Number(/^spec\.rules\[(\d+)\]/.exec(ref.field ?? "")?.[1])];
-    if (!matchesOf(1 - side).some((other) => deepEqual(other, own))) return [];
+    const current = matchesOf(side)[Number(/^spec\.rules\[(\d+)\]/.exec(ref.field ?? "")?.[1])];
+    if (!matchesOf(1 - side).some((other) => deepEqual(other, current))) return [];
     const [earlier, later] = specs.map(({ hostnames, parentRefs }) => ({ hostnames, parentRefs }));
     const field = firstDifference(earlier, later, "spec");
     return field === undefined ? [] : [locateObject(after, { ...ref, field })];
   }
 
   /** The filters and backends that only this outcome has, and what they refer to. */
-  function filtersAndBackendsOf(own: RequestOutcome, other: RequestOutcome | undefined): readonly ObjectFieldRef[] {
+  function filtersAndBackendsOf(current: RequestOutcome, other: RequestOutcome | undefined): readonly ObjectFieldRef[] {
     const usedBy = (outcome: RequestOutcome | undefined) =>
       (outcome?.shares ?? []).flatMap(({ filters, backend, refusedBy }) => [
         ...filters,
@@ -114,53 +119,60 @@ export function createCauseFinder(versions: Pair<ReviewVersion>, changed: readon
     // If the requests now go to a different backend, the cause is not an edit of a backend.
     const namesOf = (outcome: RequestOutcome | undefined) =>
       outcome?.shares.flatMap(({ backend }) => backend?.name ?? []) ?? [];
-    const replaced = namesOf(other).length > 0 ? namesOf(own).filter((name) => !namesOf(other).includes(name)) : [];
+    const replaced = namesOf(other).length > 0 ? namesOf(current).filter((name) => !namesOf(other).includes(name)) : [];
     const refs = [
-      ...usedBy(own).flatMap(({ id, ref, name }) => (ref && !shared.has(id) && !replaced.includes(name) ? ref : [])),
-      ...(own.rule?.lacks ?? []),
+      ...usedBy(current).flatMap(({ id, ref, name }) =>
+        ref && !shared.has(id) && !replaced.includes(name) ? ref : [],
+      ),
+      ...(current.rule?.lacks ?? []),
     ];
     return refs.flatMap((ref) => [
       { kind: ref.kind, key: ref.key },
-      ...targetsOf(ref).flatMap(({ from, to }) => (from.field?.startsWith("spec.targetRef") ? [] : to)),
-      ...(policies.get(kindAndKey(ref)) ?? []).map(({ from }) => ({ kind: from.kind, key: from.key })),
+      ...referencesOf(ref).flatMap(({ from, to }) => (from.field?.startsWith("spec.targetRef") ? [] : to)),
+      ...(changedPoliciesByTarget.get(kindAndKey(ref)) ?? []).map(({ from }) => ({ kind: from.kind, key: from.key })),
     ]);
   }
 
   return ({ listenerHost, selected, outcomes }: RequestClass | UndecidedClass): DiffChange["causes"] => {
-    const causesAmong = (refsOf: (side: 0 | 1) => readonly ObjectFieldRef[]) =>
-      ([1, 0] as const).flatMap((side) => refsOf(side).flatMap((ref) => causeAt(ref, side)));
+    const editsAmong = (refsOf: (side: 0 | 1) => readonly ObjectFieldRef[]) =>
+      ([1, 0] as const).flatMap((side) => refsOf(side).flatMap((ref) => locateEdit(ref, side)));
     const rules = outcomes.flatMap(({ rule }) => rule?.ref ?? []);
     const namespaces = outcomes
       .flatMap(({ rule }) => (rule ? [rule.ref, ...rule.lacks] : []))
       .map(({ key }) => namespaceOf(key));
-    const isNear = ({ kind, key }: ObjectFieldRef) =>
+    const concernsRuleNamespace = ({ kind, key }: ObjectFieldRef) =>
       kind === "Namespace"
         ? namespaces.includes(key)
         : kind === "ReferenceGrant" && namespaces.includes(namespaceOf(key));
     const refsOfRule = (ref: ObjectFieldRef) =>
-      targetsOf(ref).flatMap(({ from, to }) => (from.field?.startsWith(ref.field ?? "spec.rules") ? to : []));
-    // The first of these that finds an edit is the most specific.
+      referencesOf(ref).flatMap(({ from, to }) => (from.field?.startsWith(ref.field ?? "spec.rules") ? to : []));
+    // The searches go from the most to the least specific. The first that finds an edit decides.
     const searches = [
-      () => (rules.length === 1 ? rules.flatMap((ref) => causeOfReach(ref, outcomes[0]?.rule ? 0 : 1)) : []),
-      () => (rules.length === 1 ? causesAmong((side) => [outcomes[side]?.rule?.ref ?? []].flat()) : []),
+      () => (rules.length === 1 ? rules.flatMap((ref) => locateAttachmentEdit(ref, outcomes[0]?.rule ? 0 : 1)) : []),
+      () => (rules.length === 1 ? editsAmong((side) => [outcomes[side]?.rule?.ref ?? []].flat()) : []),
       () =>
-        causesAmong((side) => {
-          const own = outcomes[side];
-          return own ? [...[own.rule?.ref ?? []].flat(), ...filtersAndBackendsOf(own, outcomes[1 - side])] : [];
+        editsAmong((side) => {
+          const current = outcomes[side];
+          return current
+            ? [...[current.rule?.ref ?? []].flat(), ...filtersAndBackendsOf(current, outcomes[1 - side])]
+            : [];
         }),
-      () => causesAmong(() => [...rules.flatMap(refsOfRule), ...changed.filter(isNear)]),
+      () => editsAmong(() => [...rules.flatMap(refsOfRule), ...changed.filter(concernsRuleNamespace)]),
       () =>
-        causesAmong((side) =>
-          listenerOf(selected[side], listenerHost).flatMap((ref) => [ref, ...targetsOf(ref).map(({ to }) => to)]),
+        editsAmong((side) =>
+          owningListenerOf(selected[side], listenerHost).flatMap((ref) => [
+            ref,
+            ...referencesOf(ref).map(({ to }) => to),
+          ]),
         ),
       () =>
-        causesAmong(() => [
+        editsAmong(() => [
           ...rules.map(({ kind, key }) => ({ kind, key })),
-          ...changed.filter(({ kind }) => settings.has(kind)),
+          ...changed.filter(({ kind }) => globalSettingsKinds.has(kind)),
         ]),
       // An edit of one listener can end or begin a conflict with another.
-      () => causesAmong(() => changed.filter(({ kind, key }) => kind === "Gateway" && key === listenerHost.gateway)),
-      () => causesAmong(() => changed.slice(0, maxCauses)),
+      () => editsAmong(() => changed.filter(({ kind, key }) => kind === "Gateway" && key === listenerHost.gateway)),
+      () => editsAmong(() => changed.slice(0, maxCauses)),
     ];
     const found =
       searches
@@ -168,18 +180,18 @@ export function createCauseFinder(versions: Pair<ReviewVersion>, changed: readon
         .map((search) => search())
         .find((causes) => causes.length > 0) ?? [];
     return [...Map.groupBy(found, ({ object }) => object).values()]
-      .flatMap((own) => own.slice(0, 1))
+      .flatMap((current) => current.slice(0, 1))
       .slice(0, maxCauses);
   };
 }
 
-function listenerOf(
+function owningListenerOf(
   { configuration, listener }: SelectedChain,
   { port, exampleHost }: ListenerHost,
 ): readonly ObjectFieldRef[] {
-  const stated = listenersOfGateway(configuration.listenerGroups, listener?.proxy ?? "");
-  const owner = ownerOfHost(
-    stated.filter((each) => each.port === port),
+  const gatewayListeners = listenersOfGateway(configuration.listenerGroups, listener?.proxy ?? "");
+  const owner = listenerServingHost(
+    gatewayListeners.filter((each) => each.port === port),
     exampleHost,
   );
   return owner ? [refOfListener(configuration, owner)] : [];

@@ -6,12 +6,13 @@ import { namespaceOf } from "../overview/index.ts";
 import {
   type AppliedFilter,
   type Aspect,
-  changedGuardInputs,
   type Configuration,
   describeFilter,
+  guardInputWarnings,
   guardsOf,
-  isProgram,
+  isOpaqueProgram,
   type Pair,
+  preRoutingChangeReason,
   reorderedNote,
   type RequestClass,
   type RequestOutcome,
@@ -19,7 +20,6 @@ import {
   splitClusterWeight,
   testsIn,
   type TrafficShare,
-  whyRerouted,
 } from "../request-classes/index.ts";
 import { kindAndKey } from "./assumptions.ts";
 import { type AspectDifference, type ChangeKind, changeKinds } from "./results.ts";
@@ -31,12 +31,13 @@ export type ChangeVerdict = {
   readonly remarks: readonly string[];
 };
 
-const forwarded = ({ shares }: RequestOutcome): readonly TrafficShare[] => shares.filter(({ backend }) => backend);
+const forwardedShares = ({ shares }: RequestOutcome): readonly TrafficShare[] =>
+  shares.filter(({ backend }) => backend);
 
 /** The aspects in which the outcomes differ, without those that follow from others. */
 function aspectsThatDiffer([before, after]: Pair<RequestOutcome>): readonly Aspect[] {
   const differs = (aspect: Aspect) => before.aspects[aspect].id !== after.aspects[aspect].id;
-  const areForwarded = forwarded(before).length > 0 && forwarded(after).length > 0;
+  const areForwarded = forwardedShares(before).length > 0 && forwardedShares(after).length > 0;
   const details = (["guards", "rewrites", "timeouts", "filters"] as const).filter(differs);
   if (differs("status") && !areForwarded)
     return ["status", ...details.filter((aspect) => after.aspects[aspect].text !== "" && aspect !== "guards")];
@@ -44,12 +45,12 @@ function aspectsThatDiffer([before, after]: Pair<RequestOutcome>): readonly Aspe
   return found.length > 0 ? found : [differs("order") ? "order" : "remainder"];
 }
 
-export const withOtherSettings = (text: string): string => `${text}, with other settings`;
+export const markAsOtherSettings = (text: string): string => `${text}, with other settings`;
 
-function differenceIn([earlier, later]: Pair<RequestOutcome>, aspect: Aspect): AspectDifference {
+function describeAspectDifference([earlier, later]: Pair<RequestOutcome>, aspect: Aspect): AspectDifference {
   const source = aspect === "status" ? "backends" : aspect;
   const [before, after] = [earlier.aspects[source].text || "none", later.aspects[source].text || "none"];
-  return { what: aspect, before, after: after === before ? withOtherSettings(after) : after };
+  return { what: aspect, before, after: after === before ? markAsOtherSettings(after) : after };
 }
 
 const uncertainAspects: Partial<Record<Aspect, string>> = {
@@ -59,22 +60,25 @@ const uncertainAspects: Partial<Record<Aspect, string>> = {
 
 /** Returns a function that judges each class. `before` is the earlier configuration. */
 export function createClassifier(before: Configuration): (requests: RequestClass) => ChangeVerdict {
-  let guarded: ReadonlyMap<string, string> | undefined;
+  let guardByBackend: ReadonlyMap<string, string> | undefined;
 
-  /** A backend that the earlier configuration guards somewhere, and that these requests now reach without a guard. */
-  function bypass([earlier, later]: Pair<RequestOutcome>): readonly string[] {
-    const unguarded = ({ shares }: RequestOutcome) =>
+  /**
+   * Returns a remark for each backend that the earlier configuration guards somewhere, and that these requests now
+   * reach without a guard.
+   */
+  function describeGuardBypasses([earlier, later]: Pair<RequestOutcome>): readonly string[] {
+    const unguardedBackends = ({ shares }: RequestOutcome) =>
       shares.flatMap((share) =>
         share.backend && shareAccess(share) !== "guarded" ? kindAndKey(share.backend.ref) : [],
       );
-    return distinct(unguarded(later))
-      .filter((backend) => !unguarded(earlier).includes(backend))
+    return distinct(unguardedBackends(later))
+      .filter((backend) => !unguardedBackends(earlier).includes(backend))
       .flatMap((backend) => {
-        const guard = (guarded ??= guardedBackends(before)).get(backend);
+        const guard = (guardByBackend ??= indexGuardsByBackend(before)).get(backend);
         if (guard !== undefined) return `other requests reach ${backend} through ${guard}`;
         const pods = later.shares.find((share) => share.backend && kindAndKey(share.backend.ref) === backend)?.backend
           ?.pods;
-        const ofPods = pods === undefined ? undefined : guarded.get(pods);
+        const ofPods = pods === undefined ? undefined : guardByBackend.get(pods);
         return ofPods === undefined ? [] : `other requests reach the pods of ${backend} through ${ofPods}`;
       });
   }
@@ -83,38 +87,38 @@ export function createClassifier(before: Configuration): (requests: RequestClass
     const { outcomes, isUnusual } = requests;
     const [earlier, later] = outcomes;
     const aspects = aspectsThatDiffer(outcomes);
-    const isAdded = earlier.rule === undefined && later.rule !== undefined && forwarded(earlier).length === 0;
+    const isAdded = earlier.rule === undefined && later.rule !== undefined && forwardedShares(earlier).length === 0;
     const isBroken =
-      forwarded(earlier).length > 0 &&
+      forwardedShares(earlier).length > 0 &&
       later.shares.every(({ backend, status = 500 }) => backend === undefined && status >= 500);
     const isRemoved =
-      isBroken || (earlier.rule !== undefined && later.rule === undefined && forwarded(later).length === 0);
-    const isLost = losesGuard(earlier, later);
-    const bypassed = isLost || isUnusual ? [] : bypass(outcomes);
-    const doubts = distinct([
-      ...(isAdded || isRemoved ? [] : changedPrograms(outcomes)),
-      ...(isUnusual ? [] : policiesBeforeRewrite(requests)),
-      ...changedGuardInputs(requests),
+      isBroken || (earlier.rule !== undefined && later.rule === undefined && forwardedShares(later).length === 0);
+    const isGuardLost = losesGuard(earlier, later);
+    const bypassed = isGuardLost || isUnusual ? [] : describeGuardBypasses(outcomes);
+    const uncertainties = distinct([
+      ...(isAdded || isRemoved ? [] : changedProgramRemarks(outcomes)),
+      ...(isUnusual ? [] : rewriteBypassRemarks(requests)),
+      ...guardInputWarnings(requests),
       ...aspects.flatMap((aspect) => uncertainAspects[aspect] ?? []),
-      ...[whyRerouted(requests) ?? []]
+      ...[preRoutingChangeReason(requests) ?? []]
         .flat()
         .map((cause) => `${cause}, so other requests for this host may change too`),
     ]);
-    const applies: Partial<Record<ChangeKind, boolean>> = {
+    const appliesByKind: Partial<Record<ChangeKind, boolean>> = {
       ...Object.fromEntries(aspects.map((aspect) => [aspect, aspect === "status" || !(isAdded || isRemoved)])),
-      "lost-guard": isLost || bypassed.length > 0,
-      "other-namespace": (!isUnusual || forwarded(later).length > 0) && changesNamespace(outcomes),
-      "cannot-say": doubts.length > 0,
+      "lost-guard": isGuardLost || bypassed.length > 0,
+      "other-namespace": (!isUnusual || forwardedShares(later).length > 0) && changesNamespace(outcomes),
+      "cannot-say": uncertainties.length > 0,
       added: isAdded,
       removed: isRemoved,
     };
     const shown = aspects.includes("backends") ? aspects.filter((aspect) => aspect !== "status") : aspects;
     return {
-      kinds: changeKinds.filter((kind) => applies[kind]),
-      differences: shown.map((aspect) => differenceIn(outcomes, aspect)),
+      kinds: changeKinds.filter((kind) => appliesByKind[kind]),
+      differences: shown.map((aspect) => describeAspectDifference(outcomes, aspect)),
       remarks: [
         ...bypassed,
-        ...doubts,
+        ...uncertainties,
         ...(isUnusual && isRemoved ? ["only unusual requests are affected, such as that of the curl command"] : []),
       ],
     };
@@ -124,7 +128,7 @@ export function createClassifier(before: Configuration): (requests: RequestClass
 /** Whether requests reach a backend or a direct response without a kind of guard that they had to pass before. */
 function losesGuard(before: RequestOutcome, after: RequestOutcome): boolean {
   const kindOf = ({ type, effect }: AppliedFilter) => `${type} ${effect === "guards"}`;
-  const keeps = (later: TrafficShare, earlier: TrafficShare) => {
+  const keepsAllGuards = (later: TrafficShare, earlier: TrafficShare) => {
     if (earlier.status === 401 || earlier.status === 403) return shareAccess(later) === "guarded";
     const left = guardsOf(later).map(kindOf);
     return guardsOf(earlier).every((guard) => {
@@ -136,31 +140,35 @@ function losesGuard(before: RequestOutcome, after: RequestOutcome): boolean {
     .filter(({ backend, status = 500, end }) => backend ?? (status < 300 && !end.id.includes("CORS")))
     .some((later) => {
       const same = before.shares.filter(({ backend }) => backend && backend.name === later.backend?.name);
-      const earlier = [same, forwarded(before), before.shares].find((shares) => shares.length > 0) ?? [];
-      return earlier.some((share) => !keeps(later, share));
+      const earlier = [same, forwardedShares(before), before.shares].find((shares) => shares.length > 0) ?? [];
+      return earlier.some((share) => !keepsAllGuards(later, share));
     });
 }
 
 function changesNamespace([before, after]: Pair<RequestOutcome>): boolean {
   if (before.rule === undefined || after.rule === undefined) return false;
   const ofBackends = (outcome: RequestOutcome) =>
-    forwarded(outcome).map(({ backend }) => namespaceOf(backend?.ref.key ?? ""));
+    forwardedShares(outcome).map(({ backend }) => namespaceOf(backend?.ref.key ?? ""));
   const known = [namespaceOf(before.rule.ref.key), ...ofBackends(before)];
-  const isMoved = forwarded(before).length > 0 && ofBackends(after).some((each) => !ofBackends(before).includes(each));
+  const isMoved =
+    forwardedShares(before).length > 0 && ofBackends(after).some((each) => !ofBackends(before).includes(each));
   return (
     isMoved || namespaceOf(after.rule.ref.key) !== known[0] || ofBackends(after).some((each) => !known.includes(each))
   );
 }
 
-/** A policy of a Gateway or Service checks the path as sent, so a new rewrite may produce one that it would refuse. */
-function policiesBeforeRewrite({
+/**
+ * A policy of a Gateway or Service checks the path as the client sent it, so a new rewrite may produce a path that it
+ * would refuse. Returns a remark for each such policy.
+ */
+function rewriteBypassRemarks({
   selected: [, selection],
   outcomes: [earlier, later],
 }: RequestClass): readonly string[] {
   const { configuration, host } = selection;
-  const isRewritten = forwarded(later).some(({ settings }) => settings.rewrites?.length);
+  const isRewritten = forwardedShares(later).some(({ settings }) => settings.rewrites?.length);
   if (host === undefined || !isRewritten || earlier.aspects.rewrites.id === later.aspects.rewrites.id) return [];
-  const outer = host.routes.flatMap((route) => {
+  const outerFilters = host.routes.flatMap((route) => {
     const { action, origin } = route;
     const { key, field } = originToRef(origin);
     if (action.kind !== "forward" || !action.rewrite?.path) return [];
@@ -168,7 +176,7 @@ function policiesBeforeRewrite({
     const filterChain = action.backends.flatMap((backend) => filtersToBackend(host, route, backend));
     return filterChain.filter((filter) => filter.isOfService || filter.exceptOnHost || host.filters?.includes(filter));
   });
-  const names = outer
+  const names = outerFilters
     .map((filter) => describeFilter(configuration, filter))
     .filter(({ admits }) => admits && testsIn(admits.when).some(({ on }) => on === "path"))
     .map(({ name }) => name);
@@ -177,9 +185,9 @@ function policiesBeforeRewrite({
   );
 }
 
-function changedPrograms(outcomes: Pair<RequestOutcome>): readonly string[] {
+function changedProgramRemarks(outcomes: Pair<RequestOutcome>): readonly string[] {
   const [before = [], after = []] = outcomes.map(({ shares }) =>
-    shares.flatMap(({ filters }) => filters.filter(isProgram)),
+    shares.flatMap(({ filters }) => filters.filter(isOpaqueProgram)),
   );
   const onlyIn = (own: readonly AppliedFilter[], other: readonly AppliedFilter[]) =>
     own.filter(({ id }) => !other.some((each) => each.id === id));
@@ -188,7 +196,7 @@ function changedPrograms(outcomes: Pair<RequestOutcome>): readonly string[] {
 }
 
 /** One guard for each backend that has any at a Gateway, by the backend's `kind key` and by its `pods`. */
-function guardedBackends(configuration: Configuration): ReadonlyMap<string, string> {
+function indexGuardsByBackend(configuration: Configuration): ReadonlyMap<string, string> {
   const { virtualHosts } = configuration.ir;
   const found = new Map<string, string>();
   for (const host of [...virtualHosts.keys()].flatMap((key) => virtualHosts.get(key) ?? []))

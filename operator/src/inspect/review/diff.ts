@@ -4,7 +4,7 @@ import { compareText, deepEqual } from "../../core/lib/index.ts";
 import { namespaceOf } from "../overview/index.ts";
 import {
   chooseExample,
-  deriveChanges,
+  deriveChangedClasses,
   formatExample,
   mapPair,
   type Pair,
@@ -13,22 +13,22 @@ import {
 } from "../request-classes/index.ts";
 import { kindAndKey } from "./assumptions.ts";
 import { changedObjects, createCauseFinder } from "./causes.ts";
-import { type ChangeVerdict, createClassifier, withOtherSettings } from "./classify.ts";
+import { type ChangeVerdict, createClassifier, markAsOtherSettings } from "./classify.ts";
 import { describeEdits } from "./edits.ts";
 import {
   assumptionNotes,
-  forbiddenKinds,
+  forbiddenKindGaps,
+  missingNamespaceGaps,
   notesOnEdits,
-  objectsWithoutNamespace,
   routesUsingFilters,
-  unseenObjects,
+  unknownEffectGaps,
 } from "./gaps.ts";
-import { createListenerClassifier, notesOnAdmission } from "./listeners.ts";
-import { hostOwnerLosses } from "./owners.ts";
+import { allowedRoutesChangeNotes, createListenerClassifier } from "./listeners.ts";
+import { weakenedHostOwnerChanges } from "./owners.ts";
 import { type ChangeKind, changeKinds, type Diff, type DiffChange, type ReviewGap } from "./results.ts";
 import { distinct, toReportedOutcome, toReportedRequests } from "./reported-outcome.ts";
-import { unexplainedDifferences } from "./unexplained.ts";
-import { unseenBetween } from "./unseen/index.ts";
+import { uncoveredDifferenceGaps } from "./unexplained.ts";
+import { findDiffGaps } from "./unseen/index.ts";
 import { createLenientTranslator } from "./unusable-data.ts";
 import { requireGateways, type ReviewOptions, type ReviewSource, type ReviewVersion } from "./versions.ts";
 
@@ -44,16 +44,21 @@ type ClassifiedChange = ChangeVerdict & { readonly of: RequestClass | UndecidedC
 export function diff(versions: Pair<ReviewVersion>, maxClasses: number): Diff {
   const [before, after] = versions;
   const changed = changedObjects(versions);
-  const renamed = renamedGateways(versions);
+  const renamed = detectGatewayRename(versions);
   const classify = createClassifier(before.configuration);
-  const withUnseenRoutes = createListenerClassifier(versions);
-  const classified = deriveChanges(before.configuration, after.configuration, renamed).classes.map(
-    (of): ClassifiedChange =>
-      of.kind === "class"
-        ? { of, ...withUnseenRoutes(classify(of), of) }
-        : { of, kinds: ["cannot-say"], differences: [], remarks: [`diff does not evaluate ${of.reason}`] },
+  const addUnseenRouteRisk = createListenerClassifier(versions);
+  const classified = deriveChangedClasses(before.configuration, after.configuration, renamed).classes.map(
+    (requests): ClassifiedChange =>
+      requests.kind === "class"
+        ? { of: requests, ...addUnseenRouteRisk(classify(requests), requests) }
+        : {
+            of: requests,
+            kinds: ["cannot-say"],
+            differences: [],
+            remarks: [`diff does not evaluate ${requests.reason}`],
+          },
   );
-  const isMinor = createMinorTest(classified);
+  const isMinor = createIsMinorPredicate(classified);
   const rankOf = (each: ClassifiedChange) => (isMinor(each) ? changeKinds.length : 0) + rankOfKinds(each.kinds);
   const sorted = classified
     .map((each) => ({
@@ -69,44 +74,55 @@ export function diff(versions: Pair<ReviewVersion>, maxClasses: number): Diff {
     )
     .map(({ each }) => each);
   const findCauses = createCauseFinder(versions, changed);
-  const ownerLosses = hostOwnerLosses(versions, changed, renamed);
+  const ownerLosses = weakenedHostOwnerChanges(versions, changed, renamed);
   const chosen = new Set(interleaveByNamespace(sorted, rankOf).slice(0, maxClasses));
   const described = sorted
     .filter((each) => chosen.has(each))
     .map((each) =>
-      withEdits(
+      addEditRemarks(
         { ...describeChange(each), causes: findCauses(each.of), ...(isMinor(each) && { isMinor: true }) },
         versions,
       ),
     );
   const changes = [...ownerLosses.slice(0, maxClasses), ...described];
-  const moreOwners = ownerLosses.slice(maxClasses);
-  const rest = sorted.filter((each) => !chosen.has(each));
-  const major = rest.filter((each) => !isMinor(each));
-  const touched = new Map(
+  const omittedOwnerLosses = ownerLosses.slice(maxClasses);
+  const omitted = sorted.filter((each) => !chosen.has(each));
+  const omittedMajor = omitted.filter((each) => !isMinor(each));
+  const affectedObjects = new Map(
     [...changed, ...routesUsingFilters(after, changed)].map(({ kind, key }) => [
       kindAndKey({ kind, key }),
       { kind, key },
     ]),
   );
-  const shown = new Set(
-    classified.flatMap(({ of }) => of.outcomes.flatMap(({ rule }) => (rule ? kindAndKey(rule.ref) : []))),
+  const rulesWithChanges = new Set(
+    classified.flatMap(({ of: requests }) =>
+      requests.outcomes.flatMap(({ rule }) => (rule ? kindAndKey(rule.ref) : [])),
+    ),
   );
-  const unseen = unseenBetween(versions, changed, shown);
+  const unseen = findDiffGaps(versions, changed, rulesWithChanges);
   const gaps = distinctGaps([
-    ...forbiddenKinds(after),
-    ...objectsWithoutNamespace(after),
+    ...forbiddenKindGaps(after),
+    ...missingNamespaceGaps(after),
     ...unseen.gaps,
-    ...unseenObjects(versions, [...touched.values()]),
-    ...unexplainedDifferences(versions, changed, renamed),
+    ...unknownEffectGaps(versions, [...affectedObjects.values()]),
+    ...uncoveredDifferenceGaps(versions, changed, renamed),
   ]);
   const kinds = [
-    ...[...changes.filter((change) => !change.isMinor), ...major, ...moreOwners].flatMap((each) => each.kinds),
+    ...[...changes.filter((change) => !change.isMinor), ...omittedMajor, ...omittedOwnerLosses].flatMap(
+      (each) => each.kinds,
+    ),
     ...gaps.map(() => "cannot-say"),
   ];
   const counts = changeKinds.map((kind) => [kind, kinds.filter((each) => each === kind).length] as const);
-  const hosts = distinct([...moreOwners.map(({ url }) => url), ...major.map(({ of }) => of.listenerHost.host)]);
-  const leftOut = { count: major.length + moreOwners.length, hosts, minor: rest.length - major.length };
+  const hosts = distinct([
+    ...omittedOwnerLosses.map(({ url }) => url),
+    ...omittedMajor.map(({ of: requests }) => requests.listenerHost.host),
+  ]);
+  const leftOut = {
+    count: omittedMajor.length + omittedOwnerLosses.length,
+    hosts,
+    minor: omitted.length - omittedMajor.length,
+  };
   return {
     v: 1,
     kind: "diff",
@@ -117,7 +133,7 @@ export function diff(versions: Pair<ReviewVersion>, maxClasses: number): Diff {
     notes: [
       ...[...renamed].map(([from, to]) => `Gateway ${from} is compared with ${to}, which may get another address.`),
       ...notesOnEdits(versions, changed),
-      ...notesOnAdmission(versions, changed),
+      ...allowedRoutesChangeNotes(versions, changed),
       ...unseen.notes,
       ...assumptionNotes(after, before),
     ],
@@ -125,8 +141,8 @@ export function diff(versions: Pair<ReviewVersion>, maxClasses: number): Diff {
 }
 
 /** If the descriptions of both versions are identical, the remarks name the settings that differ. */
-function withEdits(change: DiffChange, versions: Pair<ReviewVersion>): DiffChange {
-  if (!change.differences.some(({ before, after }) => after === withOtherSettings(before))) return change;
+function addEditRemarks(change: DiffChange, versions: Pair<ReviewVersion>): DiffChange {
+  if (!change.differences.some(({ before, after }) => after === markAsOtherSettings(before))) return change;
   const edits = change.causes.flatMap(({ object = "" }) => {
     const [kind = "", key = ""] = object.split(" ");
     return describeEdits(versions, { kind, key });
@@ -139,8 +155,8 @@ function interleaveByNamespace(
   sorted: readonly ClassifiedChange[],
   rankOf: (each: ClassifiedChange) => number,
 ): readonly ClassifiedChange[] {
-  const ownerOf = ({ of }: ClassifiedChange) =>
-    namespaceOf(of.outcomes.findLast(({ rule }) => rule)?.rule?.ref.key ?? "");
+  const ownerOf = ({ of: requests }: ClassifiedChange) =>
+    namespaceOf(requests.outcomes.findLast(({ rule }) => rule)?.rule?.ref.key ?? "");
   return [...Map.groupBy(sorted, (each) => `${rankOf(each)} ${ownerOf(each)}`).values()]
     .flatMap((own) => own.map((each, turn) => ({ each, turn, rank: rankOf(each) })))
     .toSorted((left, right) => left.rank - right.rank || left.turn - right.turn)
@@ -156,14 +172,20 @@ const distinctGaps = (gaps: readonly ReviewGap[]): readonly ReviewGap[] =>
     own.slice(0, 1),
   );
 
-function describeChange({ of, kinds, differences, remarks }: ClassifiedChange): Omit<DiffChange, "causes"> {
-  const [before, after] = of.outcomes.map((outcome) => toReportedOutcome(outcome));
-  const common = { ...toReportedRequests(of), kinds, ...(before && after && { before, after }), differences, remarks };
-  if (of.kind === "undecided") return common;
-  const { sample, differs } = chooseExample(of);
+function describeChange({ of: requests, kinds, differences, remarks }: ClassifiedChange): Omit<DiffChange, "causes"> {
+  const [before, after] = requests.outcomes.map((outcome) => toReportedOutcome(outcome));
+  const common = {
+    ...toReportedRequests(requests),
+    kinds,
+    ...(before && after && { before, after }),
+    differences,
+    remarks,
+  };
+  if (requests.kind === "undecided") return common;
+  const { sample, differs } = chooseExample(requests);
   // Two rewrites that are written differently may still do the same.
   if (differs !== false || differences.some(({ what }) => what !== "rewrites"))
-    return { ...common, ...formatExample(of, sample) };
+    return { ...common, ...formatExample(requests, sample) };
   return {
     ...common,
     kinds: changeKinds.filter((kind) => kind === "cannot-say" || kinds.includes(kind)),
@@ -175,27 +197,30 @@ function describeChange({ of, kinds, differences, remarks }: ClassifiedChange): 
  * Most edits also change requests that hardly anyone sends, such as those for `/admin;x` next to `/admin`, or those
  * that get 404 from a new listener. Such a class is minor if related usual requests change at least as seriously.
  */
-function createMinorTest(all: readonly ClassifiedChange[]): (each: ClassifiedChange) => boolean {
-  const isUnrouted = ({ of }: ClassifiedChange) =>
-    of.outcomes.every(({ rule, shares }) => !rule && !shares[0]?.backend);
+function createIsMinorPredicate(all: readonly ClassifiedChange[]): (each: ClassifiedChange) => boolean {
+  const isUnrouted = ({ of: requests }: ClassifiedChange) =>
+    requests.outcomes.every(({ rule, shares }) => !rule && !shares[0]?.backend);
   const isUnusual = (each: ClassifiedChange) =>
-    each.of.kind === "class" && (each.of.isUnusual || isUnrouted(each) || isPathOfFilter(each.of));
+    each.of.kind === "class" && (each.of.isUnusual || isUnrouted(each) || isFilterHandledPath(each.of));
   const scopesOf = ({ of: { listenerHost } }: ClassifiedChange) => [
     `${listenerHost.gateway} ${listenerHost.port}`,
     `${listenerHost.gateway} ${listenerHost.port} ${listenerHost.host}`,
   ];
-  const usual = new Set(
+  const usualChangeKeys = new Set(
     all
       .filter((each) => !isUnusual(each))
       .flatMap((each) => scopesOf(each).flatMap((scope) => ["", ...each.kinds].map((kind) => `${scope} ${kind}`))),
   );
   // Even without a route, a listener has one class of usual requests, which stands for its unusual classes.
-  const plain = new Set(all.filter(({ of }) => of.kind === "class" && !of.isUnusual).map((each) => scopesOf(each)[0]));
+  const portsWithUsualClass = new Set(
+    all.filter(({ of: requests }) => requests.kind === "class" && !requests.isUnusual).map((each) => scopesOf(each)[0]),
+  );
   return (each) => {
     const scope = scopesOf(each)[each.of.listenerHost.serverName !== undefined || isUnrouted(each) ? 0 : 1];
-    const alarming = each.kinds.filter((kind) => ["lost-guard", "other-namespace", "cannot-say"].includes(kind));
-    if (each.of.kind === "class" && each.of.isUnusual && alarming.length === 0 && plain.has(scope)) return true;
-    return isUnusual(each) && ["", ...alarming].every((kind) => usual.has(`${scope} ${kind}`));
+    const alarmingKinds = each.kinds.filter((kind) => ["lost-guard", "other-namespace", "cannot-say"].includes(kind));
+    if (each.of.kind === "class" && each.of.isUnusual && alarmingKinds.length === 0 && portsWithUsualClass.has(scope))
+      return true;
+    return isUnusual(each) && ["", ...alarmingKinds].every((kind) => usualChangeKeys.has(`${scope} ${kind}`));
   };
 }
 
@@ -203,12 +228,12 @@ function createMinorTest(all: readonly ClassifiedChange[]): (each: ClassifiedCha
  * Whether a filter handles the path itself, as an OIDC filter does its callback, and the path does not move between
  * namespaces.
  */
-const isPathOfFilter = ({ outcomes }: RequestClass): boolean =>
+const isFilterHandledPath = ({ outcomes }: RequestClass): boolean =>
   outcomes.some(({ rule }) => rule?.ref.kind === "HTTPFilter") &&
   distinct(outcomes.flatMap(({ rule }) => (rule ? namespaceOf(rule.ref.key) : []))).length < 2;
 
 /** Pairs a removed Gateway with a new one, if there is one of each and only names and listeners differ. */
-function renamedGateways([before, after]: Pair<ReviewVersion>): ReadonlyMap<string, string> {
+function detectGatewayRename([before, after]: Pair<ReviewVersion>): ReadonlyMap<string, string> {
   const onlyIn = ({ configuration: own }: ReviewVersion, { configuration: other }: ReviewVersion) =>
     [...own.gateways.keys()].filter((key) => other.store.objects.Gateway.get(key) === undefined);
   const [[from, ...gone], [to, ...added]] = [onlyIn(before, after), onlyIn(after, before)];

@@ -5,14 +5,14 @@ import { routeKeyOf } from "../explain/index.ts";
 import { namespaceOf, type ObjectFieldRef } from "../overview/index.ts";
 import {
   type Configuration,
-  deriveServed,
-  hasOnlyOddPaths,
+  deriveServedClasses,
+  hasOnlyUnusualPaths,
   type RequestClass,
   type UndecidedClass,
 } from "../request-classes/index.ts";
 import { type AllowListEntry, entryAllowsLine } from "./allowed.ts";
 import { kindAndKey } from "./assumptions.ts";
-import { assumptionNotes, forbiddenKinds, isDetached, unseenObjects } from "./gaps.ts";
+import { assumptionNotes, forbiddenKindGaps, isDetached, unknownEffectGaps } from "./gaps.ts";
 import type { Exposure, ExposureLine } from "./results.ts";
 import {
   accessOfShare,
@@ -22,11 +22,11 @@ import {
   toReportedOutcome,
   toReportedRequests,
 } from "./reported-outcome.ts";
-import { unseenIn } from "./unseen/index.ts";
+import { findExposureGaps } from "./unseen/index.ts";
 import { createLenientTranslator } from "./unusable-data.ts";
 import { requireGateways, type ReviewOptions, type ReviewSource, type ReviewVersion } from "./versions.ts";
 
-/** A line of the table, with the objects that it names. */
+/** A line of the exposure table, with the objects that it names. */
 export type ExposureEntry = {
   readonly line: ExposureLine;
   readonly host: string;
@@ -43,14 +43,15 @@ export type ExposureEntry = {
   readonly named: ReadonlyMap<string, ObjectFieldRef | undefined>;
 };
 
-function entriesOfClass(cls: RequestClass | UndecidedClass): readonly ExposureEntry[] {
-  const outcome = cls.outcomes[1];
-  const { gateway, port, scheme, host } = cls.listenerHost;
-  const parents = cls.selected[1].configuration.attachments.get(
+function entriesOfClass(requestClass: RequestClass | UndecidedClass): readonly ExposureEntry[] {
+  const outcome = requestClass.outcomes[1];
+  const { gateway, port, scheme, host } = requestClass.listenerHost;
+  const parents = requestClass.selected[1].configuration.attachments.get(
     outcome?.rule ? routeKeyOf(outcome.rule.ref) : "",
   )?.parents;
   const isFallback = parents?.every(({ listeners }) => listeners.every(({ hosts }) => !hosts.includes(host))) ?? false;
-  const hasOwner = (cls.selected[1].configuration.hostShares?.shareOf(gateway ?? "", "*", host) ?? "all") !== "all";
+  const hasOwner =
+    (requestClass.selected[1].configuration.hostShares?.shareOf(gateway ?? "", "*", host) ?? "all") !== "all";
   const common = {
     isFallback,
     hasOwner,
@@ -60,12 +61,16 @@ function entriesOfClass(cls: RequestClass | UndecidedClass): readonly ExposureEn
   };
   if (outcome === undefined) {
     const unknown = { rule: "", backends: [], answer: "", access: "cannot-say", guards: [], otherGuards: [] } as const;
-    const remark = `exposure does not evaluate ${cls.kind === "undecided" ? cls.reason : ""}`;
-    return [{ ...common, line: { ...toReportedRequests(cls), ...unknown, remark }, backends: [], named: new Map() }];
+    const remark = `exposure does not evaluate ${requestClass.kind === "undecided" ? requestClass.reason : ""}`;
+    return [
+      { ...common, line: { ...toReportedRequests(requestClass), ...unknown, remark }, backends: [], named: new Map() },
+    ];
   }
   if (outcome.rule === undefined) return [];
-  const requests = toReportedRequests(cls);
-  const remark = cls.kind === "undecided" && { remark: `other rules may take all of these requests: ${cls.reason}` };
+  const requests = toReportedRequests(requestClass);
+  const remark = requestClass.kind === "undecided" && {
+    remark: `other rules may take all of these requests: ${requestClass.reason}`,
+  };
   // Backends with different guards get a line each.
   const groups = Map.groupBy(outcome.shares, (share) =>
     [accessOfShare(share), ...toReportedOutcome(outcome, [share]).guards].join(),
@@ -89,16 +94,20 @@ const isUnguarded = ({ line }: ExposureEntry): boolean => line.access === "open"
 
 /** What the Gateways of a configuration serve, sorted by Gateway, host and URL. */
 export function listExposureEntries(configuration: Configuration): readonly ExposureEntry[] {
-  const { usual = [], unusual = [] } = Object.groupBy(deriveServed(configuration).classes, (cls) =>
-    cls.kind === "class" && (cls.isUnusual || hasOnlyOddPaths(cls)) ? "unusual" : "usual",
+  const { usual = [], unusual = [] } = Object.groupBy(deriveServedClasses(configuration).classes, (requestClass) =>
+    requestClass.kind === "class" && (requestClass.isUnusual || hasOnlyUnusualPaths(requestClass))
+      ? "unusual"
+      : "usual",
   );
   const served = usual.flatMap(entriesOfClass);
   // Unusual requests get their own line only if they pass without a guard, and the usual ones do not.
   const lineKey = ({ listenerHost, line }: ExposureEntry) => `${listenerHost} ${line.rule} ${line.access}`;
   const lineKeys = new Set(served.map(lineKey));
-  const leaks = unusual.flatMap(entriesOfClass).filter((each) => isUnguarded(each) && !lineKeys.has(lineKey(each)));
+  const unguardedUnusual = unusual
+    .flatMap(entriesOfClass)
+    .filter((each) => isUnguarded(each) && !lineKeys.has(lineKey(each)));
   // Classes that differ only in what they leave out share a line, which leaves out what none of them has.
-  const all = Map.groupBy([...served, ...leaks], ({ line }) => JSON.stringify({ ...line, except: [] }));
+  const all = Map.groupBy([...served, ...unguardedUnusual], ({ line }) => JSON.stringify({ ...line, except: [] }));
   const merged = [...all.values()].map((same) =>
     same.reduce((one, other) => ({
       ...other,
@@ -135,11 +144,11 @@ export function buildExposureTable(
     const pods = own.flatMap(({ each }) =>
       each.backends.flatMap((ref) => (kindAndKey(ref) === backend && ref.pods) || []),
     );
-    const ofPods = distinct(pods).flatMap((each) => guardedPods.get(each)?.map(({ url }) => url) ?? []);
-    const [guarded, unguarded] = [distinct([...urlsOf(false), ...ofPods]), urlsOf(true)];
+    const guardedUrlsOfPods = distinct(pods).flatMap((each) => guardedPods.get(each)?.map(({ url }) => url) ?? []);
+    const [guarded, unguarded] = [distinct([...urlsOf(false), ...guardedUrlsOfPods]), urlsOf(true)];
     return guarded.length > 0 && unguarded.length > 0 ? { backend, guarded, unguarded } : [];
   });
-  const shared = [...Map.groupBy(served, ({ listenerHost }) => listenerHost).values()].flatMap((own) => {
+  const sharedHostEntries = [...Map.groupBy(served, ({ listenerHost }) => listenerHost).values()].flatMap((own) => {
     const namespaces = distinct(own.flatMap(({ rule }) => (rule ? namespaceOf(rule.key) : []))).toSorted();
     return namespaces.length > 1
       ? { host: own[0]?.host ?? "", namespaces, ...(own[0]?.hasOwner && { hasOwner: true as const }) }
@@ -151,7 +160,7 @@ export function buildExposureTable(
     kind: "exposure",
     lines: served.slice(0, maxLines).map(({ line }) => line),
     partlyGuarded,
-    sharedHosts: [...new Map(shared.map((each) => [JSON.stringify(each), each])).values()],
+    sharedHosts: [...new Map(sharedHostEntries.map((each) => [JSON.stringify(each), each])).values()],
     ...(rest.length > 0 && { leftOut: { count: rest.length, hosts: distinct(rest.map(({ host }) => host)) } }),
   };
 }
@@ -162,11 +171,14 @@ export function translateVersion(source: ReviewSource, options: ReviewOptions): 
   return version;
 }
 
-/** If `isStrict` and several Gateways are served, only the entries that name their Gateway count. */
+/**
+ * Returns the exposure report. `allowList` has the requests that may be open. If `isStrict` and several Gateways are
+ * served, only its entries that name their Gateway count.
+ */
 export function computeExposure(
   version: ReviewVersion,
   maxLines: number,
-  listed?: readonly AllowListEntry[],
+  allowList?: readonly AllowListEntry[],
   isStrict = false,
 ): Exposure {
   const served = listExposureEntries(version.configuration);
@@ -174,33 +186,40 @@ export function computeExposure(
   const { gateways } = version.configuration;
   const servedGateways = [...gateways.keys()].filter((key) => gateways.get(key)?.served).length;
   const servesNothing = servedGateways === 0;
-  const vague = servedGateways > 1 ? (listed ?? []).filter(({ gateway }) => gateway === undefined) : [];
-  const allowed = isStrict ? listed?.filter((entry) => !vague.includes(entry)) : listed;
-  const vagueEffect = isStrict ? "so they allow nothing" : "so a route may move to a public one unnoticed";
+  const entriesWithoutGateway =
+    servedGateways > 1 ? (allowList ?? []).filter(({ gateway }) => gateway === undefined) : [];
+  const effectiveAllowList = isStrict
+    ? allowList?.filter((entry) => !entriesWithoutGateway.includes(entry))
+    : allowList;
+  const missingGatewayEffect = isStrict ? "so they allow nothing" : "so a route may move to a public one unnoticed";
   // A route of ours that only a MeshConfig could admit may be unprotected, so it counts as a gap. If nothing is served,
   // our Gateways that are not accepted count as gaps too; otherwise an empty table would pass the check.
-  const isRefused = ({ kind, key }: ObjectFieldRef) =>
+  const isUnacceptedGateway = ({ kind, key }: ObjectFieldRef) =>
     servesNothing && kind === "Gateway" && gateways.get(key) !== undefined;
   const { ours = [], foreign = [] } = Object.groupBy(routes, (ref) =>
-    isDetached(version, ref) && !isRefused(ref) ? "foreign" : "ours",
+    isDetached(version, ref) && !isUnacceptedGateway(ref) ? "foreign" : "ours",
   );
-  const unseen = unseenIn(version);
-  const open = served.filter(isUnguarded);
-  const unused = (allowed ?? [])
-    .filter((entry) => !open.some(({ line }) => entryAllowsLine(entry, line)))
+  const unseen = findExposureGaps(version);
+  const unguardedEntries = served.filter(isUnguarded);
+  const unusedAllowedUrls = (effectiveAllowList ?? [])
+    .filter((entry) => !unguardedEntries.some(({ line }) => entryAllowsLine(entry, line)))
     .map(({ url }) => url);
-  const notAllowed = open.filter(({ line }) => allowed?.some((entry) => entryAllowsLine(entry, line)) === false);
+  const notAllowed = unguardedEntries.filter(
+    ({ line }) => effectiveAllowList?.some((entry) => entryAllowsLine(entry, line)) === false,
+  );
   return {
     ...buildExposureTable(served, maxLines),
-    ...(allowed && {
+    ...(effectiveAllowList && {
       notAllowed: notAllowed.map(({ line, rule }) => ({ ...line, ...(rule && locateObject(version, rule)) })),
     }),
-    gaps: [...forbiddenKinds(version), ...unseen.gaps, ...unseenObjects([version], ours)],
+    gaps: [...forbiddenKindGaps(version), ...unseen.gaps, ...unknownEffectGaps([version], ours)],
     notes: [
-      ...(vague.length > 0
-        ? [`These entries name none of the Gateways, ${vagueEffect}: ${formatFirstFew(vague.map(({ url }) => url))}.`]
+      ...(entriesWithoutGateway.length > 0
+        ? [
+            `These entries name none of the Gateways, ${missingGatewayEffect}: ${formatFirstFew(entriesWithoutGateway.map(({ url }) => url))}.`,
+          ]
         : []),
-      ...(unused.length > 0 ? [`Allowed, but not open: ${formatFirstFew(unused)}.`] : []),
+      ...(unusedAllowedUrls.length > 0 ? [`Allowed, but not open: ${formatFirstFew(unusedAllowedUrls)}.`] : []),
       ...(foreign.length > 0 ? [`Not served by Gatewright: ${formatFirstFew(foreign.map(kindAndKey), 3)}.`] : []),
       ...unseen.notes,
       ...assumptionNotes(version),

@@ -13,7 +13,7 @@ import {
 import { type ChangeKind, changeKinds, type Diff, type DiffChange, type ReportedOutcome } from "./results.ts";
 import { distinct, formatFirstFew } from "./reported-outcome.ts";
 
-const titles: Readonly<Record<ChangeKind, string>> = {
+const changeKindTitles: Readonly<Record<ChangeKind, string>> = {
   "lost-guard": "lost guard",
   "other-namespace": "other namespace",
   "cannot-say": "cannot say",
@@ -37,11 +37,11 @@ const mainKinds = ({ kinds }: DiffChange): readonly ChangeKind[] =>
 
 const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-function guardsText(treatment: ReportedOutcome): string {
-  const { access, guards, otherGuards } = treatment;
+function guardsText(outcome: ReportedOutcome): string {
+  const { access, guards, otherGuards } = outcome;
   const others = otherGuards.length > 0 ? `, with ${otherGuards.join(", ")}` : "";
   if (guards.length > 0) return `guarded by ${guards.join(", ")}${others}`;
-  return access === "no-backend" ? "" : `${access === "open" ? formatOpen(treatment) : "maybe open"}${others}`;
+  return access === "no-backend" ? "" : `${access === "open" ? formatOpen(outcome) : "maybe open"}${others}`;
 }
 
 /** The lines that say what changes and why, each as a label and a text. */
@@ -53,32 +53,41 @@ function describeChange({
   causes,
   kinds,
 }: DiffChange): readonly (readonly [string, string])[] {
-  const moves = differences.length === 0 || differences.some(({ what }) => what === "status" || what === "backends");
-  const isAboutGuards = moves || differences.some(({ what }) => what === "guards");
-  const side = (own: ReportedOutcome | undefined, other: ReportedOutcome | undefined, name: "before" | "after") => {
+  const changesDestination =
+    differences.length === 0 || differences.some(({ what }) => what === "status" || what === "backends");
+  const isAboutGuards = changesDestination || differences.some(({ what }) => what === "guards");
+  const describeSide = (
+    own: ReportedOutcome | undefined,
+    other: ReportedOutcome | undefined,
+    name: "before" | "after",
+  ) => {
     if (own === undefined || other === undefined) return [];
-    const stated = (what: string) => differences.find((each) => each.what === what)?.[name];
-    const isRetuned = name === "after" && stated("guards") !== undefined && guardsText(own) === guardsText(other);
+    const differenceText = (what: string) => differences.find((each) => each.what === what)?.[name];
+    const onlyGuardSettingsDiffer =
+      name === "after" && differenceText("guards") !== undefined && guardsText(own) === guardsText(other);
     const parts = [
-      (moves || kinds.includes("lost-guard")) && (stated("backends") ?? stated("status") ?? own.answer),
+      (changesDestination || kinds.includes("lost-guard")) &&
+        (differenceText("backends") ?? differenceText("status") ?? own.answer),
       isAboutGuards &&
-        (isRetuned || own.access === "no-backend" ? prefixed("guards", stated("guards")) : guardsText(own)),
+        (onlyGuardSettingsDiffer || own.access === "no-backend"
+          ? withLabel("guards", differenceText("guards"))
+          : guardsText(own)),
       ...["rewrites", "timeouts", "filters", "order", "remainder"].map((what) =>
-        moves && stated(what) === "none" ? undefined : prefixed(what, stated(what)),
+        changesDestination && differenceText(what) === "none" ? undefined : withLabel(what, differenceText(what)),
       ),
       own.rule !== other.rule && own.rule && other.rule && `by ${own.rule}`,
     ];
     return [[name, parts.filter(Boolean).join("; ")] as const];
   };
   return [
-    ...(kinds.includes("added") && !kinds.includes("lost-guard") ? [] : side(before, after, "before")),
-    ...side(after, before, "after"),
+    ...(kinds.includes("added") && !kinds.includes("lost-guard") ? [] : describeSide(before, after, "before")),
+    ...describeSide(after, before, "after"),
     ...remarks.map((remark) => ["note", remark] as const),
     ...causes.map((cause) => ["cause", `${cause.isRemoved ? "removed: " : ""}${formatLocation(cause)}`] as const),
   ];
 }
 
-const prefixed = (what: string, text: string | undefined): string | undefined => text && `${what}: ${text}`;
+const withLabel = (what: string, text: string | undefined): string | undefined => text && `${what}: ${text}`;
 
 type DiffEntry = {
   readonly title: string;
@@ -92,7 +101,7 @@ function groupChanges(changes: readonly DiffChange[]): readonly DiffEntry[] {
     change,
     title: capitalize(
       mainKinds(change)
-        .map((kind) => titles[kind])
+        .map((kind) => changeKindTitles[kind])
         .join(", "),
     ),
     body: describeChange(change),
@@ -100,31 +109,33 @@ function groupChanges(changes: readonly DiffChange[]): readonly DiffEntry[] {
   return [...Map.groupBy(described, ({ title, body }) => JSON.stringify([title, body])).values()].map((group) => {
     const alike = Map.groupBy(
       group.map(({ change }) => change),
-      (change) => JSON.stringify([textOfClass(change), change.gateway]),
+      (change) => JSON.stringify([formatRequestClass(change), change.gateway]),
     );
     const classes = [...alike.values()].flatMap(([first, ...others]) => {
       if (first === undefined) return [];
       const listeners = distinct([first, ...others].flatMap(({ listener }) => listener ?? []));
       const at = listeners.length === 0 || listeners.includes("any") ? "" : `, listener ${listeners.join(" and ")}`;
-      const requests = textOfClass(first, first.gateway && ` at Gateway ${first.gateway}${at}`);
+      const requests = formatRequestClass(first, first.gateway && ` at Gateway ${first.gateway}${at}`);
       return { requests, curl: first.curl && `${first.curl}${first.from ? ` # from ${first.from}` : ""}` };
     });
     return { title: group[0]?.title ?? "", body: group[0]?.body ?? [], classes };
   });
 }
 
-const textOfClass = (change: DiffChange, where = ""): string =>
+const formatRequestClass = (change: DiffChange, where = ""): string =>
   formatRequests(change) + where + (change.except.length > 0 ? `, except ${change.except.join("; ")}` : "");
 
 function summaryOf({ changes, counts, gaps, leftOut }: Diff): string {
   const total = changes.filter(({ isMinor }) => !isMinor).length + (leftOut?.count ?? 0);
   if (total === 0) return gaps.length > 0 ? "Cannot say whether requests change." : "No request changes.";
-  const alarming = changeKinds.slice(0, 3).flatMap((kind) => (counts[kind] ? `${titles[kind]}: ${counts[kind]}` : []));
+  const alarming = changeKinds
+    .slice(0, 3)
+    .flatMap((kind) => (counts[kind] ? `${changeKindTitles[kind]}: ${counts[kind]}` : []));
   const classes = counted(total, "class of requests changes", "classes of requests change");
   return `${classes}${alarming.length > 0 ? ` (${alarming.join(", ")})` : ""}.`;
 }
 
-function omissionsOf({ changes, leftOut }: Diff, showsAll: boolean): readonly string[] {
+function omissionNotes({ changes, leftOut }: Diff, showsAll: boolean): readonly string[] {
   const minor = (showsAll ? 0 : changes.filter(({ isMinor }) => isMinor).length) + (leftOut?.minor ?? 0);
   return [
     ...(leftOut?.count
@@ -140,22 +151,22 @@ function omissionsOf({ changes, leftOut }: Diff, showsAll: boolean): readonly st
   ];
 }
 
-const maxInFull = 5;
+const maxDetailedEntries = 5;
 
 /** Further entries with the same title share one entry, in which each has a line with its first cause. */
 function visibleEntries({ changes }: Diff, showsAll: boolean): readonly DiffEntry[] {
   const entries = groupChanges(changes.filter(({ isMinor }) => showsAll || !isMinor));
   if (showsAll) return entries;
-  const brief = ({ classes, body }: DiffEntry) => {
+  const toBriefLine = ({ classes, body }: DiffEntry) => {
     const requests = classes.map((each) => each.requests).join(" and ");
     const cause = body.find(([label]) => label === "cause")?.[1];
     return { requests: cause === undefined ? requests : `${requests}; cause: ${cause}`, curl: undefined };
   };
   return [...Map.groupBy(entries, ({ title }) => title)].flatMap(([title, own]) => {
-    const rest = own.slice(maxInFull);
+    const rest = own.slice(maxDetailedEntries);
     if (rest.length < 2) return own;
-    const folded = { title: `${title}, in brief (--all shows the details)`, body: [], classes: rest.map(brief) };
-    return [...own.slice(0, maxInFull), folded];
+    const folded = { title: `${title}, in brief (--all shows the details)`, body: [], classes: rest.map(toBriefLine) };
+    return [...own.slice(0, maxDetailedEntries), folded];
   });
 }
 
@@ -170,7 +181,7 @@ export function diffAsText(diff: Diff, showsAll = false): string {
     ]),
     ...textSection("Cannot say", gapLines(diff.gaps)),
     ...diff.notes.map((note) => `Note: ${note}`),
-    ...omissionsOf(diff, showsAll),
+    ...omissionNotes(diff, showsAll),
     summaryOf(diff),
   ]);
 }
@@ -190,7 +201,7 @@ export function diffAsMarkdown(diff: Diff, showsAll = false): string {
       "",
     ]),
     ...markdownSection("Cannot say", gapLines(diff.gaps)),
-    ...markdownSection("Notes", [...omissionsOf(diff, showsAll), ...diff.notes]),
+    ...markdownSection("Notes", [...omissionNotes(diff, showsAll), ...diff.notes]),
   ];
   return lines.join("\n");
 }

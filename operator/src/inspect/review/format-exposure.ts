@@ -25,20 +25,21 @@ const accessLabels: Readonly<Record<AccessLevel, string>> = {
 const headings = ["Access", "Requests", "Backends", "Guards", "Rule"];
 
 /** Leaves out the kinds that nearly all lines have. */
-const shorten = (text: string): string => text.replaceAll(/\b(?:Service|HTTPFilter|HTTPRoute) (?=[\w-]+\/)/g, "");
+const stripCommonKinds = (text: string): string =>
+  text.replaceAll(/\b(?:Service|HTTPFilter|HTTPRoute) (?=[\w-]+\/)/g, "");
 
-const notesOn = (line: ExposureLine): readonly string[] =>
+const lineRemarks = (line: ExposureLine): readonly string[] =>
   [line.reasons ? formatOpen(line) : [], line.remark ?? []].flat();
 
 const cellsOf = (line: ExposureLine): readonly string[] => [
   accessLabels[line.access],
   formatRequests(line),
-  shorten([line.answer, ...(line.errorPages ?? []).map((server) => `error pages of ${server}`)].join(", ")),
-  shorten([...line.guards, ...line.otherGuards, ...notesOn(line)].join(", ")),
-  shorten(line.rule),
+  stripCommonKinds([line.answer, ...(line.errorPages ?? []).map((server) => `error pages of ${server}`)].join(", ")),
+  stripCommonKinds([...line.guards, ...line.otherGuards, ...lineRemarks(line)].join(", ")),
+  stripCommonKinds(line.rule),
 ];
 
-const tablesOf = ({ lines }: Exposure) => [
+const groupLinesByGateway = ({ lines }: Exposure) => [
   ...Map.groupBy(
     lines,
     ({ gateway, listener }) => `Gateway ${gateway}${listener && listener !== "any" ? `, listener ${listener}` : ""}`,
@@ -46,17 +47,17 @@ const tablesOf = ({ lines }: Exposure) => [
 ];
 
 /** Each of these texts once, with the URLs of its lines. */
-function withUrls(lines: readonly ExposureLine[], member: "conditions" | "causes"): readonly string[] {
+function listTextsWithUrls(lines: readonly ExposureLine[], member: "conditions" | "causes"): readonly string[] {
   const all = lines.flatMap(({ url, [member]: texts = [] }) => texts.map((text) => ({ url, text })));
   return [...Map.groupBy(all, ({ text }) => text)].map(
     ([text, own]) => `${text}: ${formatFirstFew(distinct(own.map(({ url }) => url)), 3)}`,
   );
 }
 
-function sectionsOf({ lines, partlyGuarded, sharedHosts, notAllowed = [], gaps }: Exposure) {
+function findingSections({ lines, partlyGuarded, sharedHosts, notAllowed = [], gaps }: Exposure) {
   return Object.entries({
-    "Guarded only if": withUrls(lines, "conditions"),
-    "Closed, because": withUrls(lines, "causes"),
+    "Guarded only if": listTextsWithUrls(lines, "conditions"),
+    "Closed, because": listTextsWithUrls(lines, "causes"),
     "Reached with and without a guard": partlyGuarded.map(
       ({ backend, guarded, unguarded }) =>
         `${backend}: without at ${formatFirstFew(unguarded, 3)}; with at ${formatFirstFew(guarded, 3)}`,
@@ -68,7 +69,7 @@ function sectionsOf({ lines, partlyGuarded, sharedHosts, notAllowed = [], gaps }
     "Cannot say": gapLines(gaps),
     "Not guarded, and not allowed to be open": notAllowed.map(
       (line) =>
-        `${formatRequests(line)} at Gateway ${line.gateway}: ${[line.answer, formatLocation(line), ...notesOn(line)].filter(Boolean).join(", ")}`,
+        `${formatRequests(line)} at Gateway ${line.gateway}: ${[line.answer, formatLocation(line), ...lineRemarks(line)].filter(Boolean).join(", ")}`,
     ),
   });
 }
@@ -88,7 +89,7 @@ function summaryOf({ lines, leftOut, notAllowed, gaps }: Exposure): string {
   return `${shown}${counts.length > 0 ? ` (${counts.join(", ")})` : ""}.${refused}${gaps.length > 0 ? " Cannot say whether more is open." : ""}`;
 }
 
-const omissionsOf = ({ leftOut }: Exposure): readonly string[] =>
+const omissionNotes = ({ leftOut }: Exposure): readonly string[] =>
   leftOut
     ? [
         `Left out: ${counted(leftOut.count, "more class", "more classes")} of ${formatFirstFew(leftOut.hosts)}. --max-classes shows more.`,
@@ -98,16 +99,16 @@ const omissionsOf = ({ leftOut }: Exposure): readonly string[] =>
 /** A longer cell does not widen its column. */
 const maxWidth = 56;
 
-function align(rows: readonly (readonly string[])[]): readonly string[] {
-  const texts = rows.map((row) => row.map((text) => printable(text) || "-"));
+function alignColumns(rows: readonly (readonly string[])[]): readonly string[] {
+  const texts = rows.map((markdownRow) => markdownRow.map((text) => printable(text) || "-"));
   const widths = headings.map((_, column) =>
     texts.reduce(
       (widest, { [column]: text = "" }) => (text.length > maxWidth ? widest : Math.max(widest, text.length)),
       0,
     ),
   );
-  return texts.map((row) =>
-    row
+  return texts.map((markdownRow) =>
+    markdownRow
       .map((text, column) => text.padEnd(widths[column] ?? 0))
       .join("  ")
       .trimEnd(),
@@ -116,32 +117,34 @@ function align(rows: readonly (readonly string[])[]): readonly string[] {
 
 export const exposureAsText = (exposure: Exposure): string =>
   joinPrintableLines([
-    ...tablesOf(exposure).flatMap(([title, lines]) =>
-      textSection(title, align([headings.map((heading) => heading.toUpperCase()), ...lines.map(cellsOf)])),
+    ...groupLinesByGateway(exposure).flatMap(([title, lines]) =>
+      textSection(title, alignColumns([headings.map((heading) => heading.toUpperCase()), ...lines.map(cellsOf)])),
     ),
-    ...sectionsOf(exposure).flatMap(([title, items]) => textSection(title, items)),
+    ...findingSections(exposure).flatMap(([title, items]) => textSection(title, items)),
     ...(exposure.notAllowed?.length ? [allowListHeading, ...entriesToAllow(exposure), ""] : []),
     ...exposure.notes.map((note) => `Note: ${note}`),
-    ...omissionsOf(exposure),
+    ...omissionNotes(exposure),
     summaryOf(exposure),
   ]);
 
-const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
+const markdownRow = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
 
 export function exposureAsMarkdown(exposure: Exposure): string {
   const { notAllowed } = exposure;
-  const tables = tablesOf(exposure).flatMap(([title, lines]) => [
+  const tables = groupLinesByGateway(exposure).flatMap(([title, lines]) => [
     `#### ${markdownCode(title)}`,
     "",
-    row(headings),
-    row(headings.map(() => "---")),
-    ...lines.map((line) => row(cellsOf(line).map((text, column) => (column === 0 ? text : markdownCell(text))))),
+    markdownRow(headings),
+    markdownRow(headings.map(() => "---")),
+    ...lines.map((line) =>
+      markdownRow(cellsOf(line).map((text, column) => (column === 0 ? text : markdownCell(text)))),
+    ),
     "",
   ]);
   return [
     `### ${summaryOf(exposure)}`,
     "",
-    ...sectionsOf(exposure)
+    ...findingSections(exposure)
       .toReversed()
       .flatMap(([title, items]) => markdownSection(title, items)),
     ...(notAllowed?.length
@@ -149,6 +152,6 @@ export function exposureAsMarkdown(exposure: Exposure): string {
       : []),
     // With a list of what may be open, the findings matter, and the tables are for look-up.
     ...(notAllowed ? ["<details><summary>All requests</summary>", "", ...tables, "</details>", ""] : tables),
-    ...markdownSection("Notes", [...omissionsOf(exposure), ...exposure.notes]),
+    ...markdownSection("Notes", [...omissionNotes(exposure), ...exposure.notes]),
   ].join("\n");
 }

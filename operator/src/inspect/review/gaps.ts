@@ -3,7 +3,7 @@
 import { hash } from "node:crypto";
 import { deepEqual, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../../core/lib/index.ts";
 import { isStoredKind } from "../../core/store/index.ts";
-import { disallowedFilters } from "../../gatewayapi/index.ts";
+import { disallowedFilterProblems } from "../../gatewayapi/index.ts";
 import type { Finding, Input } from "../check/index.ts";
 import { routeKeyOf } from "../explain/index.ts";
 import { findReferences, getStoredObject, type ObjectFieldRef } from "../overview/index.ts";
@@ -18,10 +18,11 @@ const refOf = ({ kind, namespace, name }: Pick<Finding, "kind" | "namespace" | "
   key: namespace === "" ? name : `${namespace}/${name}`,
 });
 
-const contentOf = (input: Input): string | undefined => ("bytes" in input ? hash("sha256", input.bytes) : undefined);
+const contentHashOf = (input: Input): string | undefined =>
+  "bytes" in input ? hash("sha256", input.bytes) : undefined;
 
 /** The findings that leave an object or a file out. A second copy of an object counts only if it differs. */
-function omissionsIn({ manifests }: ReviewVersion): readonly Finding[] {
+function findSkippedInputFindings({ manifests }: ReviewVersion): readonly Finding[] {
   const found = (manifests?.findings ?? []).filter(
     ({ severity, rule, kind }) =>
       (severity === "error" || rule === "not-rendered" || rule === "duplicate-object") &&
@@ -40,7 +41,7 @@ function omissionsIn({ manifests }: ReviewVersion): readonly Finding[] {
 }
 
 /** One gap for each object or location. */
-function gapsFor(findings: readonly Finding[]): readonly ReviewGap[] {
+function findingsToGaps(findings: readonly Finding[]): readonly ReviewGap[] {
   const gaps = findings.map((finding): ReviewGap => {
     const { kind, file, line, field, rule, message } = finding;
     // A message about a Secret, or about text that may be one, may quote its value.
@@ -54,15 +55,19 @@ function gapsFor(findings: readonly Finding[]): readonly ReviewGap[] {
 
 /** Templates, unreadable files and conflicting duplicates. Unlike invalid objects, they may reach the cluster. */
 export const unreadableInputGaps = (version: ReviewVersion): readonly ReviewGap[] =>
-  gapsFor(omissionsIn(version).filter(({ rule }) => /^(not-rendered|duplicate-object|yaml|file)$/.test(rule)));
+  findingsToGaps(
+    findSkippedInputFindings(version).filter(({ rule }) => /^(not-rendered|duplicate-object|yaml|file)$/.test(rule)),
+  );
 
 /** The objects and files that could not be read. Those that `other` has in the same form are left out. */
 export function skippedObjectGaps(version: ReviewVersion, other?: ReviewVersion): readonly ReviewGap[] {
   const { manifests } = version;
-  const unread = omissionsIn(version);
+  const unread = findSkippedInputFindings(version);
   if (unread.length === 0) return [];
-  const contents = new Set(other?.manifests?.inputs.flatMap((input) => contentOf(input) ?? []));
-  const same = new Set(manifests?.inputs.flatMap((input) => (contents.has(contentOf(input) ?? "") ? input.name : [])));
+  const contents = new Set(other?.manifests?.inputs.flatMap((input) => contentHashOf(input) ?? []));
+  const same = new Set(
+    manifests?.inputs.flatMap((input) => (contents.has(contentHashOf(input) ?? "") ? input.name : [])),
+  );
   const [own, others] = [manifests, other?.manifests].map((each) =>
     Map.groupBy(each?.objects ?? [], (object) => kindAndKey(refOf(object))),
   );
@@ -72,11 +77,15 @@ export function skippedObjectGaps(version: ReviewVersion, other?: ReviewVersion)
       own.get(name)?.map(({ value }) => value),
       others?.get(name)?.map(({ value }) => value),
     );
-  return gapsFor(unread.filter((finding) => !same.has(finding.file) && !isSame(kindAndKey(refOf(finding)))));
+  return findingsToGaps(unread.filter((finding) => !same.has(finding.file) && !isSame(kindAndKey(refOf(finding)))));
 }
 
 /** The messages of the conditions that say why an object, or a parent or listener of it, is not accepted. */
-function rejectionsOf({ statuses }: Configuration, ref: ObjectFieldRef, type = "Accepted"): readonly string[] {
+function falseConditionMessages(
+  { statuses }: Configuration,
+  ref: ObjectFieldRef,
+  type = "Accepted",
+): readonly string[] {
   const status = statuses.get(kindAndKey(ref))?.status;
   return [status, ...listOf(fieldOf(status, "parents")), ...listOf(fieldOf(status, "listeners"))]
     .flatMap((holder) => listOf(fieldOf(holder, "conditions")).map(fieldsOf))
@@ -86,35 +95,35 @@ function rejectionsOf({ statuses }: Configuration, ref: ObjectFieldRef, type = "
 
 /** Whether an object, or a part of it, is not accepted or has a reference that fails. */
 export const hasFailedCondition = ({ configuration }: ReviewVersion, ref: ObjectFieldRef): boolean =>
-  ["Accepted", "ResolvedRefs"].some((type) => rejectionsOf(configuration, ref, type).length > 0);
+  ["Accepted", "ResolvedRefs"].some((type) => falseConditionMessages(configuration, ref, type).length > 0);
 
-function whyNotServed(configuration: Configuration, gateway: string): string {
+function gatewayUnservedReason(configuration: Configuration, gateway: string): string {
   const name = configuration.store.objects.Gateway.get(gateway)?.spec.gatewayClassName ?? "";
-  const [ofClass] = rejectionsOf(configuration, { kind: "GatewayClass", key: name });
+  const [ofClass] = falseConditionMessages(configuration, { kind: "GatewayClass", key: name });
   if (ofClass !== undefined) return `its GatewayClass ${name} is not accepted: ${ofClass}`;
-  const [own] = rejectionsOf(configuration, { kind: "Gateway", key: gateway });
+  const [own] = falseConditionMessages(configuration, { kind: "Gateway", key: gateway });
   return own === undefined ? `its GatewayClass ${name} is not Gatewright's` : `it is not accepted: ${own}`;
 }
 
 /** Why a route does not serve all that it asks for. Undefined if there is no such reason. */
-function whyRouteUnserved(configuration: Configuration, route: ObjectFieldRef): string | undefined {
-  const [own] = rejectionsOf(configuration, route);
+function routeUnservedReason(configuration: Configuration, route: ObjectFieldRef): string | undefined {
+  const [own] = falseConditionMessages(configuration, route);
   if (own !== undefined) return `is not accepted: ${own}`;
   const gateway = configuration.attachments
     .get(routeKeyOf(route))
     ?.parents.map((parent): ObjectFieldRef => ({ kind: "Gateway", key: parent.gateway }))
-    .find((parent) => rejectionsOf(configuration, parent).length > 0);
+    .find((parent) => falseConditionMessages(configuration, parent).length > 0);
   return (
     gateway &&
-    `may lack a listener, since ${kindAndKey(gateway)} reports: ${rejectionsOf(configuration, gateway).at(-1)}`
+    `may lack a listener, since ${kindAndKey(gateway)} reports: ${falseConditionMessages(configuration, gateway).at(-1)}`
   );
 }
 
-function unservedRoutes(version: ReviewVersion, routes: readonly ObjectFieldRef[]): readonly string[] {
-  const idle = routes
-    .filter((ref) => !whyUnseen(version, ref))
-    .flatMap((ref) => [whyRouteUnserved(version.configuration, ref) ?? []].flat().map((why) => ({ ref, why })));
-  return [...Map.groupBy(idle, ({ why }) => why)].map(([why, own]) => {
+function unservedRouteNotes(version: ReviewVersion, routes: readonly ObjectFieldRef[]): readonly string[] {
+  const unserved = routes
+    .filter((ref) => !unknownEffectReason(version, ref))
+    .flatMap((ref) => [routeUnservedReason(version.configuration, ref) ?? []].flat().map((why) => ({ ref, why })));
+  return [...Map.groupBy(unserved, ({ why }) => why)].map(([why, own]) => {
     const names = own.map(({ ref }) => kindAndKey(ref));
     return `${names.length > 1 ? "Each of " : ""}${formatFirstFew(names, 3)} ${why}`;
   });
@@ -130,80 +139,86 @@ export function notesOnEdits(
     (ref) => (after.objects.has(kindAndKey(ref)) ? "kept" : "removed"),
   );
   const ofRoutes = [
-    ...unservedRoutes(after, kept),
-    ...unservedRoutes(before, removed).map((note) => `Before its removal: ${note}`),
+    ...unservedRouteNotes(after, kept),
+    ...unservedRouteNotes(before, removed).map((note) => `Before its removal: ${note}`),
   ];
-  const missingIn = ({ objects, assumed, manifests }: ReviewVersion, refs: Iterable<ObjectFieldRef>) =>
+  const stubbedReferences = ({ objects, assumed, manifests }: ReviewVersion, refs: Iterable<ObjectFieldRef>) =>
     [...refs]
       .flatMap((ref) => findReferences(ref, objects.get(kindAndKey(ref))?.object))
       .map(({ to }) => kindAndKey(to))
       .filter((name) => assumed.has(name) && !manifests?.written.has(name));
-  const wanted = distinct(missingIn(after, changed));
-  const known = new Set(wanted.length > 0 ? missingIn(before, before.objects.values()) : []);
-  const unknown = wanted.filter((name) => !known.has(name));
+  const missingReferences = distinct(stubbedReferences(after, changed));
+  const missingBefore = new Set(missingReferences.length > 0 ? stubbedReferences(before, before.objects.values()) : []);
+  const newlyMissing = missingReferences.filter((name) => !missingBefore.has(name));
   return [
     ...ofRoutes.slice(0, 5),
     ...(ofRoutes.length > 5 ? ["Further changed routes have such problems; gatewright check lists them."] : []),
-    ...(unknown.length > 0
-      ? [`Newly referred to, but not in the input, so check the name: ${formatFirstFew(unknown)}.`]
+    ...(newlyMissing.length > 0
+      ? [`Newly referred to, but not in the input, so check the name: ${formatFirstFew(newlyMissing)}.`]
       : []),
   ];
 }
 
 /** Why this version does not serve an object, or lacks the object's target. Undefined if neither is the case. */
-function whyDetached({ configuration, isComplete, changes }: ReviewVersion, ref: ObjectFieldRef): string | undefined {
+function detachmentReason(
+  { configuration, isComplete, changes }: ReviewVersion,
+  ref: ObjectFieldRef,
+): string | undefined {
   const { attachments, gateways, store } = configuration;
   const parents = attachments.get(routeKeyOf(ref))?.parents ?? [];
-  if (ref.kind === "Gateway") return gateways.get(ref.key)?.served ? undefined : whyNotServed(configuration, ref.key);
+  if (ref.kind === "Gateway")
+    return gateways.get(ref.key)?.served ? undefined : gatewayUnservedReason(configuration, ref.key);
   if (routeKeyOf(ref) === "") {
     const targets = findReferences(ref, getStoredObject(store, ref)).filter(({ from }) =>
       from.field?.startsWith("spec.targetRef"),
     );
     const selectors = listOf(fieldOf(fieldOf(getStoredObject(store, ref), "spec"), "targetSelectors"));
-    const isHere = (kind: unknown) =>
+    const inputHasKind = (kind: unknown) =>
       changes.some((each) => each.kind === kind && namespaceOf(each.key) === namespaceOf(ref.key));
-    const kind = selectors.map((each) => fieldOf(each, "kind")).find((each) => !isComplete && !isHere(each));
+    const kind = selectors.map((each) => fieldOf(each, "kind")).find((each) => !isComplete && !inputHasKind(each));
     if (kind !== undefined) return `it selects by labels, and the input has no ${textOf(kind)} of its namespace`;
     const absent = isComplete ? undefined : targets.find(({ to }) => getStoredObject(store, to) === undefined);
     return absent && `it targets ${kindAndKey(absent.to)}, which is not in the input`;
   }
   if (!parents.every(({ gateway }) => gateways.get(gateway)?.served === false)) return undefined;
   const parent = parents[0]?.gateway;
-  const why = parent === undefined ? "" : `; for Gateway ${parent}, ${whyNotServed(configuration, parent)}`;
+  const why = parent === undefined ? "" : `; for Gateway ${parent}, ${gatewayUnservedReason(configuration, parent)}`;
   return `it has no parent that Gatewright serves${why}`;
 }
 
 /** Why a route is refused here, although the cluster may serve it. Undefined if there is no such doubt. */
-function whyRefusalUncertain(
+function uncertainRefusalReason(
   { configuration, isComplete, changes }: ReviewVersion,
   ref: ObjectFieldRef,
 ): string | undefined {
   const { attachments, rules, classFilters } = configuration;
   const parents = attachments.get(routeKeyOf(ref))?.parents ?? [];
   const view = rules.get(routeKeyOf(ref));
-  const [refused] = parents.flatMap(({ gateway }) => (view ? disallowedFilters(view, classFilters.get(gateway)) : []));
+  const [refused] = parents.flatMap(({ gateway }) =>
+    view ? disallowedFilterProblems(view, classFilters.get(gateway)) : [],
+  );
   return refused && !isComplete && !changes.some(({ kind }) => kind === "MeshConfig")
     ? `${refused.message}, unless a MeshConfig that is not in the input allows it`
     : undefined;
 }
 
 /** Why the effect of an object cannot be seen in this version. Undefined if it can. */
-const whyUnseen = (version: ReviewVersion, ref: ObjectFieldRef): string | undefined =>
-  whyDetached(version, ref) ?? whyRefusalUncertain(version, ref);
+const unknownEffectReason = (version: ReviewVersion, ref: ObjectFieldRef): string | undefined =>
+  detachmentReason(version, ref) ?? uncertainRefusalReason(version, ref);
 
 /** Whether an object belongs to another implementation, or to no Gateway. */
 export const isDetached = (version: ReviewVersion, ref: ObjectFieldRef): boolean =>
-  whyDetached(version, ref) !== undefined;
+  detachmentReason(version, ref) !== undefined;
 
 /** Those of the objects whose effect can be seen in none of the versions that have them. */
-export const unseenObjects = (
+export const unknownEffectGaps = (
   versions: readonly ReviewVersion[],
   refs: readonly ObjectFieldRef[],
 ): readonly ReviewGap[] =>
   refs.flatMap((ref) => {
-    const having = versions.filter(({ objects }) => objects.has(kindAndKey(ref)));
-    const reasons = having.map((version) => whyUnseen(version, ref));
-    const [version, text] = [having.at(-1), reasons.at(-1)];
+    const versionsWithObject = versions.filter(({ objects }) => objects.has(kindAndKey(ref)));
+    const reasons = versionsWithObject.map((version) => unknownEffectReason(version, ref));
+    const [version, text] = [versionsWithObject.at(-1), reasons.at(-1)];
     return version && text && reasons.every(Boolean) ? { ...locateObject(version, ref), text } : [];
   });
 
@@ -230,21 +245,25 @@ const irrelevantKinds = new Set([
   "ClusterTrustBundle",
 ]);
 
-export function forbiddenKinds({ cluster }: ReviewVersion): readonly ReviewGap[] {
+export function forbiddenKindGaps({ cluster }: ReviewVersion): readonly ReviewGap[] {
   const kinds = cluster?.forbidden.filter((kind) => !irrelevantKinds.has(kind)) ?? [];
   return kinds.length === 0 ? [] : [{ text: `you may not read every ${kinds.join(", ")} of the cluster` }];
 }
 
 /** A tool may apply an object without a namespace over an existing object of the same name. */
-export function objectsWithoutNamespace(version: ReviewVersion): readonly ReviewGap[] {
+export function missingNamespaceGaps(version: ReviewVersion): readonly ReviewGap[] {
   const { cluster, manifests } = version;
   const stored = Map.groupBy(cluster?.changes ?? [], ({ kind, key }) => `${kind} ${key.split("/")[1]}`);
   return (cluster ? (manifests?.objects ?? []) : []).flatMap((object) => {
-    const namesakes = stored.get(`${object.kind} ${object.name}`)?.map(kindAndKey) ?? [];
+    const sameNameObjects = stored.get(`${object.kind} ${object.name}`)?.map(kindAndKey) ?? [];
     const ref = refOf(object);
-    if (fieldOf(object.value["metadata"], "namespace") || namesakes.length === 0 || namesakes.includes(kindAndKey(ref)))
+    if (
+      fieldOf(object.value["metadata"], "namespace") ||
+      sameNameObjects.length === 0 ||
+      sameNameObjects.includes(kindAndKey(ref))
+    )
       return [];
-    const text = `it has no namespace, but the cluster has ${formatFirstFew(namesakes, 3)}: state the namespace`;
+    const text = `it has no namespace, but the cluster has ${formatFirstFew(sameNameObjects, 3)}: state the namespace`;
     return { ...locateObject(version, ref), text };
   });
 }
@@ -256,8 +275,8 @@ export function assumptionNotes(version: ReviewVersion, other?: ReviewVersion): 
   const ofKind = (kind: string) =>
     names.filter((name) => name.startsWith(`${kind} `)).map((name) => name.slice(kind.length + 1));
   const hasUnknownData = (name: string) => manifests?.written.get(name)?.unknownData !== undefined;
-  const note = (items: readonly string[], say: (list: string) => string) =>
-    items.length > 0 ? [say(formatFirstFew(items, 3))] : [];
+  const note = (items: readonly string[], formatNote: (list: string) => string) =>
+    items.length > 0 ? [formatNote(formatFirstFew(items, 3))] : [];
   return [
     ...note(
       [...ofKind("Gateway"), ...ofKind("ListenerSet")],

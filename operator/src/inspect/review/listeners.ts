@@ -14,7 +14,7 @@ import type { ReviewVersion } from "./versions.ts";
  */
 export function createListenerClassifier(
   versions: Pair<ReviewVersion>,
-): (verdict: ChangeVerdict, of: RequestClass) => ChangeVerdict {
+): (verdict: ChangeVerdict, requestClass: RequestClass) => ChangeVerdict {
   const [, after] = versions;
   const hasRoutes = (gateway: string | undefined) =>
     versions.some(({ configuration: { attachments } }) =>
@@ -37,7 +37,7 @@ export function createListenerClassifier(
 }
 
 /** Names the listeners that admit other routes than before. */
-export const notesOnAdmission = (
+export const allowedRoutesChangeNotes = (
   versions: Pair<ReviewVersion>,
   changed: readonly ObjectFieldRef[],
 ): readonly string[] =>

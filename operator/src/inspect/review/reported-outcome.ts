@@ -19,8 +19,8 @@ import type { ReviewSource } from "./versions.ts";
 
 export const distinct = <T>(items: readonly T[]): readonly T[] => [...new Set(items)];
 
-export const formatFirstFew = (items: readonly string[], most = 5): string =>
-  items.slice(0, most).join(", ") + (items.length > most ? ` and ${items.length - most} more` : "");
+export const formatFirstFew = (items: readonly string[], maxItems = 5): string =>
+  items.slice(0, maxItems).join(", ") + (items.length > maxItems ? ` and ${items.length - maxItems} more` : "");
 
 export function toReportedRequests(requests: RequestClass | UndecidedClass): ReportedRequests {
   const { gateway, port } = requests.listenerHost;
@@ -36,7 +36,7 @@ export function accessOfShare(share: TrafficShare): AccessLevel {
   return share.backend === undefined ? "no-backend" : access === "unknown" ? "cannot-say" : access;
 }
 
-const weakestFirst: readonly AccessLevel[] = ["open", "cannot-say", "guarded"];
+const accessLevelsWeakestFirst: readonly AccessLevel[] = ["open", "cannot-say", "guarded"];
 
 const reasonsByEffect: Readonly<Record<string, string>> = {
   rbac: "the policies admit unauthenticated clients",
@@ -44,7 +44,7 @@ const reasonsByEffect: Readonly<Record<string, string>> = {
 };
 
 /** These texts name no object. A rate limit needs no reason, since nobody mistakes it for authentication. */
-function whyUnauthenticatedPass({ effect, premises = [], type }: AppliedFilter): readonly string[] {
+function openAccessReasons({ effect, premises = [], type }: AppliedFilter): readonly string[] {
   if (effect !== "restricts") return [];
   const failed = premises.flatMap(({ isFalse, warning }) => (isFalse && warning ? warning.message : []));
   return failed.length > 0 ? failed : [reasonsByEffect[type] ?? []].flat();
@@ -52,12 +52,13 @@ function whyUnauthenticatedPass({ effect, premises = [], type }: AppliedFilter):
 
 /** Describes some shares of an outcome. If they differ in their guards, the weakest counts. */
 export function toReportedOutcome({ rule, shares: all }: RequestOutcome, shares = all): ReportedOutcome {
-  const access = weakestFirst.find((each) => shares.some((share) => accessOfShare(share) === each)) ?? "no-backend";
+  const access =
+    accessLevelsWeakestFirst.find((each) => shares.some((share) => accessOfShare(share) === each)) ?? "no-backend";
   const filters = shares.filter((share) => accessOfShare(share) === access).flatMap((share) => share.filters);
   const namesOf = (effects: readonly string[]) =>
     distinct(filters.filter(({ effect }) => effects.includes(effect)).map(({ name }) => name));
   const conditions = access === "guarded" ? distinct(shares.flatMap(guardAssumptions)) : [];
-  const reasons = access === "open" ? distinct(filters.flatMap(whyUnauthenticatedPass)) : [];
+  const reasons = access === "open" ? distinct(filters.flatMap(openAccessReasons)) : [];
   const errorPages = distinct(filters.flatMap(({ pages }) => pages?.name ?? []));
   return {
     rule: rule?.label ?? "",

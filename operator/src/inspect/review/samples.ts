@@ -14,7 +14,7 @@ import { distinct } from "./reported-outcome.ts";
 import { inputObjects, isTranslated } from "./unseen/entry.ts";
 import { type ReviewOptions, type ReviewSource, sourceFromInputs } from "./versions.ts";
 
-function samplesFor(sources: readonly ReviewSource[], options: ReviewOptions): Values {
+function chooseSampleValues(sources: readonly ReviewSource[], options: ReviewOptions): Values {
   const sides = sources.map((source) =>
     inputObjects(source)
       .filter(isTranslated)
@@ -47,19 +47,22 @@ function samplesFor(sources: readonly ReviewSource[], options: ReviewOptions): V
 }
 
 /** Returns a function that reads one of these sides. */
-function createSampler(
+function createSourceReader(
   sides: readonly (readonly Input[])[],
   options: ReviewOptions,
 ): (inputs: readonly Input[]) => ReviewSource {
   const { values = {} } = options;
-  const plain = new Map(options.samples ? [] : sides.map((inputs) => [inputs, sourceFromInputs(inputs, { values })]));
-  const samples = options.samples ?? samplesFor([...plain.values()], options);
+  const sourcesWithoutSamples = new Map(
+    options.samples ? [] : sides.map((inputs) => [inputs, sourceFromInputs(inputs, { values })]),
+  );
+  const samples = options.samples ?? chooseSampleValues([...sourcesWithoutSamples.values()], options);
   return (inputs) =>
-    (Object.keys(samples).length === 0 && plain.get(inputs)) || sourceFromInputs(inputs, { values, samples });
+    (Object.keys(samples).length === 0 && sourcesWithoutSamples.get(inputs)) ||
+    sourceFromInputs(inputs, { values, samples });
 }
 
 export const readSource = (inputs: readonly Input[], options: ReviewOptions): ReviewSource =>
-  createSampler([inputs], options)(inputs);
+  createSourceReader([inputs], options)(inputs);
 
 export const readSourcePair = (sides: Pair<readonly Input[]>, options: ReviewOptions): Pair<ReviewSource> =>
-  mapPair(sides, createSampler(sides, options));
+  mapPair(sides, createSourceReader(sides, options));

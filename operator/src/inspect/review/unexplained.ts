@@ -1,6 +1,6 @@
 // The safety net of `diff`: reports as a gap ("cannot say") each difference between two configurations that the
 // comparison of routes does not cover, unless it is listed here as harmless. So a new setting cannot be missed.
-import { gatewayOf, isReceivedTable } from "../../core/ir/index.ts";
+import { gatewayOf, isReceiverRouteTable } from "../../core/ir/index.ts";
 import { deepEqual, type Fields, fieldOf, type Table } from "../../core/lib/index.ts";
 import { isBackendKind } from "../../core/store/index.ts";
 import { findReferences, type ObjectFieldRef } from "../overview/index.ts";
@@ -19,7 +19,7 @@ import { distinct, locateObject } from "./reported-outcome.ts";
 import type { ReviewVersion } from "./versions.ts";
 
 /** The IR's fields that are compared elsewhere, that are only names, or that decide nothing about a request. */
-const explained = {
+const ignoredIrFields = {
   proxy: "namespace name uid generation className ports deployment clients hasAgent watchesCgroup",
   deployment:
     "kind replicas autoscaling rollingUpdate disruption resources concurrency splitRouteTables watchContainerMemory drainSeconds minReadySeconds logLevel scheduling service",
@@ -43,12 +43,12 @@ function settingsOfPort({ configuration, listener }: SelectedChain): Fields {
       to.key,
       configuration.store.objects.Secret.get(to.key)?.data,
     ]),
-    ...omit(proxy, explained.proxy),
-    ...omit(proxy?.deployment, explained.deployment),
+    ...omit(proxy, ignoredIrFields.proxy),
+    ...omit(proxy?.deployment, ignoredIrFields.deployment),
     "the Gateway's Service": proxy?.deployment.service,
-    ...omit(listener, explained.listener),
-    ...omit(listener?.clients, explained.clients),
-    ...omit(listener?.udp, explained.connections),
+    ...omit(listener, ignoredIrFields.listener),
+    ...omit(listener?.clients, ignoredIrFields.clients),
+    ...omit(listener?.udp, ignoredIrFields.connections),
   };
 }
 
@@ -58,13 +58,13 @@ const settingsOfChains = ({ configuration: { ir }, listener }: SelectedChain): R
     (listener?.filterChains ?? []).flatMap((chain) => {
       const { name, serverNames, tls, http, tcp } = chain;
       const settings = {
-        ...omit(chain, explained.chain),
-        ...omit(tls, explained.tls),
+        ...omit(chain, ignoredIrFields.chain),
+        ...omit(tls, ignoredIrFields.tls),
         "TLS parameters": tls?.parameters,
         certificates: tls?.certificates.map((secret) => ir.secrets.get(secret)?.certificateChain),
-        ...omit(http, explained.http),
-        ...omit(ir.routeTables.get(http?.routeTable ?? ""), explained.table),
-        ...omit(tcp, explained.connections),
+        ...omit(http, ignoredIrFields.http),
+        ...omit(ir.routeTables.get(http?.routeTable ?? ""), ignoredIrFields.table),
+        ...omit(tcp, ignoredIrFields.connections),
       };
       const hosts = listener?.captures ? [name] : serverNames.length > 0 ? serverNames : ["*"];
       return hosts.map((host) => [[host, tls !== undefined, http !== undefined].join(), settings] as const);
@@ -74,7 +74,7 @@ const settingsOfChains = ({ configuration: { ir }, listener }: SelectedChain): R
 const namesThatDiffer = ([left, right]: Pair<Fields>): readonly string[] =>
   Object.keys({ ...left, ...right }).filter((name) => !deepEqual(left[name], right[name]));
 
-function differencesAt(port: Pair<SelectedChain>): readonly string[] {
+function differingPortSettings(port: Pair<SelectedChain>): readonly string[] {
   if (port.some(({ listener }) => listener === undefined)) return [];
   const [earlier, later] = mapPair(port, settingsOfChains);
   const ofChains = [...later].flatMap(([host, own]) => namesThatDiffer([earlier.get(host) ?? own, own]));
@@ -82,11 +82,11 @@ function differencesAt(port: Pair<SelectedChain>): readonly string[] {
 }
 
 /** Extends a text with the edits of the objects that may have caused it. */
-const withEdits = (text: string, versions: Pair<ReviewVersion>, refs: readonly ObjectFieldRef[]): string =>
+const appendEdits = (text: string, versions: Pair<ReviewVersion>, refs: readonly ObjectFieldRef[]): string =>
   [text, ...refs.slice(0, 2).flatMap((ref) => describeEdits(versions, ref))].join("; ");
 
 /** The changed objects among a Gateway, its class, and what these refer to. */
-function changedBehind(
+function changedGatewayDependencies(
   { objects }: ReviewVersion,
   gateway: ObjectFieldRef,
   changed: readonly ObjectFieldRef[],
@@ -100,7 +100,7 @@ function changedBehind(
 }
 
 /** The changed settings of whole ports. They can affect any request, but the classes leave them out. */
-function portGaps(
+function portSettingGaps(
   versions: Pair<ReviewVersion>,
   changed: readonly ObjectFieldRef[],
   renamed: ReadonlyMap<string, string>,
@@ -108,14 +108,17 @@ function portGaps(
   const [before, after] = versions;
   const found = pairListeners(before.configuration, after.configuration, renamed).flatMap((port) => {
     const { captures, proxy = "" } = port[1].listener ?? {};
-    return differencesAt(port).map((name) => ({ gateway: captures ? "" : proxy, name }));
+    return differingPortSettings(port).map((name) => ({ gateway: captures ? "" : proxy, name }));
   });
   return [...Map.groupBy(found, ({ gateway }) => gateway)].map(([key, own]) => {
     const text = `settings differ that can affect any request: ${distinct(own.map(({ name }) => name)).join(", ")}`;
     const gateway = { kind: "Gateway", key };
     return key === ""
-      ? { text: withEdits(`in the mesh, ${text}`, versions, changed.filter(isOfClass)) }
-      : { ...locateObject(after, gateway), text: withEdits(text, versions, changedBehind(after, gateway, changed)) };
+      ? { text: appendEdits(`in the mesh, ${text}`, versions, changed.filter(isClassLevelKind)) }
+      : {
+          ...locateObject(after, gateway),
+          text: appendEdits(text, versions, changedGatewayDependencies(after, gateway, changed)),
+        };
   });
 }
 
@@ -129,17 +132,17 @@ function mtlsGaps([before, after]: Pair<ReviewVersion>, changed: readonly Object
     .map((ref) => ({ ...locateObject(after, ref), text: "its mTLS differs, which the nodes of the pods enforce" }));
   const [earlier, later] = [before.configuration.ir.virtualHosts, after.configuration.ir.virtualHosts];
   const ofReceivers = [...later.keys()]
-    .filter((key) => isReceivedTable(key) && earlier.get(key) && !deepEqual(earlier.get(key), later.get(key)))
+    .filter((key) => isReceiverRouteTable(key) && earlier.get(key) && !deepEqual(earlier.get(key), later.get(key)))
     .map((key) => ({
       text: `the filters or callers of the port with mTLS ${key.split("|").at(-1)?.slice(0, -2)} differ`,
     }));
   return [...ofPolicies, ...ofReceivers];
 }
 
-const isOfClass = ({ kind }: ObjectFieldRef): boolean => ["MeshConfig", "GatewayClass", "XMesh"].includes(kind);
+const isClassLevelKind = ({ kind }: ObjectFieldRef): boolean => ["MeshConfig", "GatewayClass", "XMesh"].includes(kind);
 
 /** What translation asks the operator to fetch. `diff` fetches nothing, so it cannot see the effect. */
-const fetchRequests: Readonly<Record<string, (configuration: Configuration) => Table<unknown> | undefined>> = {
+const fetchPlanTables: Readonly<Record<string, (configuration: Configuration) => Table<unknown> | undefined>> = {
   "how modules are fetched and admitted": ({ extensionPlans }) => extensionPlans,
   "how the keys of providers are fetched": ({ providerOrders }) => providerOrders,
   "which GeoIP databases are fetched": ({ databaseOrders }) => databaseOrders,
@@ -147,12 +150,12 @@ const fetchRequests: Readonly<Record<string, (configuration: Configuration) => T
 
 /** The settings of GatewayClasses that do not reach Envoy. */
 function classSettingGaps(versions: Pair<ReviewVersion>, changed: readonly ObjectFieldRef[]): readonly ReviewGap[] {
-  const causes = changed.filter((ref) => isOfClass(ref) || ref.kind === "Secret" || ref.kind === "ConfigMap");
+  const causes = changed.filter((ref) => isClassLevelKind(ref) || ref.kind === "Secret" || ref.kind === "ConfigMap");
   const edited = new Set(changed.filter((ref) => !causes.includes(ref)).map(({ key }) => key));
   const [first] = causes;
   if (first === undefined) return [];
   const [before, after] = mapPair(versions, ({ configuration }) => configuration);
-  const differing = Object.entries(fetchRequests).flatMap(([what, tableOf]) => {
+  const differing = Object.entries(fetchPlanTables).flatMap(([what, tableOf]) => {
     const [earlier, later] = [tableOf(before), tableOf(after)];
     const differs = (key: string) =>
       !edited.has(key) && !deepEqual(earlier?.get(key) ?? later?.get(key), later?.get(key));
@@ -165,11 +168,11 @@ function classSettingGaps(versions: Pair<ReviewVersion>, changed: readonly Objec
   const text = `settings differ for ${differing.join(", and ")}`;
   return differing.length === 0
     ? []
-    : [{ ...locateObject(versions[1], first), text: withEdits(text, versions, causes) }];
+    : [{ ...locateObject(versions[1], first), text: appendEdits(text, versions, causes) }];
 }
 
 /** The stubs of these kinds depend on their names, so a changed reference shows in the comparison. */
-const hasDistinctStandIns = (kind: string): boolean =>
+const hasNameDependentStubs = (kind: string): boolean =>
   isBackendKind(kind) || /^(Secret|ConfigMap|ClusterTrustBundle|HTTPFilter|Gateway|ListenerSet)$/.test(kind);
 
 /** The objects that begin or cease to refer to one that the input lacks, such as a MeshConfig. */
@@ -177,7 +180,7 @@ function assumedObjectGaps(versions: Pair<ReviewVersion>, changed: readonly Obje
   return changed.flatMap((ref) => {
     const objects = mapPair(versions, (version) => version.objects.get(kindAndKey(ref))?.object);
     const [before, after] = mapPair(objects, (object) =>
-      findReferences(ref, object).flatMap(({ to }) => (hasDistinctStandIns(to.kind) ? [] : kindAndKey(to))),
+      findReferences(ref, object).flatMap(({ to }) => (hasNameDependentStubs(to.kind) ? [] : kindAndKey(to))),
     );
     const unknown = [...new Set(before).symmetricDifference(new Set(after))].filter((name) =>
       versions[1].assumed.has(name),
@@ -191,12 +194,12 @@ function assumedObjectGaps(versions: Pair<ReviewVersion>, changed: readonly Obje
 }
 
 /** The differences that no class of requests shows. `renamed` is as for `pairListeners`. */
-export const unexplainedDifferences = (
+export const uncoveredDifferenceGaps = (
   versions: Pair<ReviewVersion>,
   changed: readonly ObjectFieldRef[],
   renamed: ReadonlyMap<string, string>,
 ): readonly ReviewGap[] => [
-  ...portGaps(versions, changed, renamed),
+  ...portSettingGaps(versions, changed, renamed),
   ...mtlsGaps(versions, changed),
   ...classSettingGaps(versions, changed),
   ...assumedObjectGaps(versions, changed),

@@ -5,37 +5,38 @@ import { findReferences, type ObjectFieldRef } from "../overview/index.ts";
 import { kindAndKey } from "./assumptions.ts";
 import { createTranslator, type ReviewOptions, type ReviewSource, type ReviewVersion } from "./versions.ts";
 
-const isData = ({ kind }: Pick<ObjectFieldRef, "kind">): boolean => kind === "Secret" || kind === "ConfigMap";
+const isSecretOrConfigMap = ({ kind }: Pick<ObjectFieldRef, "kind">): boolean =>
+  kind === "Secret" || kind === "ConfigMap";
 
 /** The references of invalid HTTPFilters to Secrets and ConfigMaps, each with the problems of its filter. */
-export const dataOfInvalidFilters = ({ changes, configuration: { filters } }: ReviewVersion) =>
+export const dataRefsOfInvalidFilters = ({ changes, configuration: { filters } }: ReviewVersion) =>
   changes.flatMap((change) => {
     const view = change.kind === "HTTPFilter" ? filters.get(change.key) : undefined;
     if (view?.kind !== "invalid") return [];
     return findReferences(change, change.object)
-      .filter(({ to }) => isData(to))
+      .filter(({ to }) => isSecretOrConfigMap(to))
       .map((use) => ({ ...use, problems: view.problems }));
   });
 
-function unusableIn(version: ReviewVersion): readonly string[] {
+function findUnusableData(version: ReviewVersion): readonly string[] {
   const { statuses } = version.configuration;
   const blamed = [...statuses.keys()]
     .flatMap((name) => statuses.get(name)?.problems ?? [])
     .flatMap(({ subject }) => (subject?.trouble === "invalid" ? subject : []));
-  const rejected = dataOfInvalidFilters(version).flatMap(({ from, to, problems }) =>
+  const rejected = dataRefsOfInvalidFilters(version).flatMap(({ from, to, problems }) =>
     problems.some(({ field, subject }) => field?.startsWith(from.field ?? "") && subject?.trouble !== "not-granted")
       ? to
       : [],
   );
   const broken = new Set([...blamed, ...rejected].map(kindAndKey));
   return [...(version.manifests?.written ?? [])].flatMap(([name, each]) =>
-    isData(each) && !each.unknownData && (broken.has(name) || !version.objects.has(name)) ? name : [],
+    isSecretOrConfigMap(each) && !each.unknownData && (broken.has(name) || !version.objects.has(name)) ? name : [],
   );
 }
 
 /** The Secrets and ConfigMaps whose data no version can use. If one can, the other's data are a real change. */
-function unusableData(versions: readonly ReviewVersion[]): ReadonlySet<string> {
-  const sides = versions.map((version) => ({ version, unusable: new Set(unusableIn(version)) }));
+function dataUnusableInAllVersions(versions: readonly ReviewVersion[]): ReadonlySet<string> {
+  const sides = versions.map((version) => ({ version, unusable: new Set(findUnusableData(version)) }));
   const names = new Set(sides.flatMap(({ unusable }) => [...unusable]));
   for (const { version, unusable } of names.size > 0 ? sides : [])
     for (const { to } of version.changes.flatMap((change) => findReferences(change, change.object)))
@@ -44,7 +45,7 @@ function unusableData(versions: readonly ReviewVersion[]): ReadonlySet<string> {
 }
 
 /** The source as it would be read if the data of these objects were encrypted. */
-function withoutData(source: ReviewSource, names: ReadonlySet<string>): ReviewSource {
+function withDataMarkedUnknown(source: ReviewSource, names: ReadonlySet<string>): ReviewSource {
   const { manifests, changes } = source;
   if (manifests === undefined) return source;
   const hidden = new Set([...names].map((name) => manifests.written.get(name)));
@@ -63,15 +64,15 @@ function withoutData(source: ReviewSource, names: ReadonlySet<string>): ReviewSo
   };
 }
 
-/** Like `createTranslator`, but unusable data get stand-ins too. Only then is a source translated twice. */
+/** Like `createTranslator`, but unusable data get stubs too. Only then is a source translated twice. */
 export function createLenientTranslator(
   sources: readonly ReviewSource[],
   options: ReviewOptions,
 ): (source: ReviewSource) => ReviewVersion {
   const asWritten = memoize(createTranslator(sources, options));
-  const unusable = unusableData(sources.map((source) => asWritten(source)));
+  const unusable = dataUnusableInAllVersions(sources.map((source) => asWritten(source)));
   if (unusable.size === 0) return asWritten;
-  const hide = (source: ReviewSource) => withoutData(source, unusable);
+  const hide = (source: ReviewSource) => withDataMarkedUnknown(source, unusable);
   const translate = createTranslator(sources.map(hide), options);
   return (source) => translate(hide(source));
 }

@@ -1,5 +1,5 @@
 // Translates the input of `diff` and `exposure`: files, or a cluster with files applied to it. Referenced objects that
-// the input lacks get made-up stubs (stand-ins).
+// the input lacks get made-up stubs.
 import { type DefaultsName, defaultsAnnotation } from "@gatewright/crd-types/internal";
 import { memoryProblem } from "../../cluster/source/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
@@ -7,7 +7,7 @@ import type { Change } from "../../core/store/index.ts";
 import { type Input, type Manifests, type PlaceholderValues, readManifests, translateOnce } from "../check/index.ts";
 import { type ObjectFieldRef, withDefaultClass } from "../overview/index.ts";
 import type { Configuration } from "../request-classes/index.ts";
-import { assumeMissing, kindAndKey } from "./assumptions.ts";
+import { kindAndKey, stubMissingObjects } from "./assumptions.ts";
 
 /** The input cannot be reviewed; the message is for the user. */
 export class ReviewError extends Error {
@@ -34,7 +34,7 @@ export type ClusterObjects = {
   readonly isUnread: (kind: string, namespace: string) => boolean;
 };
 
-/** The objects at one time. */
+/** The objects of one version, before translation. */
 export type ReviewSource = {
   readonly changes: readonly Change[];
   readonly manifests?: Manifests;
@@ -43,19 +43,19 @@ export type ReviewSource = {
 
 export type ReviewVersion = ReviewSource & {
   readonly configuration: Configuration;
-  /** The objects without stand-ins, by `kind key`. */
+  /** The objects without stubs, by `kind key`. */
   readonly objects: ReadonlyMap<string, Change>;
-  /** The stand-ins, each as `kind key`. */
+  /** The stubs, each as `kind key`. */
   readonly assumed: ReadonlySet<string>;
   /** Whether no object can be missing from the input. */
   readonly isComplete: boolean;
   readonly accepted: readonly string[];
 };
 
-export function sourceFromInputs(inputs: readonly Input[], late?: PlaceholderValues): ReviewSource {
-  const manifests = readManifests(inputs, late);
-  const tooMuch = memoryProblem(manifests.changes);
-  if (tooMuch !== undefined) throw new ReviewError(tooMuch);
+export function sourceFromInputs(inputs: readonly Input[], placeholderValues?: PlaceholderValues): ReviewSource {
+  const manifests = readManifests(inputs, placeholderValues);
+  const sizeProblem = memoryProblem(manifests.changes);
+  if (sizeProblem !== undefined) throw new ReviewError(sizeProblem);
   return { changes: manifests.changes, manifests };
 }
 
@@ -69,10 +69,12 @@ export function applyFilesToCluster(cluster: ClusterObjects, files: ReviewSource
     const existing = objects.get(kindAndKey(change))?.object;
     // A class keeps the name of its defaults.
     const name = existing?.metadata.annotations?.[defaultsAnnotation];
-    const named = name && { annotations: { [defaultsAnnotation]: name, ...change.object?.metadata.annotations } };
+    const defaultsAnnotationField = name && {
+      annotations: { [defaultsAnnotation]: name, ...change.object?.metadata.annotations },
+    };
     const metadata = {
       ...change.object?.metadata,
-      ...named,
+      ...defaultsAnnotationField,
       creationTimestamp: existing?.metadata.creationTimestamp ?? now,
     };
     const status = existing && "status" in existing && { status: existing.status };
@@ -84,34 +86,34 @@ export function applyFilesToCluster(cluster: ClusterObjects, files: ReviewSource
   return { ...files, changes: [...objects.values()], cluster };
 }
 
-/** Returns a function that translates one of these sources, with the same stand-ins for all. */
+/** Returns a function that translates one of these sources, with the same stubs for all. */
 export function createTranslator(
   sources: readonly ReviewSource[],
   options: ReviewOptions,
 ): (source: ReviewSource) => ReviewVersion {
   const { controllerName, gatewayClass, rootNamespace } = options;
   const cluster = sources.find((source) => source.cluster)?.cluster;
-  // The stand-ins for Gateways need a class.
+  // The stubs for Gateways need a class.
   const assumesClass = cluster?.forbidden.some((kind) => kind === "Gateway" || kind === "GatewayClass") ?? true;
-  const fallback = assumesClass ? [withDefaultClass(gatewayClass, controllerName).initial] : [];
+  const defaultClass = assumesClass ? [withDefaultClass(gatewayClass, controllerName).initial] : [];
   const all = sources.flatMap(({ changes }) => changes);
   const written = new Set([
-    ...[...fallback, ...all].map(kindAndKey),
+    ...[...defaultClass, ...all].map(kindAndKey),
     ...sources.flatMap(({ manifests }) => [...(manifests?.written.keys() ?? [])]),
   ]);
-  const mayLack = cluster?.isUnread ?? (() => !options.isComplete);
+  const mayBeMissing = cluster?.isUnread ?? (() => !options.isComplete);
   const withUnknownData = new Set(
     sources.flatMap(({ manifests }) =>
       [...(manifests?.written ?? [])].flatMap(([name, { unknownData }]) => (unknownData ? name : [])),
     ),
   );
-  const standIns = assumeMissing(all, { ...options, written, withUnknownData, mayLack });
-  const assumed = new Set(standIns.map(kindAndKey));
+  const stubs = stubMissingObjects(all, { ...options, written, withUnknownData, mayLack: mayBeMissing });
+  const assumed = new Set(stubs.map(kindAndKey));
   return (source) => {
-    const own = standIns.filter(
+    const stubsForSource = stubs.filter(
       (each) => !withUnknownData.has(kindAndKey(each)) || source.manifests?.written.get(kindAndKey(each))?.unknownData,
     );
-    const translated = translateOnce([...fallback, ...own, ...source.changes], {
+    const translated = translateOnce([...defaultClass, ...stubsForSource, ...source.changes], {
       controllerName,
       rootNamespace,
       defaults: options.defaults,

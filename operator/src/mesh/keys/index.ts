@@ -1,2 +1,2 @@
-export { createRootsBundle, type RootsBundleOptions } from "./roots-bundle.ts";
-export { createIssuedKeys, type IssuedKeys } from "./issued-keys.ts";
+export { createRootsPublisher, type RootsBundleOptions } from "./roots-bundle.ts";
+export { createMeshKeyIssuer, type MeshKeyIssuer } from "./issued-keys.ts";

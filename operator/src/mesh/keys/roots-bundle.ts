@@ -20,7 +20,7 @@ export type RootsBundleOptions = {
   readonly clock: Clock;
 };
 
-export type RootsBundle = {
+export type RootsPublisher = {
   readonly observe: (changes: readonly Change[]) => void;
   /** Call it when the kind, the roots or the leader may have changed. */
   readonly update: () => void;
@@ -33,10 +33,10 @@ const name = "gatewright.dev:mesh:roots";
 const retryMs = 5_000;
 
 /** Publishes the mesh's root CAs as a ClusterTrustBundle for others. Our Envoys get them from the operator. */
-export function createRootsBundle(options: RootsBundleOptions): RootsBundle {
+export function createRootsPublisher(options: RootsBundleOptions): RootsPublisher {
   const { api, controllerName, logger, clock } = options;
   let stored: { readonly roots: string; readonly isOurs: boolean } | undefined;
-  let work = Promise.resolve();
+  let writeQueue = Promise.resolve();
   let cancelRetry: (() => void) | undefined;
   let isClosed = false;
 
@@ -74,7 +74,7 @@ export function createRootsBundle(options: RootsBundleOptions): RootsBundle {
   });
 
   function update(): void {
-    work = work.then(write).catch((error: unknown) => {
+    writeQueue = writeQueue.then(write).catch((error: unknown) => {
       logger.warn(
         { bundle: name, err: messageOf(error) },
         "the root certificates of the mesh cannot be published; trying again",

@@ -5,8 +5,8 @@ import { dirname, join } from "node:path";
 import {
   type Clock,
   createBackoff,
-  isDue,
   isIssuedBy,
+  isRenewalDue,
   lifetimeElapsed,
   type Logger,
   messageOf,
@@ -53,9 +53,9 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
   const pairFile = join(folder, "identity", "pair.pem");
   // The same backoff as that of Envoy's own connection to the operator.
   const backoff = createBackoff({ firstMs: 200, maxMs: 2_000 });
-  let pair = await readFile(pairFile, "utf8").catch(() => "");
+  let certAndKeyPem = await readFile(pairFile, "utf8").catch(() => "");
   let problem: string | undefined;
-  let logged: string | undefined;
+  let lastLoggedFailure: string | undefined;
   let cancel: (() => void) | undefined;
   let isClosed = false;
 
@@ -65,18 +65,20 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
   }
 
   /** Replaces the file with the certificate and key by a rename, which makes Envoy read it again. */
-  async function store(next: string): Promise<void> {
-    if (next === pair) return;
+  async function writePairFile(next: string): Promise<void> {
+    if (next === certAndKeyPem) return;
     const tempFile = join(folder, "pair.new");
     await writeFile(tempFile, next, { mode: 0o600 });
     await rename(tempFile, pairFile);
-    pair = next;
+    certAndKeyPem = next;
   }
 
   const isValid = ({ authorities }: SharedFiles): boolean =>
-    nodeOf(pair) !== undefined && lifetimeElapsed(pair, now()) < 1 && isIssuedBy(pair, authorities);
+    nodeNameInPem(certAndKeyPem) !== undefined &&
+    lifetimeElapsed(certAndKeyPem, now()) < 1 &&
+    isIssuedBy(certAndKeyPem, authorities);
 
-  async function exchange(shared: SharedFiles): Promise<CertificateReply> {
+  async function exchangeTokenForCertificate(shared: SharedFiles): Promise<CertificateReply> {
     const { publicKey, privateKey } = generateKeyPairSync("ec", {
       namedCurve: "P-256",
       publicKeyEncoding: { type: "spki", format: "pem" },
@@ -84,54 +86,54 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
     });
     const token = new Sensitive((await readFile(options.tokenFile, "utf8")).trim());
     const reply = await requestNodeCertificate(options.operator, shared, { token, publicKey });
-    if (reply.kind === "issued") await store(`${reply.certificate}${privateKey}`);
+    if (reply.kind === "issued") await writePairFile(`${reply.certificate}${privateKey}`);
     return reply;
   }
 
-  function logFailure(reply: CertificateReply, isProven: boolean): void {
+  function logFailure(reply: CertificateReply, hasOwnCertificate: boolean): void {
     const failure =
       "message" in reply
         ? `${reply.kind === "refused" ? "the node gets no certificate" : "the operator cannot be reached"}: ${reply.message}`
         : undefined;
-    if (failure === undefined || isProven) problem = undefined;
+    if (failure === undefined || hasOwnCertificate) problem = undefined;
     else if (reply.kind === "refused" || problem !== undefined) problem = failure;
     // Log a failure only if it is new. Failed connections all count as the same, because their messages differ only in
     // the time.
     const failureKey = reply.kind === "refused" ? failure : reply.kind;
-    if (reply.kind === "issued") logger.info({ node: nodeOf(pair) }, "got a certificate for this node");
-    else if (failureKey !== logged)
+    if (reply.kind === "issued") logger.info({ node: nodeNameInPem(certAndKeyPem) }, "got a certificate for this node");
+    else if (failureKey !== lastLoggedFailure)
       logger.warn({}, failure ?? "this operator gives nodes no certificates of their own");
-    logged = failureKey;
+    lastLoggedFailure = failureKey;
   }
 
   /** Renews the certificate if that is due. Resolves to the delay before the next check. */
-  async function check(): Promise<number> {
+  async function renewIfDue(): Promise<number> {
     const shared = await readShared();
-    if (isValid(shared) && !isDue(validityPeriodOf(pair, renewalFraction), now())) {
+    if (isValid(shared) && !isRenewalDue(validityPeriodOf(certAndKeyPem, renewalFraction), now())) {
       problem = undefined;
       return tickMs;
     }
-    const reply = await exchange(shared).catch(refusal);
-    const isProven = reply.kind === "issued" || isValid(shared);
-    logFailure(reply, isProven);
-    if (isProven) backoff.reset();
-    else await store(`${shared.certificate.trim()}\n${shared.key}`);
-    return isProven || reply.kind === "refused" ? tickMs : backoff.next();
+    const reply = await exchangeTokenForCertificate(shared).catch(toRefusedReply);
+    const hasOwnCertificate = reply.kind === "issued" || isValid(shared);
+    logFailure(reply, hasOwnCertificate);
+    if (hasOwnCertificate) backoff.reset();
+    else await writePairFile(`${shared.certificate.trim()}\n${shared.key}`);
+    return hasOwnCertificate || reply.kind === "refused" ? tickMs : backoff.next();
   }
 
-  async function keep(): Promise<void> {
-    const delayMs = await check().catch((error: unknown) => {
-      logFailure(refusal(error), false);
+  async function renewAndReschedule(): Promise<void> {
+    const delayMs = await renewIfDue().catch((error: unknown) => {
+      logFailure(toRefusedReply(error), false);
       return tickMs;
     });
-    if (!isClosed) cancel = clock.after(delayMs, () => void keep());
+    if (!isClosed) cancel = clock.after(delayMs, () => void renewAndReschedule());
   }
 
   await mkdir(dirname(pairFile), { recursive: true, mode: 0o700 });
-  if (await readShared().then(isValid, () => false)) void keep();
+  if (await readShared().then(isValid, () => false)) void renewAndReschedule();
   else {
     problem = "the node has no certificate yet";
-    await keep();
+    await renewAndReschedule();
   }
   return {
     pairFile,
@@ -143,13 +145,13 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
   };
 }
 
-const refusal = (error: unknown): CertificateReply => ({ kind: "refused", message: messageOf(error) });
+const toRefusedReply = (error: unknown): CertificateReply => ({ kind: "refused", message: messageOf(error) });
 
 /** The node that a certificate names. Undefined if it names none, or if a crash has cut the file short. */
-function nodeOf(pair: string): string | undefined {
+function nodeNameInPem(certAndKeyPem: string): string | undefined {
   try {
-    const certificate = new X509Certificate(pair);
-    const isWhole = certificate.checkPrivateKey(createPrivateKey(pair));
+    const certificate = new X509Certificate(certAndKeyPem);
+    const isWhole = certificate.checkPrivateKey(createPrivateKey(certAndKeyPem));
     return isWhole ? nodeOfCommonName(certificate.subject.replace(/^CN=/, "")) : undefined;
   } catch {
     return undefined;

@@ -7,15 +7,15 @@ import { systemClock } from "../../core/lib/index.ts";
 import { meshPodOf, meshPodSelector } from "../../cluster/discovery/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import type { Change } from "../../core/store/index.ts";
-import { addingPods } from "../../xds/index.ts";
+import { podMatcherAdaptation } from "../../xds/index.ts";
 import {
   keepSharedCertificate,
   type NodeAuthorizer,
   type SharedCertificateOptions,
 } from "../node-identity/kubernetes/index.ts";
-import { createPodAddresses } from "./pod-addresses.ts";
+import { createPodAddressTracker } from "./pod-addresses.ts";
 import { createNodeCounter, isPod, meshNotInstalled } from "./mesh-pods.ts";
-import { followNodeReports, testersOf } from "./node-reports.ts";
+import { nodeProbesOf, pollNodeReports } from "./node-reports.ts";
 
 export type MeshNodeManagerOptions = SharedCertificateOptions & {
   /** The namespace of the mesh's DaemonSet. Undefined if it is not installed. */
@@ -45,9 +45,9 @@ export function createMeshNodeManager(options: MeshNodeManagerOptions): MeshNode
     options.reconciler.countMeshNodes(meshNotInstalled);
     return undefined;
   }
-  const count = countNodes(options, options.meshNamespace);
+  const count = watchMeshPods(options, options.meshNamespace);
   const secret = keepSharedCertificate(options, options.meshNamespace);
-  const pods = watchPods(options);
+  const pods = watchPodAddresses(options);
   // Publish an empty configuration, so that nodes get a response even while the mesh is disabled. It makes them ready,
   // and removes any listeners that they still have.
   options.ads.publish(nodesConfiguration, []);
@@ -66,11 +66,11 @@ export function createMeshNodeManager(options: MeshNodeManagerOptions): MeshNode
   };
 }
 
-function countNodes(options: MeshNodeManagerOptions, namespace: string): Omit<MeshNodeManager, "observe" | "renew"> {
+function watchMeshPods(options: MeshNodeManagerOptions, namespace: string): Omit<MeshNodeManager, "observe" | "renew"> {
   const { api, logger, reconciler, nodeAuthorizer } = options;
   const count = createNodeCounter(namespace, systemClock, reconciler.countMeshNodes);
   const pods = new Map<string, Pod>();
-  const stopPolling = followNodeReports({ reconciler, testers: () => testersOf(pods.values()), clock: systemClock });
+  const stopPolling = pollNodeReports({ reconciler, testers: () => nodeProbesOf(pods.values()), clock: systemClock });
   const listed = Promise.withResolvers<void>();
   const watch = createListWatch({
     api,
@@ -108,15 +108,15 @@ function countNodes(options: MeshNodeManagerOptions, namespace: string): Omit<Me
 }
 
 /** Gives each node's Envoy the addresses of its pods. The watch runs only while consumer routes are allowed. */
-function watchPods({
+function watchPodAddresses({
   api,
   namespaces,
   logger,
   reconciler,
   ads,
 }: MeshNodeManagerOptions): Pick<MeshNodeManager, "synced" | "close"> {
-  const onEvents = createPodAddresses((node, pods) =>
-    ads.adapt(node, "pods", pods === undefined ? [] : [addingPods(pods)]),
+  const onEvents = createPodAddressTracker((node, pods) =>
+    ads.adapt(node, "pods", pods === undefined ? [] : [podMatcherAdaptation(pods)]),
   );
   const listed = Promise.withResolvers<void>();
   let watch: ListWatch | undefined;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { ObjectEvent } from "../../cluster/kubernetes/index.ts";
-import { createPodAddresses } from "./pod-addresses.ts";
+import { createPodAddressTracker } from "./pod-addresses.ts";
 
 function pod(
   key: string,
@@ -22,7 +22,7 @@ function pod(
 
 function located(...events: readonly ObjectEvent[]) {
   const nodes = new Map<string, readonly string[]>();
-  const observe = createPodAddresses((node, addresses) =>
+  const observe = createPodAddressTracker((node, addresses) =>
     addresses
       ? nodes.set(
           node,
@@ -34,7 +34,7 @@ function located(...events: readonly ObjectEvent[]) {
   return Object.fromEntries(nodes);
 }
 
-describe("createPodAddresses()", () => {
+describe("createPodAddressTracker()", () => {
   it("collects the addresses of both families by node", () => {
     assert.deepEqual(
       located(
@@ -51,7 +51,7 @@ describe("createPodAddresses()", () => {
 
   it("reports a pod as a new one when a container restarts", () => {
     const ids = new Set<unknown>();
-    const observe = createPodAddresses((_, addresses) => ids.add(addresses?.[0]?.incarnation));
+    const observe = createPodAddressTracker((_, addresses) => ids.add(addresses?.[0]?.incarnation));
     for (const restartCount of [0, 0, 1]) observe([pod("a/x", ["10.1.0.1"], { restartCount })]);
     assert.equal(ids.size, 2);
   });
@@ -77,7 +77,7 @@ describe("createPodAddresses()", () => {
 
   it("reports nothing for an update that changes no address", () => {
     let calls = 0;
-    const observe = createPodAddresses(() => calls++);
+    const observe = createPodAddressTracker(() => calls++);
     observe([pod("a/x", ["10.1.0.1"], { phase: "Pending" })]);
     observe([pod("a/x", ["10.1.0.1"])]);
     assert.equal(calls, 1);

@@ -3,13 +3,13 @@ import { isIP } from "node:net";
 import type { PodAddress } from "../../core/ir/index.ts";
 import type { ObjectEvent, RawObject } from "../../cluster/kubernetes/index.ts";
 import { compareText, deepEqual, fieldOf } from "../../core/lib/index.ts";
-import { restartsIn } from "../../core/store/index.ts";
+import { countContainerRestarts } from "../../core/store/index.ts";
 
 type PodOnNode = { readonly node: string; readonly startedAt: string; readonly addresses: readonly PodAddress[] };
 
-/** Returns a function that takes events of pods and calls `locate` for each node whose pods have changed. */
-export function createPodAddresses(
-  locate: (node: string, addresses: readonly PodAddress[] | undefined) => void,
+/** Returns a function that takes events of pods and calls `onNodeChanged` for each node whose pods have changed. */
+export function createPodAddressTracker(
+  onNodeChanged: (node: string, addresses: readonly PodAddress[] | undefined) => void,
 ): (events: readonly ObjectEvent[]) => void {
   const pods = new Map<string, PodOnNode>();
   const byNode = new Map<string, Set<PodOnNode>>();
@@ -36,7 +36,7 @@ export function createPodAddresses(
     for (const event of events) replace(event.key, event.kind === "gone" ? undefined : readPod(event.object));
     for (const [node, all] of changed) {
       if (all.size === 0) byNode.delete(node);
-      locate(node, all.size === 0 ? undefined : addressesOf(all));
+      onNodeChanged(node, all.size === 0 ? undefined : addressesOf(all));
     }
     changed.clear();
   };
@@ -62,6 +62,6 @@ function readPod({ metadata: { namespace = "", uid }, spec, status }: RawObject)
     addresses: podIPs
       .map((each) => fieldOf(each, "ip"))
       .filter((ip): ip is string => typeof ip === "string" && isIP(ip) !== 0)
-      .map((address) => ({ address, namespace, incarnation: `${String(uid)}/${restartsIn(status)}` })),
+      .map((address) => ({ address, namespace, incarnation: `${String(uid)}/${countContainerRestarts(status)}` })),
   };
 }

@@ -2,5 +2,8 @@
 export { readNativeModule } from "../native.ts";
 export { assertWasm as expectWasm } from "../check-module.ts";
 export { parseImageReference as parseReference, pushImage } from "../oci/index.ts";
-export { envoyOfAbi, envoyVersionAnnotation as versionAnnotation } from "../version/index.ts";
+export {
+  annotationVersionForAbi as envoyOfAbi,
+  envoyVersionAnnotation as versionAnnotation,
+} from "../version/index.ts";
 export { packImage } from "./pack-image.ts";

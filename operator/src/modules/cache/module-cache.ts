@@ -43,24 +43,24 @@ export type ModuleCache = {
 };
 
 const isKind = (text: string): text is FileKind => Object.hasOwn(fileSuffixes, text);
-const isKey = (text: string): boolean => /^[a-f0-9]{64}$/.test(text);
+const isSha256Hex = (text: string): boolean => /^[a-f0-9]{64}$/.test(text);
 /** Whether the cache has created the file with this name. Its folder may also hold other people's files. */
 const isOwnEntry = (name: string): boolean => /^([a-f0-9]{64}\.(so|wasm|mmdb|json)|\.work-\w{6})$/.test(name);
 
-type KnownModule = Omit<CachedModule, "path"> & { readonly file: string };
+type CacheRecord = Omit<CachedModule, "path"> & { readonly file: string };
 
 export function createModuleCache(folder: string): ModuleCache {
   /** The path and state of each file when it was last hashed, by its hash. */
   const fileStamps = new Map<string, { readonly path: string; readonly mark: string }>();
   const recordPath = (key: string): string => join(folder, `${key}.json`);
 
-  async function readRecord(key: string): Promise<KnownModule | undefined> {
-    return isKey(key) ? parseCacheRecord(await readFile(recordPath(key), "utf8").catch(() => "")) : undefined;
+  async function readRecord(key: string): Promise<CacheRecord | undefined> {
+    return isSha256Hex(key) ? parseCacheRecord(await readFile(recordPath(key), "utf8").catch(() => "")) : undefined;
   }
 
   async function writeRecord(key: string, record: string): Promise<void> {
-    await inWorkFolder(async (work) => {
-      const path = join(work, "record");
+    await inWorkFolder(async (workFolder) => {
+      const path = join(workFolder, "record");
       const file = await open(path, "wx", 0o644);
       try {
         await file.writeFile(record);
@@ -72,13 +72,13 @@ export function createModuleCache(folder: string): ModuleCache {
     });
   }
 
-  async function inWorkFolder<T>(action: (work: string) => Promise<T>): Promise<T> {
+  async function inWorkFolder<T>(action: (workFolder: string) => Promise<T>): Promise<T> {
     await mkdir(folder, { recursive: true, mode: 0o755 });
-    const work = await mkdtemp(join(folder, ".work-"));
+    const workFolder = await mkdtemp(join(folder, ".work-"));
     try {
-      return await action(work);
+      return await action(workFolder);
     } finally {
-      await rm(work, { recursive: true, force: true });
+      await rm(workFolder, { recursive: true, force: true });
     }
   }
 
@@ -158,11 +158,11 @@ function fileStamp(path: string): string {
 }
 
 /** Reads what the cache records about a module. Undefined if the text is not such a record. */
-export function parseCacheRecord(text: string): KnownModule | undefined {
+export function parseCacheRecord(text: string): CacheRecord | undefined {
   const record = parseJson(text);
   const [sha256, kind] = [textOf(fieldOf(record, "sha256")), textOf(fieldOf(record, "kind"))];
-  if (!isKey(sha256) || !isKind(kind)) return undefined;
-  const digests = listOf(fieldOf(record, "digests")).map(textOf).filter(isKey);
+  if (!isSha256Hex(sha256) || !isKind(kind)) return undefined;
+  const digests = listOf(fieldOf(record, "digests")).map(textOf).filter(isSha256Hex);
   const signers = listOf(fieldOf(record, "signers")).flatMap((signer) => readSigner(signer) ?? []);
   const claim = parseClaim(fieldOf(record, "claim"));
   return { sha256, digests, claim, file: `${sha256}${fileSuffixes[kind]}`, ...(signers.length > 0 && { signers }) };

@@ -14,7 +14,7 @@ type PeerRequest = {
   readonly signal: AbortSignal;
 };
 
-const what = "the module of another replica";
+const downloadDescription = "the module of another replica";
 const maxRecordBytes = 64 * 1024;
 
 /** Copies a module from another operator replica's cache. Undefined if that lacks it or does not respond. */
@@ -24,15 +24,19 @@ export async function copyFromPeer(
   { key, kind, maxBytes, signal }: PeerRequest,
 ): Promise<CachedModule | undefined> {
   try {
-    const text = await readLimitedBody(await expectOk(await peer(key, "record", signal), what), maxRecordBytes, what);
+    const text = await readLimitedBody(
+      await expectOk(await peer(key, "record", signal), downloadDescription),
+      maxRecordBytes,
+      downloadDescription,
+    );
     const record = parseCacheRecord(text.toString());
     if (record === undefined) return undefined;
     return await cache.inWorkFolder(async (folder) => {
       const path = join(folder, "module");
-      const sha256 = await downloadToFile(await expectOk(await peer(key, "file", signal), what), {
+      const sha256 = await downloadToFile(await expectOk(await peer(key, "file", signal), downloadDescription), {
         path,
         maxBytes,
-        what,
+        what: downloadDescription,
       });
       return sha256 === record.sha256 ? cache.keep({ ...record, path, kind, aliases: [key] }) : undefined;
     });

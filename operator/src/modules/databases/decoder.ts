@@ -13,7 +13,7 @@ export const mmdbTypes = {
 } as const;
 
 /** Whether a number or a byte string may have this size, by the code of its type. */
-const widths: Readonly<Record<number, (size: number) => boolean>> = {
+const isValidSizeByType: Readonly<Record<number, (size: number) => boolean>> = {
   3: (size) => size === 8,
   4: () => true,
   5: (size) => size <= 2,
@@ -40,30 +40,30 @@ export const invalidDatabase = (why: string): ModuleFault =>
 export class MmdbDecoder {
   readonly #bytes: Buffer;
   /** A bit for each offset whose value has passed `expectValue`. */
-  readonly #passed: Uint8Array;
+  readonly #validatedOffsets: Uint8Array;
   #stepsLeft: number;
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes;
-    this.#passed = new Uint8Array((bytes.length >>> 3) + 1);
+    this.#validatedOffsets = new Uint8Array((bytes.length >>> 3) + 1);
     this.#stepsLeft = 16 * bytes.length + 1_000;
   }
 
   hasPassed(offset: number): boolean {
-    return ((this.#passed[offset >>> 3] ?? 0) & (1 << (offset & 7))) !== 0;
+    return ((this.#validatedOffsets[offset >>> 3] ?? 0) & (1 << (offset & 7))) !== 0;
   }
 
   /** Checks the value at this offset, and all that it points to. */
   expectValue(offset: number, depth = 0): void {
     if (this.hasPassed(offset)) return;
-    this.#endOf(offset, depth);
-    this.#passed[offset >>> 3] = (this.#passed[offset >>> 3] ?? 0) | (1 << (offset & 7));
+    this.#validateAndSkip(offset, depth);
+    this.#validatedOffsets[offset >>> 3] = (this.#validatedOffsets[offset >>> 3] ?? 0) | (1 << (offset & 7));
   }
 
   /** The field at an offset, or the one that it points to. */
   fieldAt(offset: number): MmdbField {
-    const field = this.#head(offset);
-    const target = field.type === mmdbTypes.pointer ? this.#head(field.size) : field;
+    const field = this.#readFieldHeader(offset);
+    const target = field.type === mmdbTypes.pointer ? this.#readFieldHeader(field.size) : field;
     if (target.type === mmdbTypes.pointer) throw invalidDatabase("a pointer leads to a pointer");
     return target;
   }
@@ -71,7 +71,8 @@ export class MmdbDecoder {
   /** The entries of an array, or the keys and values of a map in turn. */
   *partsOf({ type, size, start }: MmdbField): Generator<MmdbField, undefined> {
     const count = type === mmdbTypes.map ? 2 * size : type === mmdbTypes.array ? size : 0;
-    for (let [index, at] = [0, start]; index < count; index++, at = this.#endOf(at, 0)) yield this.fieldAt(at);
+    for (let [index, at] = [0, start]; index < count; index++, at = this.#validateAndSkip(at, 0))
+      yield this.fieldAt(at);
   }
 
   /** The value of a key in a map. Undefined unless the field is a map with this key. */
@@ -96,7 +97,7 @@ export class MmdbDecoder {
     return number;
   }
 
-  #head(offset: number): MmdbField {
+  #readFieldHeader(offset: number): MmdbField {
     if (this.#stepsLeft-- < 0) throw invalidDatabase("its records overlap");
     let start = offset;
     const take = (size: number) => this.numberOf({ start: (start += size) - size, size });
@@ -114,9 +115,9 @@ export class MmdbDecoder {
     return { type, size, start };
   }
 
-  #endOf(offset: number, depth: number): number {
+  #validateAndSkip(offset: number, depth: number): number {
     if (depth > maxDepth) throw invalidDatabase(`its values are nested more than ${maxDepth} deep`);
-    const { type, size, start } = this.#head(offset);
+    const { type, size, start } = this.#readFieldHeader(offset);
     if (type === mmdbTypes.pointer) {
       this.fieldAt(offset);
       this.expectValue(size, depth + 1);
@@ -127,13 +128,13 @@ export class MmdbDecoder {
       for (let index = 0; index < size; index++) {
         if (type === mmdbTypes.map && this.fieldAt(at).type !== mmdbTypes.text)
           throw invalidDatabase("a key is not a string");
-        if (type === mmdbTypes.map) at = this.#endOf(at, depth + 1);
-        at = this.#endOf(at, depth + 1);
+        if (type === mmdbTypes.map) at = this.#validateAndSkip(at, depth + 1);
+        at = this.#validateAndSkip(at, depth + 1);
       }
       return at;
     }
     if (type === mmdbTypes.boolean && size <= 1) return start;
-    if (type !== mmdbTypes.text && widths[type]?.(size) !== true)
+    if (type !== mmdbTypes.text && isValidSizeByType[type]?.(size) !== true)
       throw invalidDatabase("a value has a wrong type or size");
     if (start + size > this.#bytes.length) throw invalidDatabase("a value lies beyond its section");
     return start + size;

@@ -69,7 +69,7 @@ const attemptTimeoutMs = 600_000;
 const transientBackoff = { firstMs: 2_000, maxMs: 300_000 };
 /** The delays between failed fetches are long, because providers allow only a few downloads a day. */
 const downloadBackoff = { firstMs: 60_000, maxMs: 7_200_000 };
-const unusedMs = 3_600_000;
+const purgeAfterUnusedMs = 3_600_000;
 
 type DatabaseSlot = {
   wanted: WantedDatabase;
@@ -97,7 +97,12 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
     store.notify();
   }
 
-  async function keep(slot: DatabaseSlot, { sha256, path }: ObtainedModule, fetchedAtMs: number, signal: AbortSignal) {
+  async function storeGoodDatabase(
+    slot: DatabaseSlot,
+    { sha256, path }: ObtainedModule,
+    fetchedAtMs: number,
+    signal: AbortSignal,
+  ) {
     const { className, kind } = slot.wanted;
     const offerPath = join(folder, `${hash("sha256", databaseKey(slot.wanted))}.offer`);
     await cache.inWorkFolder(async (work) => {
@@ -112,29 +117,29 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
 
   async function attempt(
     slot: DatabaseSlot,
-    stated: DatabaseSource,
+    databaseSource: DatabaseSource,
     stopped: AbortSignal,
-    wrapClient: ReturnType<typeof unlessUnchanged>,
+    wrapClient: ReturnType<typeof skipUnchangedDownloads>,
   ) {
-    const { refreshMs: _, fetch, ...source } = stated;
+    const { refreshMs: _, fetch, ...source } = databaseSource;
     const { className, kind } = slot.wanted;
     const request: FileRequest = { ...source, kind, use: "http", pullPolicy: "Always", requester: className };
-    const policy: ModulePolicy = { ...anyEnvoy, maxBytes: maxDatabaseBytes, ...(fetch && { fetch }) };
+    const policy: ModulePolicy = { ...versionAgnosticPolicy, maxBytes: maxDatabaseBytes, ...(fetch && { fetch }) };
     let cached: Promise<void> | undefined;
     const signal = AbortSignal.any([stopped, AbortSignal.timeout(attemptTimeoutMs)]);
     // A cached download is used while the source is asked for a newer one.
     const wanted = { request, policy, ...(/^https?:/i.test(source.url) && { wrapClient }) };
     const obtained = await obtain(wanted, signal, (earlier) => {
       if (earlier === undefined || slot.good !== undefined) return;
-      cached = keep(slot, earlier, 0, stopped).then(
+      cached = storeGoodDatabase(slot, earlier, 0, stopped).then(
         () => recordResult(slot, slot.failure),
         () => undefined,
       );
     }).finally(() => cached);
     if (obtained.warning !== undefined)
       throw new Error(obtained.warning.replace(/^an earlier download is in use: /, ""));
-    await keep(slot, obtained, Date.now(), stopped);
-    await cache.purge(new Set(slots.values().flatMap(({ good }) => (good ? [good.sha256] : []))), unusedMs);
+    await storeGoodDatabase(slot, obtained, Date.now(), stopped);
+    await cache.purge(new Set(slots.values().flatMap(({ good }) => (good ? [good.sha256] : []))), purgeAfterUnusedMs);
   }
 
   /** Returns a function that makes an attempt, but repeats the last outcome if the source still has that version. */
@@ -143,7 +148,7 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
     return async () => {
       if (last?.refusal === undefined && cache.intactPath(slot.good?.sha256 ?? "") === undefined) last = undefined;
       let version: string | undefined;
-      const wrapClient = unlessUnchanged(last?.version, (downloaded) => (version = downloaded));
+      const wrapClient = skipUnchangedDownloads(last?.version, (downloaded) => (version = downloaded));
       try {
         await attempt(slot, source, signal, wrapClient);
         last = { version };
@@ -210,7 +215,7 @@ export function createDatabaseStore(options: ModuleStoreOptions): RunningDatabas
   };
 }
 
-const anyEnvoy = { delivery: "Mirror", enforceEnvoyVersion: false, envoyVersion: "" } as const;
+const versionAgnosticPolicy = { delivery: "Mirror", enforceEnvoyVersion: false, envoyVersion: "" } as const;
 
 const downloadKey = ({ className, kind, source }: WantedDatabase): string =>
   JSON.stringify([
@@ -223,7 +228,10 @@ const downloadKey = ({ className, kind, source }: WantedDatabase): string =>
 class UnchangedError extends Error {}
 
 /** What a server's headers say about the version of a file. Undefined if they say nothing. */
-const versionOf = ({ status, headers: { etag, "last-modified": modified } }: HttpResponse): string | undefined =>
+const httpVersionTagOf = ({
+  status,
+  headers: { etag, "last-modified": modified },
+}: HttpResponse): string | undefined =>
   status === 200 && (etag ?? modified) !== undefined ? JSON.stringify([etag, modified]) : undefined;
 
 /**
@@ -231,7 +239,7 @@ const versionOf = ({ status, headers: { etag, "last-modified": modified } }: Htt
  * `onVersion`. It asks with HEAD instead of a conditional GET, because MaxMind counts no HEAD against its limit of
  * downloads.
  */
-const unlessUnchanged =
+const skipUnchangedDownloads =
   (known: string | undefined, onVersion: (version: string | undefined) => void) =>
   (client: HttpClient): HttpClient => ({
     ...client,
@@ -239,10 +247,10 @@ const unlessUnchanged =
       if (known !== undefined) {
         const head = await client.get(url, { ...options, method: "HEAD" });
         head.body.destroy();
-        if (versionOf(head) === known) throw new UnchangedError();
+        if (httpVersionTagOf(head) === known) throw new UnchangedError();
       }
       const response = await client.get(url, options);
-      onVersion(versionOf(response));
+      onVersion(httpVersionTagOf(response));
       return response;
     },
   });

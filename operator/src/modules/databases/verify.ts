@@ -18,7 +18,7 @@ const separatorBytes = 16;
 const sliceMs = 8;
 
 /** For each kind of database: the path of the value that Envoy reads, and whether that fits into a header. */
-const lookupResults: {
+const lookupFieldByKind: {
   readonly [kind in DatabaseKind]: {
     readonly path: readonly string[];
     readonly isValid: (data: MmdbDecoder, field: MmdbField) => boolean;
@@ -50,7 +50,7 @@ export async function verifyDatabase(file: Buffer, kind: DatabaseKind): Promise<
   // Envoy's library also rejects a data section of fewer than three bytes.
   if (treeBytes + separatorBytes + 3 > end) throw invalidDatabase("it is shorter than its metadata says");
   const data = new MmdbDecoder(file.subarray(treeBytes + separatorBytes, end));
-  const { path, isValid } = lookupResults[kind];
+  const { path, isValid } = lookupFieldByKind[kind];
   const seen = new Uint8Array((end >>> 3) + 1);
   let hasResult = false;
   let dueMs = performance.now() + sliceMs;
@@ -63,9 +63,9 @@ export async function verifyDatabase(file: Buffer, kind: DatabaseKind): Promise<
     if (record > 0 && record <= nodeCount) continue;
     const offset = record - nodeCount - separatorBytes;
     if (offset < 0 || offset >= end) throw invalidDatabase(`node ${index >>> 1} leads nowhere`);
-    const [marks = 0, mark] = [seen[offset >>> 3], 1 << (offset & 7)];
-    if ((marks & mark) !== 0) continue;
-    seen[offset >>> 3] = marks | mark;
+    const [seenBits = 0, offsetBit] = [seen[offset >>> 3], 1 << (offset & 7)];
+    if ((seenBits & offsetBit) !== 0) continue;
+    seen[offset >>> 3] = seenBits | offsetBit;
     data.expectValue(offset);
     const result = path.reduce<MmdbField | undefined>((map, key) => data.memberOf(map, key), data.fieldAt(offset));
     if (result !== undefined && !isValid(data, result)) throw invalidDatabase(`a record has a wrong ${path.join(".")}`);
@@ -98,24 +98,24 @@ function readMetadata(file: Buffer) {
   const metadata = new MmdbDecoder(file.subarray(end + metadataMarker.length));
   metadata.expectValue(0);
   const root = metadata.fieldAt(0);
-  function stated(key: string, type: number, isValid: (field: MmdbField) => boolean = () => true): MmdbField {
+  function requireField(key: string, type: number, isValid: (field: MmdbField) => boolean = () => true): MmdbField {
     const field = metadata.memberOf(root, key);
     if (field?.type !== type || !isValid(field)) throw invalidDatabase(`its metadata has no valid ${key}`);
     return field;
   }
-  const number = (key: string, type: number, isValid: (value: number) => boolean): number =>
-    metadata.numberOf(stated(key, type, (field) => isValid(metadata.numberOf(field))));
+  const requireNumber = (key: string, type: number, isValid: (value: number) => boolean): number =>
+    metadata.numberOf(requireField(key, type, (field) => isValid(metadata.numberOf(field))));
   const hasOnlyText = (field: MmdbField) => metadata.partsOf(field).every(({ type }) => type === mmdbTypes.text);
-  number("binary_format_major_version", mmdbTypes.uint16, (version) => version === 2);
-  number("ip_version", mmdbTypes.uint16, (version) => version === 4 || version === 6);
-  number("build_epoch", mmdbTypes.uint64, (seconds) => seconds > 0);
-  stated("binary_format_minor_version", mmdbTypes.uint16);
-  stated("database_type", mmdbTypes.text);
-  stated("languages", mmdbTypes.array, hasOnlyText);
-  stated("description", mmdbTypes.map, hasOnlyText);
+  requireNumber("binary_format_major_version", mmdbTypes.uint16, (version) => version === 2);
+  requireNumber("ip_version", mmdbTypes.uint16, (version) => version === 4 || version === 6);
+  requireNumber("build_epoch", mmdbTypes.uint64, (seconds) => seconds > 0);
+  requireField("binary_format_minor_version", mmdbTypes.uint16);
+  requireField("database_type", mmdbTypes.text);
+  requireField("languages", mmdbTypes.array, hasOnlyText);
+  requireField("description", mmdbTypes.map, hasOnlyText);
   return {
     end,
-    nodeCount: number("node_count", mmdbTypes.uint32, (count) => count > 0),
-    recordBits: number("record_size", mmdbTypes.uint16, (bits) => [24, 28, 32].includes(bits)),
+    nodeCount: requireNumber("node_count", mmdbTypes.uint32, (count) => count > 0),
+    recordBits: requireNumber("record_size", mmdbTypes.uint16, (bits) => [24, 28, 32].includes(bits)),
   };
 }

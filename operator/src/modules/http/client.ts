@@ -59,7 +59,7 @@ const maxRedirects = 10;
 /** Parsing the CAs takes longer than a handshake, so clients that add none share one context. */
 let systemTrust: SecureContext | undefined;
 
-const trustWith = (authorities: readonly string[]): SecureContext =>
+const secureContextFor = (authorities: readonly string[]): SecureContext =>
   authorities.length === 0
     ? (systemTrust ??= secureContextWith([systemCaBundle()]))
     : secureContextWith([systemCaBundle(), ...authorities]);
@@ -69,7 +69,7 @@ const trustWith = (authorities: readonly string[]): SecureContext =>
  * `options.addresses`, and connects only to those, or to the forward proxy. It does the same for each redirect.
  */
 export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
-  const { authorities = [], insecureHosts = [], stallMs = 15_000 } = options;
+  const { authorities = [], insecureHosts = [], stallMs: idleTimeoutMs = 15_000 } = options;
   const { transport: direct = sendRequest, content = "modules", via } = options;
   const transport = via === undefined ? direct : withFixedUpstream(via, direct);
   const destinationOf = createDestinationResolver(via === undefined ? options : { ...options, env: {} });
@@ -78,18 +78,18 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
 
   async function connectionTo(server: URL) {
     const destination = await destinationOf(server);
-    if (server.protocol === "https:" || destination.proxy?.isTls) trust ??= trustWith(authorities);
+    if (server.protocol === "https:" || destination.proxy?.isTls) trust ??= secureContextFor(authorities);
     return { ...destination, trust };
   }
 
-  async function send(url: URL, get: HttpGetOptions, start: URL): Promise<HttpResponse> {
+  async function send(url: URL, get: HttpGetOptions, originalUrl: URL): Promise<HttpResponse> {
     validateUrl(url, content);
     const connection = await connectionTo(via === undefined ? url : new URL(via.origin));
     const { form, signal, headers = {}, isPinned, method = "GET", body = form?.reveal() } = get;
-    const needsTls = via === undefined && !(isPinned && (start.protocol === "http:" || isInsecure(start)));
+    const needsTls = via === undefined && !(isPinned && (originalUrl.protocol === "http:" || isInsecure(originalUrl)));
     if (url.protocol === "http:" && needsTls && !allowsPlainHttp(url, insecureHosts))
-      throw plainHttpFault(url, start, options.plainHttpAdvice);
-    const authorization = url.origin === start.origin ? get.authorization : get.authorizations?.get(url.origin);
+      throw plainHttpFault(url, originalUrl, options.plainHttpAdvice);
+    const authorization = url.origin === originalUrl.origin ? get.authorization : get.authorizations?.get(url.origin);
     try {
       return await transport({
         url,
@@ -103,7 +103,7 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
         ...(body !== undefined && { body }),
         ...connection,
         isInsecure: isInsecure(url),
-        stallMs,
+        stallMs: idleTimeoutMs,
         signal,
       });
     } catch (error) {
@@ -114,16 +114,16 @@ export function createHttpClient(options: HttpClientOptions = {}): HttpClient {
 
   return {
     isInsecure,
-    get: async (start, get) => {
-      let url = start;
+    get: async (originalUrl, get) => {
+      let url = originalUrl;
       for (let redirects = 0; ; redirects++) {
-        const response = await send(url, get, start);
+        const response = await send(url, get, originalUrl);
         const { location } = response.headers;
         if (!isRedirect(response.status) || location === undefined || get.keepsRedirect === true)
           return redirects === 0 ? response : { ...response, url };
         response.body.destroy();
         if (redirects === maxRedirects || get.form !== undefined)
-          throw new ModuleFault("FetchFailed", `${start.host} redirects too often`);
+          throw new ModuleFault("FetchFailed", `${originalUrl.host} redirects too often`);
         if (!URL.canParse(location, url.href))
           throw new ModuleFault("FetchFailed", `${url.host} redirects to an invalid URL`);
         url = new URL(location, url);
@@ -149,9 +149,9 @@ const withFixedUpstream =
       ...(tls && { tls }),
     });
 
-function plainHttpFault({ host }: URL, start: URL, stated: string | undefined): ModuleFault {
-  const server = start.host === host ? host : `${start.host} redirects to ${host}, which`;
-  const advice = stated ?? `add ${host} to spec.modules.fetch.insecureHosts of the MeshConfig`;
+function plainHttpFault({ host }: URL, originalUrl: URL, customAdvice: string | undefined): ModuleFault {
+  const server = originalUrl.host === host ? host : `${originalUrl.host} redirects to ${host}, which`;
+  const advice = customAdvice ?? `add ${host} to spec.modules.fetch.insecureHosts of the MeshConfig`;
   return new ModuleFault("Forbidden", `${server} has no TLS; ${advice} to allow that`);
 }
 

@@ -9,12 +9,12 @@ import { setTimeout } from "node:timers/promises";
 import {
   type AddressRules,
   chooseProxy,
-  coversServer,
   createAddressGuard,
   type ForwardProxy,
   hostAndPortOf,
   isListedHost,
   loopbackDomains,
+  matchesNoProxyList,
   messageOf,
   metadataServers,
 } from "../../core/lib/index.ts";
@@ -79,7 +79,7 @@ export function createDestinationResolver(rules: DestinationRules): (url: URL) =
   }
 
   function mayProxyResolve(url: URL): boolean {
-    if (coversServer(proxiedHosts, url)) return true;
+    if (matchesNoProxyList(proxiedHosts, url)) return true;
     const isVerified = url.protocol === "https:" && !isListedHost(url, insecureHosts);
     // Loopback is allowed only where the author owns the machine.
     return refused.length === 0 && (isVerified || allowsLoopback || isListedHost(url, namedInsecure));

@@ -51,33 +51,38 @@ export const sendRequest: Transport = async (request) => {
     ...request.tls,
   };
   if (proxy === undefined)
-    return exchange(
+    return sendAndAwaitResponse(
       open(url, { method, headers, signal, agent: false, lookup: pinnedLookup(addresses), ...tls }),
       request,
     );
-  const blameProxy = (error: unknown): never => {
+  const rethrowAsProxyError = (error: unknown): never => {
     throw new Error(`forward proxy ${proxy.hostname}:${proxy.port}: ${messageOf(error)}`);
   };
   // Most proxies tunnel only to port 443, so plain HTTP uses a tunnel only if we must choose the address.
-  if (!isTls && addresses.length === 0) return sendThroughProxy(proxy, request).catch(blameProxy);
-  const socket = await openTunnel(proxy, request).catch(blameProxy);
+  if (!isTls && addresses.length === 0) return sendThroughProxy(proxy, request).catch(rethrowAsProxyError);
+  const socket = await openTunnel(proxy, request).catch(rethrowAsProxyError);
   const createConnection = () =>
     isTls ? connect({ socket, ...tlsNamesOf(hostAndPortOf(url).hostname), ...tls }) : socket;
-  return exchange(open(url, { method, headers: { host: url.host, ...headers }, signal, createConnection }), request);
+  return sendAndAwaitResponse(
+    open(url, { method, headers: { host: url.host, ...headers }, signal, createConnection }),
+    request,
+  );
 };
 
-const exchange = (sent: ClientRequest, { stallMs, body }: HttpRequest): Promise<HttpResponse> =>
+const sendAndAwaitResponse = (clientRequest: ClientRequest, { stallMs, body }: HttpRequest): Promise<HttpResponse> =>
   new Promise((resolve, reject) => {
     // The timeout also covers the body.
-    withIdleTimeout(sent, stallMs).on("error", reject);
-    sent.on("response", (response) =>
+    withIdleTimeout(clientRequest, stallMs).on("error", reject);
+    clientRequest.on("response", (response) =>
       resolve({ status: response.statusCode ?? 0, headers: response.headers, body: response }),
     );
-    sent.end(body);
+    clientRequest.end(body);
   });
 
-const withIdleTimeout = (sent: ClientRequest, stallMs: number): ClientRequest =>
-  sent.setTimeout(stallMs, () => sent.destroy(new Error(`nothing was received for ${stallMs / 1_000} s`)));
+const withIdleTimeout = (clientRequest: ClientRequest, stallMs: number): ClientRequest =>
+  clientRequest.setTimeout(stallMs, () =>
+    clientRequest.destroy(new Error(`nothing was received for ${stallMs / 1_000} s`)),
+  );
 
 /** The name that a certificate must have, and the SNI, which cannot be an address. */
 const tlsNamesOf = (host: string) => ({ host, servername: isIP(host) === 0 ? host : "" });
@@ -103,8 +108,8 @@ const wrongCredentials = "it asks for other credentials (HTTP 407)";
 async function sendThroughProxy(proxy: ForwardProxy, request: HttpRequest): Promise<HttpResponse> {
   const { url, method, headers } = request;
   const path = url.origin + url.pathname + url.search;
-  const sent = requestToProxy(proxy, request, { method, path, headers: { host: url.host, ...headers } });
-  const response = await exchange(sent, request);
+  const clientRequest = requestToProxy(proxy, request, { method, path, headers: { host: url.host, ...headers } });
+  const response = await sendAndAwaitResponse(clientRequest, request);
   if (response.status !== 407) return response;
   response.body.destroy();
   throw new Error(wrongCredentials);
@@ -135,10 +140,10 @@ async function openTunnel(proxy: ForwardProxy, request: HttpRequest): Promise<So
 async function tunnelTo(address: string | undefined, proxy: ForwardProxy, request: HttpRequest): Promise<Socket> {
   const { url, stallMs } = request;
   const path = `${address?.includes(":") ? `[${address}]` : (address ?? url.hostname)}:${hostAndPortOf(url).port}`;
-  const sent = requestToProxy(proxy, request, { method: "CONNECT", path, headers: { host: path } });
+  const clientRequest = requestToProxy(proxy, request, { method: "CONNECT", path, headers: { host: path } });
   const [{ statusCode = 0 }, socket] = await new Promise<[IncomingMessage, Socket]>((resolve, reject) => {
-    sent.on("connect", (response, opened) => resolve([response, opened]));
-    withIdleTimeout(sent, stallMs).on("error", reject).end();
+    clientRequest.on("connect", (response, opened) => resolve([response, opened]));
+    withIdleTimeout(clientRequest, stallMs).on("error", reject).end();
   });
   if (statusCode >= 200 && statusCode < 300) return socket.setTimeout(0);
   socket.destroy();

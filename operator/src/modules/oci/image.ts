@@ -22,17 +22,17 @@ export async function findImage(
   { architecture, name }: { readonly architecture: string | undefined; readonly name: string },
 ): Promise<ResolvedImage> {
   const digests: string[] = [];
-  let ofEntry: readonly Annotations[] = [];
+  let indexAnnotations: readonly Annotations[] = [];
   for (let next = tagOrDigest; digests.length < maxNesting; ) {
     const { bytes, digest } = await repository.manifest(next);
     digests.push(digest);
     const manifest = parseOciManifest(bytes, name);
     if (manifest.kind === "image") {
       const { annotations, config, layers } = manifest;
-      return { digests, annotations: [annotations, ...ofEntry], config, layers };
+      return { digests, annotations: [annotations, ...indexAnnotations], config, layers };
     }
     const entry = chooseManifest(manifest.manifests, architecture, name);
-    ofEntry = [entry.annotations, manifest.annotations];
+    indexAnnotations = [entry.annotations, manifest.annotations];
     next = entry.digest;
   }
   throw new ModuleFault("InvalidModule", `${name} is an index of an index of an index`);
@@ -73,8 +73,8 @@ function chooseManifest(manifests: readonly IndexEntry[], architecture: string |
   const wanted = architecture ?? "amd64";
   const matching = images.filter(({ platform }) => platform?.os === "linux" && platform.architecture === wanted);
   // Prefer the baseline variant of the architecture: none, `v8` for arm64, or `v1` for amd64.
-  const usual = matching.find(({ platform }) => ["", "v8", "v1"].includes(platform?.variant ?? ""));
-  const found = usual ?? matching[0] ?? images.find(({ platform }) => platform === undefined);
+  const baselineVariant = matching.find(({ platform }) => ["", "v8", "v1"].includes(platform?.variant ?? ""));
+  const found = baselineVariant ?? matching[0] ?? images.find(({ platform }) => platform === undefined);
   // If the module needs no particular architecture, as with wasm, any image will do.
   const chosen = found ?? (architecture === undefined ? images[0] : undefined);
   if (chosen !== undefined) return chosen;

@@ -54,7 +54,7 @@ export async function pushImage(target: string, image: LocalImage, options: Push
   const { send } = connectToRegistry(reference, "pull,push", { client, credentials, signal: retrying.signal });
 
   /** Sends a request that must get the status `expected`, and returns the headers of the response. */
-  async function write(expected: number, ...request: Parameters<RegistryConnection["send"]>) {
+  async function sendExpecting(expected: number, ...request: Parameters<RegistryConnection["send"]>) {
     const response = await expectOk(await send(...request), name, expected);
     response.body.destroy();
     return response.headers;
@@ -64,8 +64,8 @@ export async function pushImage(target: string, image: LocalImage, options: Push
     const present = await send(`blobs/${digest}`, { method: "HEAD" });
     present.body.destroy();
     if (present.status === 200) return;
-    const { location: upload = "" } = await write(202, "blobs/uploads/", { method: "POST" });
-    await write(201, `${upload}${upload.includes("?") ? "&" : "?"}digest=${encodeURIComponent(digest)}`, {
+    const { location: upload = "" } = await sendExpecting(202, "blobs/uploads/", { method: "POST" });
+    await sendExpecting(201, `${upload}${upload.includes("?") ? "&" : "?"}digest=${encodeURIComponent(digest)}`, {
       method: "PUT",
       headers: { "content-type": "application/octet-stream" },
       body: await read(digest),
@@ -74,7 +74,10 @@ export async function pushImage(target: string, image: LocalImage, options: Push
 
   function putManifest(tagOrDigest: string, mediaType: string, body: Buffer) {
     const headers = { "content-type": mediaType };
-    return withRetries(() => write(201, `manifests/${tagOrDigest}`, { method: "PUT", headers, body }), retrying);
+    return withRetries(
+      () => sendExpecting(201, `manifests/${tagOrDigest}`, { method: "PUT", headers, body }),
+      retrying,
+    );
   }
 
   async function pushManifest({ digest, mediaType }: BlobRef, tagOrDigest = digest): Promise<void> {
@@ -98,10 +101,10 @@ export async function pushImage(target: string, image: LocalImage, options: Push
   ): Promise<void> {
     const empty = Buffer.from("{}");
     for (const blob of [empty, content]) await withRetries(() => pushBlob(sha256Digest(blob), () => blob), retrying);
-    const subject = describe(image.root.mediaType, await image.read(image.root.digest));
+    const subject = toDescriptor(image.root.mediaType, await image.read(image.root.digest));
     const parts = {
-      config: describe("application/vnd.oci.empty.v1+json", empty),
-      layers: [describe(artifactType, content)],
+      config: toDescriptor("application/vnd.oci.empty.v1+json", empty),
+      layers: [toDescriptor(artifactType, content)],
     };
     const body = toManifest(manifestType, { artifactType, ...parts, subject, annotations });
     await putManifest(sha256Digest(body), manifestType, body);
@@ -113,7 +116,7 @@ export async function pushImage(target: string, image: LocalImage, options: Push
       throw error;
     });
     const others = listOf(listed && fieldOf(parseImageDocument(listed, name), "manifests"));
-    const manifests = [...others, { ...describe(manifestType, body), artifactType, annotations }];
+    const manifests = [...others, { ...toDescriptor(manifestType, body), artifactType, annotations }];
     await putManifest(referrersTag(subject.digest), indexType, toManifest(indexType, { manifests }));
     if (await isFound()) return;
     const message = `${name}: the registry has accepted the signature, but does not return it; the tag was not set`;
@@ -130,7 +133,11 @@ export async function pushImage(target: string, image: LocalImage, options: Push
   await putManifest(reference.tag, image.root.mediaType, await image.read(image.root.digest));
 }
 
-const describe = (mediaType: string, bytes: Buffer) => ({ mediaType, digest: sha256Digest(bytes), size: bytes.length });
+const toDescriptor = (mediaType: string, bytes: Buffer) => ({
+  mediaType,
+  digest: sha256Digest(bytes),
+  size: bytes.length,
+});
 
 const toManifest = (mediaType: string, fields: object): Buffer =>
   Buffer.from(JSON.stringify({ schemaVersion: 2, mediaType, ...fields }));

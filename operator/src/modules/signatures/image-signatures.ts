@@ -61,18 +61,18 @@ export function signedImage(repository: Repository, digests: readonly string[], 
     }
   }
 
-  const atTag = (tag: string) =>
+  const signaturesAtTag = (tag: string) =>
     async function* () {
       yield* signaturesIn(await repository.findManifest(tag), { left: maxDownloads });
     };
 
-  const referring = (digest: string) =>
+  const signaturesOfReferrers = (digest: string) =>
     async function* () {
       const budget = { left: maxDownloads };
       for await (const page of repository.referrers(digest)) yield* signaturesIn(page, budget);
     };
 
-  const verified = (location: () => AsyncIterable<SignatureOrProblem>) =>
+  const withVerification = (location: () => AsyncIterable<SignatureOrProblem>) =>
     async function* (policy: SignaturePolicy) {
       for await (const found of location()) yield verifySignature(found, digests, policy);
     };
@@ -80,8 +80,12 @@ export function signedImage(repository: Repository, digests: readonly string[], 
   return {
     name: name.includes("@") ? name : `${name} (${digests[0]})`,
     locations: digests
-      .flatMap((each) => [atTag(`${referrersTag(each)}.sig`), atTag(referrersTag(each)), referring(each)])
-      .map(verified),
+      .flatMap((each) => [
+        signaturesAtTag(`${referrersTag(each)}.sig`),
+        signaturesAtTag(referrersTag(each)),
+        signaturesOfReferrers(each),
+      ])
+      .map(withVerification),
     advice: "sign it with cosign sign, or with gatewright module push --key",
   };
 }

@@ -67,7 +67,7 @@ export const readSignedLayer = (payload: Buffer, annotations: Readonly<Record<st
   });
 
 /** What `cosign sign-blob` writes for a file: a bundle, the bundle of cosign 2, or the bare signature, in base64 or as bytes. */
-export function readDetached(bytes: Buffer, file: Buffer): SignatureOrProblem {
+export function readDetachedSignature(bytes: Buffer, file: Buffer): SignatureOrProblem {
   const text = bytes.toString(isUtf8(bytes) ? "utf8" : "base64");
   const json = parseJson(text);
   if (fieldOf(json, "mediaType") !== undefined) return readBundle(json, file);

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import type { SignaturePolicy } from "../types.ts";
-import { readDetached } from "./signature.ts";
+import { readDetachedSignature } from "./signature.ts";
 import { type SignatureVerdict, verifySignature } from "./verify.ts";
 
 /** A file to verify. `signature` is the content of the signature file beside it. */
@@ -9,5 +9,9 @@ export type SignedFile = { readonly path: string; readonly signature: Uint8Array
 
 export async function verifyFileSignature({ path, signature, policy }: SignedFile): Promise<SignatureVerdict> {
   const file = await readFile(path);
-  return verifySignature(readDetached(Buffer.from(signature), file), [`sha256:${hash("sha256", file)}`], policy);
+  return verifySignature(
+    readDetachedSignature(Buffer.from(signature), file),
+    [`sha256:${hash("sha256", file)}`],
+    policy,
+  );
 }

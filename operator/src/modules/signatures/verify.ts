@@ -71,25 +71,28 @@ export function verifySignature(
   if ("problem" in signature) return signature.problem;
   const { subjects, bundle } = signature;
   if (!subjects.some((subject) => digests.includes(subject)))
-    return `a signature is for other content (${quoted(subjects[0] ?? "", 71)})`;
+    return `a signature is for other content (${sanitizeForMessage(subjects[0] ?? "", 71)})`;
   const key = validPublicKeys(policy).find((each) => isSignedBy(signature, each));
   if (key !== undefined) return keySigner(key);
   if (bundle.verificationMaterial.content.$case === "publicKey")
     return "a signature was not made for this content by one of publicKeys";
   if (policy.identities === undefined) return "a signature is keyless, and the policy lists no identities";
   try {
-    const signer = certifiedSigner(signature, policy);
+    const signer = verifyKeylessSigner(signature, policy);
     if (policyAcceptsSigner(policy, signer)) return signer;
     const caller =
-      signer.repository === undefined ? "" : ` (running in the repository ${quoted(signer.repository, 150)})`;
-    return `a signature is by ${quoted(signer.subject, 250)} of the issuer ${quoted(signer.issuer, 100)}${caller}, who is not in identities`;
+      signer.repository === undefined
+        ? ""
+        : ` (running in the repository ${sanitizeForMessage(signer.repository, 150)})`;
+    return `a signature is by ${sanitizeForMessage(signer.subject, 250)} of the issuer ${sanitizeForMessage(signer.issuer, 100)}${caller}, who is not in identities`;
   } catch (error) {
     const root = policy.trustRoot === undefined ? "Sigstore's public trust root" : "trustRoot";
-    return `a keyless signature cannot be verified with ${root}: ${quoted(messageOf(error), 150)}`;
+    return `a keyless signature cannot be verified with ${root}: ${sanitizeForMessage(messageOf(error), 150)}`;
   }
 }
 
-const quoted = (text: string, maxLength: number): string => text.replaceAll(/[^ -~]+/g, " ").slice(0, maxLength);
+const sanitizeForMessage = (text: string, maxLength: number): string =>
+  text.replaceAll(/[^ -~]+/g, " ").slice(0, maxLength);
 
 /** The administrator has named the key itself, so no log or authority has to vouch for it. */
 function isSignedBy({ bundle: { content }, message }: Signature, key: KeyObject): boolean {
@@ -114,7 +117,7 @@ function isSignedBy({ bundle: { content }, message }: Signature, key: KeyObject)
  * Returns the identity behind a keyless signature. Throws unless the certificate was valid at a time that a log or a
  * timestamp authority attests.
  */
-function certifiedSigner({ bundle, message }: Signature, policy: SignaturePolicy): Signer & { kind: "identity" } {
+function verifyKeylessSigner({ bundle, message }: Signature, policy: SignaturePolicy): Signer & { kind: "identity" } {
   const root = TrustedRoot.fromJSON(JSON.parse(policy.trustRoot ?? publicRoot()));
   // Demand a log entry only if the trust root has a transparency log. A private Sigstore may have none.
   const verifier = new Verifier(toTrustMaterial(root), {

@@ -34,23 +34,23 @@ export function claimForRange(oldest: string | undefined, newest: string | undef
   };
 }
 
-const lastOfFirstAbi = { major: 1, minor: 40 };
+const lastEnvoyWithFirstAbi = { major: 1, minor: 40 };
 
 /** The Envoy versions that load an ABI, by its `major.minor`: the one that introduced it, and the next. */
-const envoysOfAbi: Readonly<Record<string, VersionClaim>> = {
-  "v0.1": { kind: "range", oldest: { major: 1, minor: 38 }, newest: lastOfFirstAbi },
+const envoyRangeByAbi: Readonly<Record<string, VersionClaim>> = {
+  "v0.1": { kind: "range", oldest: { major: 1, minor: 38 }, newest: lastEnvoyWithFirstAbi },
   "v0.2": { kind: "range", oldest: { major: 1, minor: 40 }, newest: { major: 1, minor: 41 } },
 };
 
 /** The versions of Envoy that have an ABI, given as `v0.2.0` for example. Undefined for an unknown ABI. */
 export const claimForAbi = (version: string): VersionClaim | undefined =>
-  envoysOfAbi[version.split(".").slice(0, 2).join(".")];
+  envoyRangeByAbi[version.split(".").slice(0, 2).join(".")];
 
 /**
  * The Envoy version to put into the annotation of a module with this ABI. It is the last but one that loads the ABI,
  * because `claimBuiltFor` adds the next version.
  */
-export function envoyOfAbi(version: string): string | undefined {
+export function annotationVersionForAbi(version: string): string | undefined {
   const claim = claimForAbi(version);
   const newest = claim?.kind === "range" ? claim.newest : undefined;
   return newest && formatEnvoyVersion({ ...newest, minor: newest.minor - 1 });
@@ -60,10 +60,13 @@ export function envoyOfAbi(version: string): string | undefined {
  * Gives an open range of versions an end, since no module runs on every later Envoy. The end is the last Envoy that
  * loads the file's ABI (by default, the first ABI), but at least the version after the range's oldest.
  */
-export function closeRange(claim: VersionClaim | undefined, ofAbi: VersionClaim | undefined): VersionClaim | undefined {
+export function boundOpenVersionRange(
+  claim: VersionClaim | undefined,
+  ofAbi: VersionClaim | undefined,
+): VersionClaim | undefined {
   if (claim?.kind !== "range" || claim.oldest === undefined || claim.newest !== undefined) return claim;
   const next = { ...claim.oldest, minor: claim.oldest.minor + 1 };
-  const last = (ofAbi?.kind === "range" && ofAbi.newest) || lastOfFirstAbi;
+  const last = (ofAbi?.kind === "range" && ofAbi.newest) || lastEnvoyWithFirstAbi;
   return { ...claim, newest: compareEnvoyVersions(last, next) > 0 ? last : next };
 }
 

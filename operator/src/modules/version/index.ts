@@ -1,9 +1,9 @@
 export {
+  annotationVersionForAbi,
+  boundOpenVersionRange,
   claimBuiltFor,
   claimForAbi,
   claimForRange,
-  closeRange,
-  envoyOfAbi,
   envoyVersionAnnotation,
   type VersionClaim,
   versionClaimProblem,

@@ -31,7 +31,7 @@ const foreignFunctions =
   "clear_route_cache compress declare_property expr_create expr_delete expr_evaluate sign uncompress verify_signature";
 
 /** A protobuf message with only field 1, in the shortest encoding. */
-const firstField = (bytes: Uint8Array) =>
+const encodeAsProtoField1 = (bytes: Uint8Array) =>
   Buffer.of(0x0a, ...(bytes.length < 128 ? [bytes.length] : encodeInteger(bytes.length)), ...bytes);
 
 /**
@@ -47,7 +47,7 @@ export function restrictCalls(
   const names = clusters.map((name) => Buffer.from(name));
   // The C++ SDK names a cluster by an encoded GrpcService. Accept only one with nothing but `envoy_grpc.cluster_name`:
   // its other fields can name any address and any file.
-  const services = [...names, ...names.map((name) => firstField(firstField(name)))];
+  const services = [...names, ...names.map((name) => encodeAsProtoField1(encodeAsProtoField1(name)))];
   const functions = foreignFunctions.split(" ").map((name) => Buffer.from(name));
   const restrictions = new Map(
     Object.entries<Restriction>({
@@ -60,7 +60,7 @@ export function restrictCalls(
   if (restrictions.size === 0) return undefined;
   return wrapImports(plugin, (name, index) => {
     const restriction = restrictions.get(name);
-    return restriction && buildCheck(restriction, index);
+    return restriction && buildWrapperBody(restriction, index);
   });
 }
 
@@ -69,19 +69,19 @@ const block = (...code: number[][]) => [0x02, 0x40, ...code.flat(), end];
 const parameter = (index: number) => [0x20, index];
 const constant = (value: number) => [0x41, ...encodeInteger(value)];
 const loadByte = (offset: number) => [0x2d, 0, ...encodeInteger(offset)];
-const leaveUnless = (value: number) => [...constant(value), 0x47, 0x0d, 0];
+const breakUnlessEquals = (value: number) => [...constant(value), 0x47, 0x0d, 0];
 const callAndReturn = (index: number) => [0x10, ...encodeInteger(index), 0x0f];
 
 /**
  * Builds the code that checks the target of a call. The permitted targets are constants in that code, which a plugin
  * cannot overwrite as it can its memory.
  */
-function buildCheck({ parameters, targets, status }: Restriction, hostFunction: number): Buffer {
+function buildWrapperBody({ parameters, targets, status }: Restriction, hostFunction: number): Buffer {
   const checks = targets.flatMap((target) =>
     block(
       parameter(1),
-      leaveUnless(target.length),
-      ...[...target].flatMap((byte, offset) => [parameter(0), loadByte(offset), leaveUnless(byte)]),
+      breakUnlessEquals(target.length),
+      ...[...target].flatMap((byte, offset) => [parameter(0), loadByte(offset), breakUnlessEquals(byte)]),
       ...Array.from({ length: parameters }, (_, index) => parameter(index)),
       callAndReturn(hostFunction),
     ),

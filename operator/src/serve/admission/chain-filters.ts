@@ -2,7 +2,7 @@ import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { hasChainScope } from "../../gatewayapi/index.ts";
 import type { Change } from "../../core/store/index.ts";
 
-export type ChainFilters = {
+export type ChainFilterTracker = {
   /** Receives created, updated and deleted objects. */
   readonly observe: (changes: readonly Change[]) => void;
   /** The filters with their targets and creation times, but without their configuration. */
@@ -10,7 +10,7 @@ export type ChainFilters = {
 };
 
 /** Tracks the HTTPFilters of scope `chain`, so that the admission webhook can refuse a second one for a Service. */
-export function createChainFilters(): ChainFilters {
+export function createChainFilterTracker(): ChainFilterTracker {
   const filters = new Map<string, HTTPFilter>();
   let listed: readonly HTTPFilter[] | undefined;
 

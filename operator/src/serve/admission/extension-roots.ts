@@ -11,11 +11,13 @@ export function createExtensionRoots() {
         else rootsByConfig.set(key, object.spec?.rootNamespace);
       }
     },
-    /** Only MeshConfigs in `homes`, the namespaces of operators, count. */
-    list: (homes: readonly string[]): readonly string[] =>
-      homes.flatMap((home) => {
-        const roots = [...rootsByConfig].flatMap(([key, root = home]) => (key.startsWith(`${home}/`) ? [root] : []));
-        return roots.length === 0 ? [home] : roots;
+    /** Only MeshConfigs in `operatorNamespaces`, the namespaces of operators, count. */
+    list: (operatorNamespaces: readonly string[]): readonly string[] =>
+      operatorNamespaces.flatMap((operatorNamespace) => {
+        const roots = [...rootsByConfig].flatMap(([key, root = operatorNamespace]) =>
+          key.startsWith(`${operatorNamespace}/`) ? [root] : [],
+        );
+        return roots.length === 0 ? [operatorNamespace] : roots;
       }),
   };
 }

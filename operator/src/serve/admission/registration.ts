@@ -22,7 +22,7 @@ import {
   textOf,
 } from "../../core/lib/index.ts";
 import type { Change, StoredKinds } from "../../core/store/index.ts";
-import { configurationName, webhookFor, webhookService, withAdditions } from "./webhook.ts";
+import { buildWebhookSpec, mergeForeignAdditions, webhookConfigurationName, webhookService } from "./webhook.ts";
 
 export type RegistrationOptions = {
   readonly api: ApiServer;
@@ -74,19 +74,32 @@ const checkIntervalMs = 600_000;
  * uninstall removes it; this code writes only its field `webhooks`.
  */
 export function createRegistration(options: RegistrationOptions): WebhookRegistration {
-  const { api, namespace, isServed, authorities, isLeader, isFirst, onBelieved, logger, clock, now } = options;
-  const name = configurationName(namespace);
-  const bundleOf = createCaBundle(now);
+  const {
+    api,
+    namespace,
+    isServed,
+    authorities,
+    isLeader,
+    isFirst: isOldestOperator,
+    onBelieved: onRegisteredBundle,
+    logger,
+    clock,
+    now,
+  } = options;
+  const name = webhookConfigurationName(namespace);
+  const bundleOf = createCaBundleBuilder(now);
   const revertBackoff = createRevertBackoff(now);
-  const slices = new Set<string>();
+  const readySlices = new Set<string>();
   let configuration: RawObject | undefined;
   let isReachable = false;
   let cancelReachable: (() => void) | undefined;
   let isWriting = false;
   let cancelDelay: (() => void) | undefined;
   let cancelRestore: (() => void) | undefined;
-  /** The last webhook that this replica has written, without what others have added to it (see `withAdditions`). */
-  let written: unknown;
+  /**
+   * The last webhook that this replica has written, without what others have added to it (see `mergeForeignAdditions`).
+   */
+  let lastWrittenWebhook: unknown;
   let isClosed = false;
   let cancelCheck = clock.after(checkIntervalMs, check);
 
@@ -105,21 +118,21 @@ export function createRegistration(options: RegistrationOptions): WebhookRegistr
     cancelRestore?.();
     if (isClosed || isWriting || configuration === undefined || !isLeader()) return;
     const watched = options.watched?.();
-    const isWanted = isServed && (watched !== undefined || isFirst());
+    const isWanted = isServed && (watched !== undefined || isOldestOperator());
     if (isWanted && registered().length === 0 && !isReachable) return;
     const ours = isWanted
-      ? webhookFor(namespace, bundleOf(authorities(), registeredBundle() ?? ""), watched)
+      ? buildWebhookSpec(namespace, bundleOf(authorities(), registeredBundle() ?? ""), watched)
       : undefined;
-    const webhooks = ours === undefined ? [] : [withAdditions(ours, registered()[0])];
+    const webhooks = ours === undefined ? [] : [mergeForeignAdditions(ours, registered()[0])];
     if (deepEqual(webhooks, registered())) return;
     // If we revert somebody's change, back off, so as not to fight another controller. A write for new CAs or
     // namespaces goes out at once.
-    const isRestoring = deepEqual(ours, written);
+    const isRestoring = deepEqual(ours, lastWrittenWebhook);
     const delayMs = isRestoring ? revertBackoff.delayOf(name) : 0;
     if (delayMs > 0) return void (cancelRestore = clock.after(delayMs, update));
     isWriting = true;
     void write(configuration, webhooks).then((isDone) => {
-      if (isDone) written = ours;
+      if (isDone) lastWrittenWebhook = ours;
       if (isDone && isRestoring) revertBackoff.note(name);
       cancelDelay = clock.after(isDone ? writeIntervalMs : retryMs, () => {
         isWriting = false;
@@ -167,7 +180,7 @@ export function createRegistration(options: RegistrationOptions): WebhookRegistr
 
   function setConfiguration(object: RawObject | undefined): void {
     configuration = object;
-    onBelieved(registeredBundle());
+    onRegisteredBundle(registeredBundle());
   }
 
   const watching = (options.watch ?? createListWatch)({
@@ -186,22 +199,23 @@ export function createRegistration(options: RegistrationOptions): WebhookRegistr
   });
 
   function observe(changes: readonly Change[]): void {
-    for (const change of changes) if (change.kind === "EndpointSlice") noteSlice(change.key, change.object);
-    if (slices.size === 0 || isReachable) return;
+    for (const change of changes) if (change.kind === "EndpointSlice") trackEndpointSlice(change.key, change.object);
+    if (readySlices.size === 0 || isReachable) return;
     cancelReachable ??= clock.after(propagationMs, () => {
       cancelReachable = undefined;
-      isReachable = slices.size > 0;
+      isReachable = readySlices.size > 0;
       update();
     });
   }
 
-  function noteSlice(key: string, object: StoredKinds["EndpointSlice"] | undefined): void {
+  function trackEndpointSlice(key: string, object: StoredKinds["EndpointSlice"] | undefined): void {
     const isOurs =
       object?.metadata.namespace === namespace &&
       object.metadata.labels?.["kubernetes.io/service-name"] === webhookService.name &&
       object.ports?.some((port) => port.name === webhookService.portName) === true;
-    if (isOurs && object.endpoints?.some(({ conditions }) => conditions?.ready !== false) === true) slices.add(key);
-    else slices.delete(key);
+    if (isOurs && object.endpoints?.some(({ conditions }) => conditions?.ready !== false) === true)
+      readySlices.add(key);
+    else readySlices.delete(key);
   }
 
   return {
@@ -227,29 +241,29 @@ const fixedPartOf = (webhook: unknown): unknown => ({
 });
 
 /** How long the previous CAs stay trusted: ample time for all replicas to present certificates from the new CA. */
-const overlapMs = 3_600_000;
+const caOverlapMs = 3_600_000;
 
 /**
  * Returns a function that builds the webhook's CA bundle from the `wanted` CAs and the `registered` bundle. Previous
  * CAs stay in it for an hour, so that requests succeed while replicas switch to a new CA.
  */
-function createCaBundle(now: () => number): (wanted: string, registered: string) => string {
+function createCaBundleBuilder(now: () => number): (wanted: string, registered: string) => string {
   /** When each CA was first found to be outdated. */
   const outdated = new Map<string, number>();
   return (wanted, registered) => {
     const authorities = new Set(splitCertificates(wanted));
     for (const pem of authorities) outdated.delete(pem);
     const kept = splitCertificates(registered).filter((pem) => {
-      if (authorities.has(pem) || !isReadable(pem)) return false;
+      if (authorities.has(pem) || !isParsableCertificate(pem)) return false;
       const since = outdated.get(pem) ?? now();
       outdated.set(pem, since);
-      return now() < since + overlapMs && lifetimeElapsed(pem, now()) < 1;
+      return now() < since + caOverlapMs && lifetimeElapsed(pem, now()) < 1;
     });
     return [...authorities, ...kept].join("");
   };
 }
 
-function isReadable(pem: string): boolean {
+function isParsableCertificate(pem: string): boolean {
   try {
     return Number.isFinite(lifetimeElapsed(pem, 0));
   } catch {

@@ -10,7 +10,7 @@ export type ThreadMessage = "started" | ReviewResult;
 
 const send = (message: ThreadMessage) => parentPort?.postMessage(message, []);
 
-parentPort?.on("message", ({ text, surroundings }: ReviewRequest) => {
-  send(reviewAdmission(Buffer.from(text).toString(), surroundings));
+parentPort?.on("message", ({ text, surroundings: validationContext }: ReviewRequest) => {
+  send(reviewAdmission(Buffer.from(text).toString(), validationContext));
 });
 send("started");

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { manifest } from "../../../../test/support/manifest.ts";
-import { createChainFilters } from "./chain-filters.ts";
+import { createChainFilterTracker } from "./chain-filters.ts";
 import { createExtensionRoots } from "./extension-roots.ts";
 import { reviewAdmission } from "./review.ts";
 import { filterWith, mutation, reviewOf } from "./testing/reviews.ts";
@@ -185,7 +185,7 @@ describe("review()", () => {
       const spec = { ...mutation(["x-a"]), scope: "chain", targetRefs: [target] };
       return filterWith(spec, { name, creationTimestamp }) as HTTPFilter;
     };
-    const chains = createChainFilters();
+    const chains = createChainFilterTracker();
     const change = (object: HTTPFilter | undefined) =>
       chains.observe([{ kind: "HTTPFilter", key: "team-a/m", object }]);
     const outcomeOf = (object: HTTPFilter, old?: HTTPFilter) =>

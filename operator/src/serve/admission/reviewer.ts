@@ -33,7 +33,7 @@ type ReviewJob = {
 };
 
 /** Handles small AdmissionReviews inline, and large ones sequentially in a worker thread. */
-export function createReviewer({ surroundings, clock }: ReviewerOptions): Reviewer {
+export function createReviewer({ surroundings: validationContext, clock }: ReviewerOptions): Reviewer {
   const waiting: ReviewJob[] = [];
   let thread: Worker | undefined;
   /**
@@ -44,7 +44,7 @@ export function createReviewer({ surroundings, clock }: ReviewerOptions): Review
   let current: ReviewJob | undefined;
   let cancelIdle: (() => void) | undefined;
 
-  function next(): void {
+  function dispatchNextJob(): void {
     cancelIdle?.();
     current = undefined;
     if (waiting.length === 0) {
@@ -70,7 +70,7 @@ export function createReviewer({ surroundings, clock }: ReviewerOptions): Review
         current?.cancelDeadline();
         current?.resolve(message);
       }
-      next();
+      dispatchNextJob();
     });
     started.on("error", (error) => {
       if (started === thread) fail(error instanceof Error ? error : new Error(messageOf(error)));
@@ -82,13 +82,13 @@ export function createReviewer({ surroundings, clock }: ReviewerOptions): Review
   function fail(error: Error): void {
     // A thread that cannot start also fails one review, or it would be restarted endlessly.
     const failed = hasStarted ? current : waiting.shift();
-    if (failed !== undefined) refuse(failed, error);
+    if (failed !== undefined) rejectJob(failed, error);
     void stop().then(() => {
-      if (current === undefined && waiting.length > 0) next();
+      if (current === undefined && waiting.length > 0) dispatchNextJob();
     });
   }
 
-  function refuse({ cancelDeadline, reject }: ReviewJob, error: Error): void {
+  function rejectJob({ cancelDeadline, reject }: ReviewJob, error: Error): void {
     cancelDeadline();
     reject(error);
   }
@@ -102,28 +102,33 @@ export function createReviewer({ surroundings, clock }: ReviewerOptions): Review
     await stopped?.terminate();
   }
 
-  function giveUp(job: ReviewJob): void {
+  function timeOutJob(job: ReviewJob): void {
     const error = new Error("it took too long");
     if (job === current) return fail(error);
     waiting.splice(waiting.indexOf(job), 1);
-    refuse(job, error);
+    rejectJob(job, error);
   }
 
   return {
     review: async (text) => {
-      if (text.length <= maxInlineBytes) return reviewAdmission(text.toString(), surroundings());
+      if (text.length <= maxInlineBytes) return reviewAdmission(text.toString(), validationContext());
       return await new Promise<ReviewResult>((resolve, reject) => {
-        const cancelDeadline = clock.after(deadlineMs, () => giveUp(job));
-        const job: ReviewJob = { request: { text, surroundings: surroundings() }, cancelDeadline, resolve, reject };
+        const cancelDeadline = clock.after(deadlineMs, () => timeOutJob(job));
+        const job: ReviewJob = {
+          request: { text, surroundings: validationContext() },
+          cancelDeadline,
+          resolve,
+          reject,
+        };
         waiting.push(job);
-        if (current === undefined) next();
+        if (current === undefined) dispatchNextJob();
       });
     },
     hasThread: () => thread !== undefined,
     close: async () => {
       const ended = new Error("the operator ends");
-      for (const job of waiting.splice(0)) refuse(job, ended);
-      if (current !== undefined) refuse(current, ended);
+      for (const job of waiting.splice(0)) rejectJob(job, ended);
+      if (current !== undefined) rejectJob(current, ended);
       await stop();
     },
   };

@@ -28,7 +28,7 @@ export const reviewPath = "/validate";
 /** The API server stores no object above 1.5 MiB, and a review has at most two objects. */
 const maxBodyBytes = 8 * 1024 * 1024;
 /** The limit for all pending requests together; beyond it, clients are asked to retry. */
-const maxHeldBytes = 32 * 1024 * 1024;
+const maxBufferedBytes = 32 * 1024 * 1024;
 const maxConnections = 256;
 /**
  * How long we keep idle connections: longer than the API server's 90 seconds. If we closed first, a request could be in
@@ -42,7 +42,7 @@ type WebhookResponse = { readonly status: number; readonly body: string; readonl
 /** Serves the webhook: TLS without client certificates, since API servers have none for it. It reveals nothing and changes nothing. */
 export function createAdmissionServer(options: AdmissionServerOptions): AdmissionServer {
   const { credentials, reviewer, logger, clock, onReviewed } = options;
-  const server = createServer(contextOf(credentials), (request, response) => {
+  const server = createServer(tlsContextOf(credentials), (request, response) => {
     void respond(request)
       .catch((error: unknown): WebhookResponse => {
         logger.error({ err: error }, "an object could not be validated");
@@ -55,8 +55,8 @@ export function createAdmissionServer(options: AdmissionServerOptions): Admissio
   server.requestTimeout = requestTimeoutMs;
   server.maxConnections = maxConnections;
   server.on("tlsClientError", (error) => logger.debug({ err: error }, "a TLS handshake with the webhook failed"));
-  const stopListening = credentials.onChange(() => server.setSecureContext(contextOf(credentials)));
-  let held = 0;
+  const stopListening = credentials.onChange(() => server.setSecureContext(tlsContextOf(credentials)));
+  let bufferedBytes = 0;
   let isClosing = false;
 
   function finish(response: ServerResponse, status: number, body: string, isJson = false): void {
@@ -72,25 +72,25 @@ export function createAdmissionServer(options: AdmissionServerOptions): Admissio
   async function respond(request: IncomingMessage): Promise<WebhookResponse> {
     if ((request.url ?? "").split("?")[0] !== reviewPath) return { status: 404, body: "not found" };
     if (request.method !== "POST") return { status: 405, body: "only POST" };
-    const begun = performance.now();
+    const startMs = performance.now();
     const chunks: Buffer[] = [];
     let size = 0;
     try {
       for await (const chunk of request as AsyncIterable<Buffer>) {
         size += chunk.length;
-        held += chunk.length;
+        bufferedBytes += chunk.length;
         if (size > maxBodyBytes) return { status: 413, body: `a review cannot have more than ${maxBodyBytes} bytes` };
-        if (held > maxHeldBytes) return { status: 429, body: "too many large objects at once: try again" };
+        if (bufferedBytes > maxBufferedBytes) return { status: 429, body: "too many large objects at once: try again" };
         chunks.push(chunk);
       }
-      return await validate(Buffer.concat(chunks), begun);
+      return await validate(Buffer.concat(chunks), startMs);
     } finally {
-      held -= size;
+      bufferedBytes -= size;
     }
   }
 
-  async function validate(text: Buffer, begun: number): Promise<WebhookResponse> {
-    const record = (kind: string, outcome: ReviewOutcome) => onReviewed?.(kind, outcome, performance.now() - begun);
+  async function validate(text: Buffer, startMs: number): Promise<WebhookResponse> {
+    const record = (kind: string, outcome: ReviewOutcome) => onReviewed?.(kind, outcome, performance.now() - startMs);
     try {
       const reviewed = await reviewer.review(text);
       if (reviewed === undefined) return { status: 400, body: "it must be an AdmissionReview of admission.k8s.io/v1" };
@@ -123,7 +123,7 @@ export function createAdmissionServer(options: AdmissionServerOptions): Admissio
   };
 }
 
-function contextOf(credentials: ServerCredentials) {
+function tlsContextOf(credentials: ServerCredentials) {
   const { certificate, privateKey } = credentials.material();
   return { cert: certificate, key: privateKey.reveal() };
 }

@@ -32,9 +32,9 @@ export type ValidationContext = {
   readonly allowedFilters?: readonly string[] | undefined;
 };
 
-const nothing: AdmissionResult = { problems: [], warnings: [] };
+const emptyResult: AdmissionResult = { problems: [], warnings: [] };
 
-type KindValidator = (change: Change, surroundings: ValidationContext) => AdmissionResult;
+type KindValidator = (change: Change, context: ValidationContext) => AdmissionResult;
 
 /** Whether a change creates or updates an object of this kind. */
 const isUpsertOf = <Kind extends StoredKind>(
@@ -45,10 +45,10 @@ const isUpsertOf = <Kind extends StoredKind>(
 const validatorOf =
   <Kind extends StoredKind>(
     kind: Kind,
-    validateChange: (object: StoredKinds[Kind], surroundings: ValidationContext) => AdmissionResult,
+    validateChange: (object: StoredKinds[Kind], context: ValidationContext) => AdmissionResult,
   ): KindValidator =>
-  (change, surroundings) =>
-    isUpsertOf(change, kind) ? validateChange(change.object, surroundings) : nothing;
+  (change, context) =>
+    isUpsertOf(change, kind) ? validateChange(change.object, context) : emptyResult;
 
 /** The kinds that the webhook validates, each with the function that translation also uses. */
 const validators = {
@@ -68,8 +68,8 @@ export const validatedKinds: readonly ValidatedKind[] = Object.keys(storedKinds)
   .filter(isStoredKind)
   .filter(isValidated);
 
-export const validateChange = (change: Change, surroundings: ValidationContext): AdmissionResult =>
-  isValidated(change.kind) ? validators[change.kind](change, surroundings) : nothing;
+export const validateChange = (change: Change, context: ValidationContext): AdmissionResult =>
+  isValidated(change.kind) ? validators[change.kind](change, context) : emptyResult;
 
 function validateHttpFilter(filter: HTTPFilter, { chainFilters, allowedFilters }: ValidationContext): AdmissionResult {
   const older = chainFilters.filter((other) => isOlder(other, filter));

@@ -6,20 +6,20 @@ import { reviewPath } from "./server.ts";
 /**
  * The name of the ValidatingWebhookConfiguration for the operator in this namespace. The installer creates it empty.
  */
-export const configurationName = (namespace: string): string => `gatewright-operator-${namespace}`;
+export const webhookConfigurationName = (namespace: string): string => `gatewright-operator-${namespace}`;
 
 /** The installer's Service, through which the API server reaches the operator. */
 export const webhookService = { name: "gatewright", port: 9443, portName: "webhook" } as const;
 
 /** The name that clients verify in the server's certificate. */
-export const serverNameIn = (namespace: string): string => `${webhookService.name}.${namespace}.svc`;
+export const webhookServerName = (namespace: string): string => `${webhookService.name}.${namespace}.svc`;
 
 /** The webhook's name, which users see in each refusal. */
 const name = "admission.gatewright.dev";
 
-const byName = { key: "kubernetes.io/metadata.name", operator: "In" } as const;
+const namespaceNameSelector = { key: "kubernetes.io/metadata.name", operator: "In" } as const;
 
-export type WebhookSpec = ReturnType<typeof webhookFor>;
+export type WebhookSpec = ReturnType<typeof buildWebhookSpec>;
 
 /**
  * The webhook's registration. All fields are set, even to their defaults, so that it can be compared with the stored
@@ -28,7 +28,7 @@ export type WebhookSpec = ReturnType<typeof webhookFor>;
  * The condition `changes-the-spec` skips edits of labels and finalizers, so that those edits, and the deletion of
  * namespaces, work while the operator is down. The rules match neither deletions nor status updates.
  */
-export const webhookFor = (namespace: string, caBundle: string, watched?: readonly string[]) => ({
+export const buildWebhookSpec = (namespace: string, caBundle: string, watched?: readonly string[]) => ({
   name,
   clientConfig: {
     service: { namespace, name: webhookService.name, path: reviewPath, port: webhookService.port },
@@ -55,7 +55,7 @@ export const webhookFor = (namespace: string, caBundle: string, watched?: readon
   ],
   failurePolicy: "Fail",
   matchPolicy: "Equivalent",
-  namespaceSelector: watched === undefined ? {} : { matchExpressions: [{ ...byName, values: watched }] },
+  namespaceSelector: watched === undefined ? {} : { matchExpressions: [{ ...namespaceNameSelector, values: watched }] },
   objectSelector: {},
   sideEffects: "None",
   timeoutSeconds: 10,
@@ -63,20 +63,22 @@ export const webhookFor = (namespace: string, caBundle: string, watched?: readon
 });
 
 /**
- * Our webhook with what others have added to the stored one: selectors, conditions and further fields. Platforms such
- * as AKS exempt their namespaces this way, and would add their selector again at once if we removed it.
+ * Returns our webhook with what others have added to the stored one: selectors, conditions and further fields.
+ * Platforms such as AKS exempt their namespaces this way, and would add their selector again at once if we removed it.
  */
-export function withAdditions(webhook: WebhookSpec, stored: unknown): Fields {
+export function mergeForeignAdditions(webhook: WebhookSpec, stored: unknown): Fields {
   const { matchExpressions, ...selector } = fieldsOf(fieldOf(stored, "namespaceSelector"));
-  const expressions = replaced(
+  const expressions = replaceOwnItems(
     listOf(matchExpressions),
     webhook.namespaceSelector.matchExpressions ?? [],
-    (each) => fieldOf(each, "key") === byName.key && fieldOf(each, "operator") === byName.operator,
+    (each) =>
+      fieldOf(each, "key") === namespaceNameSelector.key &&
+      fieldOf(each, "operator") === namespaceNameSelector.operator,
   );
   return {
     ...fieldsOf(stored),
     ...webhook,
-    matchConditions: replaced(listOf(fieldOf(stored, "matchConditions")), webhook.matchConditions, (each) =>
+    matchConditions: replaceOwnItems(listOf(fieldOf(stored, "matchConditions")), webhook.matchConditions, (each) =>
       webhook.matchConditions.some((condition) => condition.name === fieldOf(each, "name")),
     ),
     namespaceSelector: { ...selector, ...(expressions.length > 0 && { matchExpressions: expressions }) },
@@ -85,7 +87,11 @@ export function withAdditions(webhook: WebhookSpec, stored: unknown): Fields {
 }
 
 /** Replaces our items of a list. The other items keep their positions, because their writer may insist on them. */
-function replaced(stored: readonly unknown[], ours: readonly unknown[], isOurs: (item: unknown) => boolean): unknown[] {
+function replaceOwnItems(
+  stored: readonly unknown[],
+  ours: readonly unknown[],
+  isOurs: (item: unknown) => boolean,
+): unknown[] {
   const rest = [...ours];
   return [...stored.flatMap((item) => (isOurs(item) ? rest.splice(0, 1) : [item])), ...rest];
 }

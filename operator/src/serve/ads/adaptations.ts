@@ -22,12 +22,12 @@ export class Adaptations {
   }
 }
 
-/** Keeps those for one configuration (proxy), since node IDs are unique only within it. */
-export const forProxy = (key: string, adaptations: readonly Adaptation[]): readonly Adaptation[] =>
+/** Returns the adaptations that apply to one configuration (proxy), since node IDs are unique only within it. */
+export const adaptationsForProxy = (key: string, adaptations: readonly Adaptation[]): readonly Adaptation[] =>
   adaptations.filter(({ proxy = key }) => proxy === key);
 
 /** The variant of a resource after all adaptations that select it. */
-export const adapted = (adaptations: readonly Adaptation[], type: ResourceType, shared: XdsResource): XdsResource =>
+export const adapt = (adaptations: readonly Adaptation[], type: ResourceType, shared: XdsResource): XdsResource =>
   adaptations.reduce(
     (resource, each) =>
       each.type === type && (each.name ?? shared.name) === shared.name ? each.apply(resource) : resource,

@@ -16,7 +16,7 @@ type NewCall = Pick<GrpcCall, "pause" | "resume">;
 export class AdmissionQueue {
   readonly #clock: Clock;
   /** Each with the function that cancels its timer. */
-  readonly #seated = new Map<NewCall, () => void>();
+  readonly #readingCalls = new Map<NewCall, () => void>();
   readonly #paused = new Set<NewCall>();
 
   constructor(clock: Clock) {
@@ -24,28 +24,28 @@ export class AdmissionQueue {
   }
 
   enter(call: NewCall): void {
-    if (this.#seated.size < maxReadingCalls) return this.#seat(call);
+    if (this.#readingCalls.size < maxReadingCalls) return this.#grantSlot(call);
     call.pause();
     this.#paused.add(call);
   }
 
   /** The call's first request has arrived, so its timeout ends, and it keeps its slot until it leaves. */
   heard(call: NewCall): void {
-    this.#seated.get(call)?.();
+    this.#readingCalls.get(call)?.();
   }
 
   leave(call: NewCall): void {
     this.heard(call);
     this.#paused.delete(call);
     const [next] = this.#paused;
-    if (!this.#seated.delete(call) || next === undefined) return;
+    if (!this.#readingCalls.delete(call) || next === undefined) return;
     this.#paused.delete(next);
-    this.#seat(next);
+    this.#grantSlot(next);
     next.resume();
   }
 
-  #seat(call: NewCall): void {
+  #grantSlot(call: NewCall): void {
     const cancel = this.#clock.after(firstRequestTimeoutMs, () => this.leave(call));
-    this.#seated.set(call, cancel);
+    this.#readingCalls.set(call, cancel);
   }
 }

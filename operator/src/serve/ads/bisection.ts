@@ -1,11 +1,11 @@
-import { mentions, splitInHalves } from "../../core/lib/index.ts";
+import { errorMentionsName, splitInHalves } from "../../core/lib/index.ts";
 import type { XdsResource } from "./resource.ts";
 
 /** An error that mentions more names than this does not say which resource is bad. */
-const maxMentioned = 8;
+const maxNamesInError = 8;
 
 /** Only this much of an error is searched for names; Envoy truncates it too. */
-const maxText = 8192;
+const maxErrorLength = 8192;
 
 type NackedResource = { readonly resource: XdsResource; readonly message: string; readonly acceptedBefore: number };
 
@@ -17,12 +17,12 @@ type NackedResource = { readonly resource: XdsResource; readonly message: string
  */
 export class Bisection {
   readonly #queue: (readonly XdsResource[])[];
-  #doubtful: NackedResource[] = [];
-  #accepted = 0;
+  #rejectedAlone: NackedResource[] = [];
+  #acceptedCount = 0;
   readonly #retried = new Set<string>();
 
-  constructor(rejected: readonly XdsResource[], message: string, isProven: (resource: XdsResource) => boolean) {
-    this.#queue = firstGroups(rejected, message, isProven);
+  constructor(rejected: readonly XdsResource[], message: string, wasAckedBefore: (resource: XdsResource) => boolean) {
+    this.#queue = initialBisectionGroups(rejected, message, wasAckedBefore);
   }
 
   /** The resources to send next; undefined when the search is over. */
@@ -32,52 +32,56 @@ export class Bisection {
 
   accepted(): void {
     this.#queue.shift();
-    this.#accepted++;
-    this.#reconsider();
+    this.#acceptedCount++;
+    this.#queueRetryIfDue();
   }
 
   rejected(message: string): void {
     const group = this.#queue.shift() ?? [];
     const [only, ...others] = group;
     if (others.length > 0) this.#queue.unshift(...splitInHalves(group));
-    else if (only !== undefined) this.#doubtful.push({ resource: only, message, acceptedBefore: this.#accepted });
-    this.#reconsider();
+    else if (only !== undefined)
+      this.#rejectedAlone.push({ resource: only, message, acceptedBefore: this.#acceptedCount });
+    this.#queueRetryIfDue();
   }
 
   /** Skips the current group without an ACK or NACK, as when all its resources have changed meanwhile. */
   skipped(): void {
     this.#queue.shift();
-    this.#reconsider();
+    this.#queueRetryIfDue();
   }
 
   /** The resources that were rejected on their own; empty until the search is over. */
   get culprits(): readonly { readonly resource: XdsResource; readonly message: string }[] {
-    return this.#queue.length === 0 ? this.#doubtful : [];
+    return this.#queue.length === 0 ? this.#rejectedAlone : [];
   }
 
-  #reconsider(): void {
+  #queueRetryIfDue(): void {
     if (this.#queue.length > 0) return;
-    const again = this.#doubtful.find(
-      ({ resource, acceptedBefore }) => acceptedBefore < this.#accepted && !this.#retried.has(resource.name),
+    const toRetry = this.#rejectedAlone.find(
+      ({ resource, acceptedBefore }) => acceptedBefore < this.#acceptedCount && !this.#retried.has(resource.name),
     );
-    if (again === undefined) return;
-    this.#retried.add(again.resource.name);
-    this.#doubtful = this.#doubtful.filter((one) => one !== again);
-    this.#queue.push([again.resource]);
+    if (toRetry === undefined) return;
+    this.#retried.add(toRetry.resource.name);
+    this.#rejectedAlone = this.#rejectedAlone.filter((one) => one !== toRetry);
+    this.#queue.push([toRetry.resource]);
   }
 }
 
-function firstGroups(
+function initialBisectionGroups(
   rejected: readonly XdsResource[],
   message: string,
-  isProven: (resource: XdsResource) => boolean,
+  wasAckedBefore: (resource: XdsResource) => boolean,
 ): (readonly XdsResource[])[] {
-  const text = message.slice(0, maxText);
-  const named = rejected.filter((resource) => mentions(text, resource.name));
+  const text = message.slice(0, maxErrorLength);
+  const namedInError = rejected.filter((resource) => errorMentionsName(text, resource.name));
   // Resources that the error names are sent last, one by one: if the error is right, the search takes two responses.
-  if (named.length > 0 && named.length <= maxMentioned && named.length < rejected.length)
-    return [rejected.filter((resource) => !named.includes(resource)), ...named.map((resource) => [resource])];
-  const proven = rejected.filter(isProven);
-  if (proven.length === 0 || proven.length === rejected.length) return splitInHalves(rejected);
-  return [proven, ...splitInHalves(rejected.filter((resource) => !isProven(resource)))];
+  if (namedInError.length > 0 && namedInError.length <= maxNamesInError && namedInError.length < rejected.length)
+    return [
+      rejected.filter((resource) => !namedInError.includes(resource)),
+      ...namedInError.map((resource) => [resource]),
+    ];
+  const ackedBefore = rejected.filter(wasAckedBefore);
+  if (ackedBefore.length === 0 || ackedBefore.length === rejected.length) return splitInHalves(rejected);
+  return [ackedBefore, ...splitInHalves(rejected.filter((resource) => !wasAckedBefore(resource)))];
 }

@@ -19,7 +19,7 @@ export const inFlight: unique symbol = Symbol("inFlight");
  * The version that we record when we cannot tell whether Envoy has the old or the new one, because Envoy may apply part
  * of a response that it rejects. It equals no real version.
  */
-export const uncertain = "";
+export const uncertainVersion = "";
 
 /**
  * Appended to a resource's version if the relay (the per-Envoy rewriter) has sent a substitute. At a reconnect the

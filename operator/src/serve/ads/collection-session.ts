@@ -1,5 +1,6 @@
-// Serves scoped routes (SRDS) to one Envoy. A collection is a listener's set of scopes, its members. Its layout is
-// either one whole route table or the parts of a split one. A loader is a scope that only makes Envoy fetch a table.
+// Serves scoped routes (SRDS) to one Envoy, and switches a listener between two layouts of its routes: one whole route
+// table, or several tables that each have a part. An xdstp collection holds the listener's scopes (its members). A
+// loader is a temporary scope whose only job is to make Envoy fetch a route table in advance.
 import type { CollectionLayout, Collections, Logger } from "../../core/lib/index.ts";
 import type { DeltaRequest, SotwRequest } from "./request.ts";
 import type { AppliedChange, XdsResource } from "./resource.ts";
@@ -34,11 +35,11 @@ export class CollectionSession {
   readonly #options: CollectionSessionOptions;
   readonly #subscriptions = new Map<string, CollectionSubscription>();
   /** The collections that may need a response. */
-  readonly #due = new Set<string>();
+  readonly #dueCollections = new Set<string>();
   /** The nonces of loaders without an ACK. Until then, the client may still be dropping their tables. */
-  readonly #unacknowledged = new Set<string>();
+  readonly #unackedLoaderNonces = new Set<string>();
   /** The collections that the client has from an earlier connection. Undefined after `resume`. */
-  #earlier: Set<string> | undefined = new Set();
+  #fromEarlierConnection: Set<string> | undefined = new Set();
 
   constructor(options: CollectionSessionOptions) {
     this.#options = options;
@@ -49,13 +50,13 @@ export class CollectionSession {
     if (request.typeUrl !== this.#options.typeUrl || !("subscribe" in request)) return false;
     const { subscribe, unsubscribe, nonce, error } = request;
     if (error !== undefined) this.#options.logger.warn({ envoy: error }, "Envoy rejected a collection");
-    this.#unacknowledged.delete(nonce);
+    this.#unackedLoaderNonces.delete(nonce);
     for (const collection of unsubscribe) {
       this.#subscriptions.delete(collection);
-      this.#earlier?.delete(collection);
+      this.#fromEarlierConnection?.delete(collection);
     }
     for (const collection of subscribe) {
-      if (this.#earlier) this.#earlier.add(collection);
+      if (this.#fromEarlierConnection) this.#fromEarlierConnection.add(collection);
       else this.#subscribe(collection, []);
     }
     return true;
@@ -68,65 +69,70 @@ export class CollectionSession {
    */
   resume(): void {
     const { layoutsOf, isSubscribed } = this.#options;
-    for (const collection of this.#earlier ?? [])
+    for (const collection of this.#fromEarlierConnection ?? [])
       this.#subscribe(
         collection,
         layoutsOf(collection).filter(({ tables }) => tables.some(isSubscribed)),
       );
-    this.#earlier = undefined;
+    this.#fromEarlierConnection = undefined;
   }
 
   /** A client that uses the tables of both layouts was interrupted while it switched between them. */
-  #subscribe(collection: string, used: readonly CollectionLayout[]): void {
+  #subscribe(collection: string, layoutsInUse: readonly CollectionLayout[]): void {
     this.#subscriptions.set(
       collection,
-      used.length > 1
-        ? { layout: "unknown", leftovers: used.flatMap(({ loaders }) => namesOf(loaders())) }
-        : { layout: used[0]?.tables[0], leftovers: [] },
+      layoutsInUse.length > 1
+        ? { layout: "unknown", leftovers: layoutsInUse.flatMap(({ loaders }) => namesOf(loaders())) }
+        : { layout: layoutsInUse[0]?.tables[0], leftovers: [] },
     );
-    this.#due.add(collection);
+    this.#dueCollections.add(collection);
   }
 
   /** Only a route table that is added, removed or starts to drain can change a layout. */
   changed({ type, name, before, after }: AppliedChange): void {
     if (type !== "route" || (before && after && before.isDraining === after.isDraining)) return;
     const collection = this.#options.collectionWith(name);
-    if (collection !== undefined) this.#due.add(collection);
+    if (collection !== undefined) this.#dueCollections.add(collection);
   }
 
   sendDue(): void {
-    for (const collection of this.#due) if (this.#advance(collection) === "done") this.#due.delete(collection);
+    for (const collection of this.#dueCollections)
+      if (this.#advanceLayoutSwitch(collection) === "done") this.#dueCollections.delete(collection);
   }
 
-  #advance(collection: string): "done" | "waiting" {
+  #advanceLayoutSwitch(collection: string): "done" | "waiting" {
     const subscription = this.#subscriptions.get(collection);
-    const wanted = subscription && this.#wanted(collection, subscription);
-    if (subscription === undefined || wanted === undefined) return "done";
+    const desiredLayout = subscription && this.#desiredLayout(collection, subscription);
+    if (subscription === undefined || desiredLayout === undefined) return "done";
     const { deliver, isLoaded } = this.#options;
-    const { layout, leftovers, loading } = subscription;
-    const [next] = wanted.tables;
-    if (layout === next && leftovers.length === 0) return "done";
-    if (layout !== next && layout !== undefined) {
-      if (loading === undefined) {
-        const loaders = wanted.loaders();
+    const { layout, leftovers: loaderNames, loading: loaderNonce } = subscription;
+    const [firstTable] = desiredLayout.tables;
+    if (layout === firstTable && loaderNames.length === 0) return "done";
+    if (layout !== firstTable && layout !== undefined) {
+      if (loaderNonce === undefined) {
+        const loaders = desiredLayout.loaders();
         const nonce = deliver(loaders, []);
-        this.#unacknowledged.add(nonce);
-        this.#subscriptions.set(collection, { layout, leftovers: [...leftovers, ...namesOf(loaders)], loading: nonce });
+        this.#unackedLoaderNonces.add(nonce);
+        this.#subscriptions.set(collection, {
+          layout,
+          leftovers: [...loaderNames, ...namesOf(loaders)],
+          loading: nonce,
+        });
         return "waiting";
       }
-      if (this.#unacknowledged.has(loading) || !wanted.tables.every(isLoaded)) return "waiting";
+      if (this.#unackedLoaderNonces.has(loaderNonce) || !desiredLayout.tables.every(isLoaded)) return "waiting";
     }
-    deliver(wanted.members(), [...new Set(leftovers)]);
-    this.#subscriptions.set(collection, { layout: next, leftovers: [] });
+    deliver(desiredLayout.members(), [...new Set(loaderNames)]);
+    this.#subscriptions.set(collection, { layout: firstTable, leftovers: [] });
     return "done";
   }
 
   /** If all tables have been removed, a client keeps its layout, and a new subscriber gets one whose tables still drain. */
-  #wanted(collection: string, { layout }: CollectionSubscription): CollectionLayout | undefined {
+  #desiredLayout(collection: string, { layout }: CollectionSubscription): CollectionLayout | undefined {
     const { layoutsOf, published } = this.#options;
-    const served = layoutsOf(collection).filter(({ tables }) => tables.every((table) => published(table)));
-    const current = served.find(({ tables }) => !tables.some((table) => published(table)?.isDraining));
-    return current ?? (layout === undefined ? served[0] : undefined);
+    const publishedLayouts = layoutsOf(collection).filter(({ tables }) => tables.every((table) => published(table)));
+    const current = publishedLayouts.find(({ tables }) => !tables.some((table) => published(table)?.isDraining));
+    return current ?? (layout === undefined ? publishedLayouts[0] : undefined);
   }
 }
 

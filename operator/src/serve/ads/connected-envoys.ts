@@ -14,7 +14,7 @@ export type ConnectedEnvoy = {
 };
 
 /** Envoy reconnects within two seconds, so one that has not done so for this long is gone. */
-const lingerMs = 15_000;
+const forgetAfterMs = 15_000;
 /** How many such Envoys we track for a proxy. A client chooses its node ID, so it could fill our memory. */
 const maxEnvoysOfProxy = 1_000;
 
@@ -26,7 +26,7 @@ export function tooOldVersionOf({ userAgentVersionType: agent }: ClientNode): st
 }
 
 /** The Envoys that were recently refused because of their version. */
-export class OldEnvoys {
+export class RefusedOldEnvoys {
   readonly #clock: Clock;
   readonly #byProxy = new Map<string, Map<string, { readonly version: string; readonly cancel: () => void }>>();
 
@@ -40,7 +40,7 @@ export class OldEnvoys {
     const before = envoys.get(nodeId);
     if (before === undefined && envoys.size >= maxEnvoysOfProxy) return false;
     before?.cancel();
-    const cancel = this.#clock.after(lingerMs, () => {
+    const cancel = this.#clock.after(forgetAfterMs, () => {
       envoys.delete(nodeId);
       if (envoys.size === 0) this.#byProxy.delete(proxy);
     });

@@ -2,7 +2,7 @@
 // A relay, if there is one, rewrites the responses for this Envoy.
 import { type Logger, sumOf } from "../../core/lib/index.ts";
 import { type CallHandlers, type GrpcCall, type GrpcPeer, grpcStatus } from "./grpc/index.ts";
-import type { ClientPipe } from "./outflow.ts";
+import type { UnreadBytesTracker } from "./outflow.ts";
 import type { Relay, Relayed } from "./relay.ts";
 import { type ClientNode, decodeRequest } from "./request-decoding.ts";
 import type { AdsStream } from "./stream.ts";
@@ -49,19 +49,19 @@ export type AdsConnection = {
  * Reading from the network pauses once so many requests or bytes wait for `serve`. For a new client it pauses after the
  * first request, since a thousand may wait, and each has much more to say.
  */
-const maxWaiting = { requests: 16, bytes: 64 * 1024 };
+const maxQueued = { requests: 16, bytes: 64 * 1024 };
 
-export function createConnection(options: AdsConnectionOptions, pipe: ClientPipe): AdsConnection {
+export function createConnection(options: AdsConnectionOptions, pipe: UnreadBytesTracker): AdsConnection {
   const { call, protocol, logger, admit, onRequest, onEnd } = options;
   let admission: Extract<ClientAdmission, { kind: "admitted" }> | undefined;
-  let waiting: Buffer[] = [];
+  let queuedRequests: Buffer[] = [];
   let ended = false;
   let isPaused = false;
 
   function finish(reason: string): void {
     if (ended) return;
     ended = true;
-    waiting = [];
+    queuedRequests = [];
     pipe.close();
     admission?.stream.close();
     admission?.relay?.close();
@@ -83,7 +83,7 @@ export function createConnection(options: AdsConnectionOptions, pipe: ClientPipe
     end(grpcStatus.internal, "internal error");
   }
 
-  function take(bytes: Buffer): void {
+  function handleRequest(bytes: Buffer): void {
     const decoded = decodeRequest(protocol, bytes);
     if (decoded.kind === "malformed") return end(grpcStatus.invalidArgument, decoded.message);
     if (admission === undefined) {
@@ -95,13 +95,13 @@ export function createConnection(options: AdsConnectionOptions, pipe: ClientPipe
         return end(grpcStatus.unavailable, admitted.message, { closesConnection: true });
       admission = admitted;
     }
-    const { stream, logger: own, relay } = admission;
+    const { stream, logger: clientLogger, relay } = admission;
     relay?.observe(bytes);
     switch (stream.receive(decoded.request)) {
       case "too many":
         return end(grpcStatus.resourceExhausted, "too many requests before the first response");
       case "ignored":
-        own.debug({ typeUrl: decoded.request.typeUrl }, "sending nothing: this type is not supported");
+        clientLogger.debug({ typeUrl: decoded.request.typeUrl }, "sending nothing: this type is not supported");
         return;
       case "taken":
     }
@@ -109,10 +109,10 @@ export function createConnection(options: AdsConnectionOptions, pipe: ClientPipe
 
   function serve(): void {
     if (ended) return;
-    const requests = waiting;
-    waiting = [];
+    const requests = queuedRequests;
+    queuedRequests = [];
     try {
-      for (const bytes of requests) if (!ended) take(bytes);
+      for (const bytes of requests) if (!ended) handleRequest(bytes);
       admission?.stream.run();
     } catch (error) {
       fail(error);
@@ -124,10 +124,10 @@ export function createConnection(options: AdsConnectionOptions, pipe: ClientPipe
 
   function onMessage(bytes: Buffer): void {
     if (ended) return;
-    waiting.push(bytes);
+    queuedRequests.push(bytes);
     const isNew = admission === undefined;
-    const waitingBytes = sumOf(waiting, ({ length }) => length);
-    if (!isPaused && (isNew || waiting.length >= maxWaiting.requests || waitingBytes >= maxWaiting.bytes)) {
+    const waitingBytes = sumOf(queuedRequests, ({ length }) => length);
+    if (!isPaused && (isNew || queuedRequests.length >= maxQueued.requests || waitingBytes >= maxQueued.bytes)) {
       isPaused = true;
       call.pause();
     }

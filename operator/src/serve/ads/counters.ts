@@ -1,6 +1,6 @@
 import type { Clock, Logger } from "../../core/lib/index.ts";
 import { handshakeCauses, type HandshakeFailure } from "./grpc/handshake-failure.ts";
-import { perType, type ResourceType } from "./resource-types.ts";
+import { byResourceType, type ResourceType } from "./resource-types.ts";
 
 /** Live counts of the xDS server's streams, responses, ACKs and NACKs, for metrics and benchmarks. */
 export type AdsCounters = {
@@ -32,22 +32,30 @@ export function createCounters(): AdsCounters & { readonly failedHandshakes: Map
   return {
     failedHandshakes: new Map(),
     streams: { open: 0, total: 0, refused: 0, stuck: 0 },
-    types: perType(() => ({ responses: 0, bytes: 0, resources: 0, removals: 0, acks: 0, nacks: 0, refused: 0 })),
+    types: byResourceType(() => ({
+      responses: 0,
+      bytes: 0,
+      resources: 0,
+      removals: 0,
+      acks: 0,
+      nacks: 0,
+      refused: 0,
+    })),
   };
 }
 
 /** Each cause is logged at most once in this time: an Envoy retries every two seconds, and anybody can connect. */
-const quietMs = 60_000;
+const logIntervalMs = 60_000;
 
 /** Returns a function that counts a failed handshake in `counts`, by its cause, and logs it. */
-export function recordFailedHandshakes(counts: Map<string, number>, logger: Logger, clock: Clock) {
-  const quiet = new Set<string>();
+export function createHandshakeRecorder(counts: Map<string, number>, logger: Logger, clock: Clock) {
+  const recentlyLogged = new Set<string>();
   for (const cause of Object.keys(handshakeCauses)) counts.set(cause, 0);
   return ({ cause, code }: HandshakeFailure, address: string | undefined): void => {
     counts.set(cause, (counts.get(cause) ?? 0) + 1);
-    if (quiet.has(cause)) return;
-    quiet.add(cause);
-    clock.after(quietMs, () => quiet.delete(cause));
+    if (recentlyLogged.has(cause)) return;
+    recentlyLogged.add(cause);
+    clock.after(logIntervalMs, () => recentlyLogged.delete(cause));
     logger.warn(
       { peer: address, cause, code },
       `the TLS handshake with an xDS client failed: ${handshakeCauses[cause]}`,

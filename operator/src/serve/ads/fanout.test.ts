@@ -1,17 +1,17 @@
 import assert from "node:assert/strict";
-import { Fanout } from "./fanout.ts";
+import { SharedResponseEncoder } from "./fanout.ts";
 import { makeResource } from "./testing/content.ts";
 import { createManualClock } from "./testing/manual-clock.ts";
 import type { ResponseContent } from "./type-session.ts";
 
-describe("Fanout", () => {
+describe("SharedResponseEncoder", () => {
   const one = makeResource("cluster", "a");
   const content = (): ResponseContent => ({ type: "cluster", form: "delta", resources: [one], removed: ["b"] });
 
   function create() {
     let serial = 0;
     const clock = createManualClock();
-    return { clock, fanout: new Fanout(() => ++serial, clock) };
+    return { clock, fanout: new SharedResponseEncoder(() => ++serial, clock) };
   }
 
   it("encodes a response once for all clients", () => {

@@ -13,12 +13,12 @@ type EncodedResponse = {
 const forgetAfterMs = 1_000;
 
 /** Encodes an xDS response only once for all Envoys that share a configuration and are to get that response. */
-export class Fanout {
+export class SharedResponseEncoder {
   readonly #nextSerial: () => number;
   readonly #clock: Clock;
   readonly #recent = new Map<string, EncodedResponse>();
-  #isForgetting = false;
-  #isUsed = false;
+  #isEvictionScheduled = false;
+  #wasReused = false;
 
   constructor(nextSerial: () => number, clock: Clock = systemClock) {
     this.#nextSerial = nextSerial;
@@ -33,25 +33,25 @@ export class Fanout {
     const key = `${content.type} ${content.form}`;
     const recent = this.#recent.get(key);
     if (recent !== undefined && recent.serial > after && sameContent(recent.content, content)) {
-      this.#isUsed = true;
+      this.#wasReused = true;
       return recent;
     }
     const serial = this.#nextSerial();
     const nonce = serial.toString(36);
     const encoded = { content, serial, nonce, framed: encodeResponse(content, nonce) };
     this.#recent.set(key, encoded);
-    this.#forgetLater();
+    this.#scheduleEviction();
     return encoded;
   }
 
   /** Keeps encoded responses only while clients reuse them, as when many connect at once. */
-  #forgetLater(): void {
-    if (this.#isForgetting) return;
-    this.#isForgetting = true;
-    this.#isUsed = false;
+  #scheduleEviction(): void {
+    if (this.#isEvictionScheduled) return;
+    this.#isEvictionScheduled = true;
+    this.#wasReused = false;
     this.#clock.after(forgetAfterMs, () => {
-      this.#isForgetting = false;
-      if (this.#isUsed) this.#forgetLater();
+      this.#isEvictionScheduled = false;
+      if (this.#wasReused) this.#scheduleEviction();
       else this.#recent.clear();
     });
   }

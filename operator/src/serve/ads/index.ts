@@ -11,7 +11,7 @@ export {
   unframeMessage,
 } from "./grpc/index.ts";
 export { substitutedSuffix } from "./client-version.ts";
-export { keyMethods, keysMethod } from "./key-service.ts";
+export { createJwksMethods, jwksMethodPath } from "./key-service.ts";
 export { createLogService, type LogService } from "./log-service.ts";
 export type { PolicyStream, StreamPolicy } from "./policy.ts";
 export type { Relay, RelayClient, Relayed } from "./relay.ts";
@@ -31,4 +31,4 @@ export {
   createAdsServer,
   type EnvoyListing,
 } from "./server.ts";
-export type { OwnSecrets, SecretsClient } from "./own-secrets.ts";
+export type { PerClientSecrets, SecretsClient } from "./own-secrets.ts";

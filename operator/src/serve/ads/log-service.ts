@@ -33,17 +33,17 @@ export function createLogService(): LogService {
 }
 
 /** https://github.com/open-telemetry/opentelemetry-proto/blob/v1.7.0/opentelemetry/proto/logs/v1/logs.proto */
-const numbers = { resourceLogs: 1, scopeLogs: 2, logRecords: 2, attributes: 6, key: 1, value: 2, stringValue: 1 };
+const fieldNumbers = { resourceLogs: 1, scopeLogs: 2, logRecords: 2, attributes: 6, key: 1, value: 2, stringValue: 1 };
 
 function decodeRecords(request: Uint8Array): readonly LogRecord[] | undefined {
   try {
-    return [...fieldsAt(request, numbers.resourceLogs, numbers.scopeLogs, numbers.logRecords)]
+    return [...fieldsAt(request, fieldNumbers.resourceLogs, fieldNumbers.scopeLogs, fieldNumbers.logRecords)]
       .slice(-maxRecords)
       .map((record) =>
         Object.fromEntries(
-          fieldsAt(record, numbers.attributes).map((pair) => [
-            stringFieldAt(pair, numbers.key),
-            stringFieldAt(pair, numbers.value, numbers.stringValue),
+          fieldsAt(record, fieldNumbers.attributes).map((pair) => [
+            stringFieldAt(pair, fieldNumbers.key),
+            stringFieldAt(pair, fieldNumbers.value, fieldNumbers.stringValue),
           ]),
         ),
       );

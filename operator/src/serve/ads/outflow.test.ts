@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { Outflow } from "./outflow.ts";
+import { SendBackpressure } from "./outflow.ts";
 import { createManualClock } from "./testing/manual-clock.ts";
 
 function create() {
   const clock = createManualClock();
   const stuck: string[] = [];
   let rooms = 0;
-  const outflow = new Outflow({
+  const outflow = new SendBackpressure({
     clock,
     maxBytes: 100,
     slowMs: 1_000,
@@ -23,7 +23,7 @@ function create() {
   return { clock, outflow, open, stuck, rooms: () => rooms };
 }
 
-describe("Outflow", () => {
+describe("SendBackpressure", () => {
   it("stops sending at the limit until clients have read", () => {
     const { outflow, open, rooms } = create();
     const [one, two] = [open("one"), open("two")];

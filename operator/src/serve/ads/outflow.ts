@@ -1,7 +1,7 @@
 // Backpressure for the xDS server: limits the bytes that Envoys have not read yet, and disconnects stuck ones.
 import type { Clock } from "../../core/lib/index.ts";
 
-export type OutflowOptions = {
+export type BackpressureOptions = {
   readonly clock: Clock;
   /** Sending stops while this many bytes are unread, so that a thousand new clients are served in turn. */
   readonly maxBytes: number;
@@ -13,79 +13,79 @@ export type OutflowOptions = {
   readonly onRoom: () => void;
 };
 
-export type ClientPipe = {
+export type UnreadBytesTracker = {
   readonly wrote: (bytes: number) => void;
   /** The network accepted this many bytes. */
   readonly drained: (bytes: number) => void;
   readonly close: () => void;
 };
 
-export class Outflow {
-  readonly #options: OutflowOptions;
+export class SendBackpressure {
+  readonly #options: BackpressureOptions;
   /** Unread bytes of all clients that are not slow. */
-  #bytes = 0;
-  readonly #slow = new Set<ClientPipe>();
+  #unreadBytes = 0;
+  readonly #slowClients = new Set<UnreadBytesTracker>();
 
-  constructor(options: OutflowOptions) {
+  constructor(options: BackpressureOptions) {
     this.#options = options;
   }
 
   get hasRoom(): boolean {
-    return this.#bytes < this.#options.maxBytes;
+    return this.#unreadBytes < this.#options.maxBytes;
   }
 
   get slow(): number {
-    return this.#slow.size;
+    return this.#slowClients.size;
   }
 
   /** Starts to track what one client has not read yet. `onStuck` must close its connection. */
-  open(onStuck: (unreadBytes: number) => void): ClientPipe {
+  open(onStuck: (unreadBytes: number) => void): UnreadBytesTracker {
     const { clock, slowMs, stuckMs } = this.#options;
     let unread = 0;
     let cancel: (() => void) | undefined;
     let isClosed = false;
-    const count = (bytes: number) => {
+    const addUnreadBytes = (bytes: number) => {
       unread += bytes;
-      if (!this.#slow.has(pipe)) this.#bytes += bytes;
+      if (!this.#slowClients.has(tracker)) this.#unreadBytes += bytes;
     };
-    const stuck = () => onStuck(unread);
+    const reportStuck = () => onStuck(unread);
     const markFast = () => {
-      if (!this.#slow.delete(pipe)) return;
-      this.#bytes += unread;
+      if (!this.#slowClients.delete(tracker)) return;
+      this.#unreadBytes += unread;
     };
     const becomeSlow = () => {
-      this.#bytes -= unread;
-      this.#slow.add(pipe);
-      cancel = clock.after(stuckMs - slowMs, stuck);
+      this.#unreadBytes -= unread;
+      this.#slowClients.add(tracker);
+      cancel = clock.after(stuckMs - slowMs, reportStuck);
       this.#options.onRoom();
     };
-    const watch = () => {
+    const restartSlowTimer = () => {
       cancel?.();
       cancel = unread === 0 ? undefined : clock.after(slowMs, becomeSlow);
     };
-    const pipe: ClientPipe = {
+    const tracker: UnreadBytesTracker = {
       wrote: (bytes) => {
         if (isClosed) return;
-        count(bytes);
-        if (cancel === undefined) watch();
+        addUnreadBytes(bytes);
+        if (cancel === undefined) restartSlowTimer();
       },
       drained: (bytes) => {
         if (isClosed) return;
         markFast();
-        count(-bytes);
-        watch();
+        addUnreadBytes(-bytes);
+        restartSlowTimer();
         if (this.hasRoom) this.#options.onRoom();
       },
       close: () => {
         if (isClosed) return;
         isClosed = true;
         markFast();
-        count(-unread);
-        watch();
+        addUnreadBytes(-unread);
+        restartSlowTimer();
         this.#options.onRoom();
       },
     };
-    return pipe;
+    return tracker;
   }
 }
 
@@ -98,7 +98,7 @@ export type AdsLimits = {
   readonly stuckMs: number;
 };
 
-export const defaultLimits: AdsLimits = {
+export const defaultAdsLimits: AdsLimits = {
   maxBytesUnderWay: 32 * 1024 * 1024,
   slowMs: 1_000,
   stuckMs: 120_000,

@@ -10,7 +10,7 @@ export type SecretsClient = {
 };
 
 /** SDS secrets that are made for a single Envoy, such as its mesh certificate. No other client can get them. */
-export type OwnSecrets = {
+export type PerClientSecrets = {
   /** The client's own secret of this name. Undefined if the name is that of an ordinary, shared secret. */
   readonly get: (name: string) => DesiredAction | undefined;
   readonly close: () => void;

@@ -1,10 +1,11 @@
-// A listener's preferred form uses split route tables, which need a dynamic module that an Envoy may still lack.
+// A listener can have a `preferred` variant that uses split route tables. That variant needs a dynamic module, which an
+// Envoy may still lack.
 import { backoffDelay, type Clock, type Logger, rejectionMessage } from "../../core/lib/index.ts";
 import type { XdsResource } from "./resource.ts";
 import type { ResponseContent } from "./type-session.ts";
 
 /** The delays between retries. A kubelet needs up to two minutes to deliver a ConfigMap's new file to a pod. */
-const delays = { firstMs: 1_000, maxMs: 60_000 };
+const retryBackoff = { firstMs: 1_000, maxMs: 60_000 };
 
 type PreferredListenerOptions = {
   readonly clock: Clock;
@@ -26,7 +27,7 @@ export class PreferredListeners {
   /** Set while a retry is scheduled. */
   #cancelDelay: (() => void) | undefined;
   /** The preferred forms in the last response with listeners. */
-  #sent: readonly NonNullable<XdsResource["preferred"]>[] = [];
+  #sentPreferredVariants: readonly NonNullable<XdsResource["preferred"]>[] = [];
 
   constructor(options: PreferredListenerOptions) {
     this.#options = options;
@@ -40,20 +41,25 @@ export class PreferredListeners {
   /** The response in the form that this client should get. */
   apply(content: ResponseContent): ResponseContent {
     if (content.type !== "listener") return content;
-    this.#sent = this.#cancelDelay ? [] : content.resources.flatMap(({ preferred }) => preferred ?? []);
-    if (this.#sent.length === 0) return content;
+    this.#sentPreferredVariants = this.#cancelDelay
+      ? []
+      : content.resources.flatMap(({ preferred }) => preferred ?? []);
+    if (this.#sentPreferredVariants.length === 0) return content;
     return { ...content, resources: content.resources.map((each) => ({ ...each, ...each.preferred })) };
   }
 
   /** Call it at a NACK of listeners. Returns true if their preferred form is the cause: they are then sent again. */
   fallsBack(error: string): boolean {
-    if (!this.#sent.some(({ cannotLoad }) => cannotLoad.test(error))) return false;
+    if (!this.#sentPreferredVariants.some(({ cannotLoad }) => cannotLoad.test(error))) return false;
     const { clock, logger, resend } = this.#options;
-    const envoy = rejectionMessage(error);
+    const envoyError = rejectionMessage(error);
     if (this.#failures === 0)
-      logger.warn({ envoy }, "Envoy cannot load the module for split route tables; it gets whole tables until it can");
-    this.#setError(envoy);
-    this.#cancelDelay = clock.after(backoffDelay(this.#failures++, delays), () => {
+      logger.warn(
+        { envoy: envoyError },
+        "Envoy cannot load the module for split route tables; it gets whole tables until it can",
+      );
+    this.#setError(envoyError);
+    this.#cancelDelay = clock.after(backoffDelay(this.#failures++, retryBackoff), () => {
       this.#cancelDelay = undefined;
       resend();
     });
@@ -62,7 +68,7 @@ export class PreferredListeners {
 
   /** Call it when the client has accepted listeners. */
   accepted(): void {
-    if (this.#sent.length === 0) return;
+    if (this.#sentPreferredVariants.length === 0) return;
     this.#failures = 0;
     this.#setError(undefined);
   }

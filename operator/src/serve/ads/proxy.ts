@@ -1,13 +1,13 @@
-import { Fanout } from "./fanout.ts";
+import { SharedResponseEncoder } from "./fanout.ts";
 import { PublicationQueue } from "./publications.ts";
 import { RejectedResources, type ResourceRejection } from "./rejections.ts";
 import type { ResourceChange, XdsAck, XdsResource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
-import type { Searches } from "./searches.ts";
+import type { BisectionCoordinator } from "./searches.ts";
 import { Snapshot } from "./snapshot.ts";
 import type { AdsStream } from "./stream.ts";
 
-/** The types whose rejection has effects that only an ACK ends. */
+/** The types for which a NACK causes a state, such as an error in a status, that only a later ACK clears. */
 const typesNeedingAck: ReadonlySet<ResourceType> = new Set(["cluster", "endpoint", "secret", "listener"]);
 
 /**
@@ -18,14 +18,14 @@ export class ProxyStreams {
   readonly key: string;
   readonly snapshot = new Snapshot();
   readonly rejections = new RejectedResources();
-  readonly fanout: Fanout;
-  readonly searches: Searches;
+  readonly fanout: SharedResponseEncoder;
+  readonly searches: BisectionCoordinator;
   readonly publications = new PublicationQueue();
   readonly streams = new Set<AdsStream>();
 
-  constructor(key: string, nextSerial: () => number, createSearches: (proxy: ProxyStreams) => Searches) {
+  constructor(key: string, nextSerial: () => number, createSearches: (proxy: ProxyStreams) => BisectionCoordinator) {
     this.key = key;
-    this.fanout = new Fanout(nextSerial);
+    this.fanout = new SharedResponseEncoder(nextSerial);
     this.searches = createSearches(this);
   }
 
@@ -35,15 +35,15 @@ export class ProxyStreams {
    * content is not sent again, so no client would report it.
    */
   apply(changes: readonly ResourceChange[]): readonly XdsAck[] | undefined {
-    const first = !this.snapshot.published;
+    const isFirstPublication = !this.snapshot.published;
     const applied = this.snapshot.apply(changes);
-    if (applied.length === 0 && !first) return undefined;
+    if (applied.length === 0 && !isFirstPublication) return undefined;
     this.publications.add(applied);
-    return applied.flatMap(({ type, after, good }): XdsAck[] => {
+    return applied.flatMap(({ type, after, good: lastAcked }): XdsAck[] => {
       if (after === undefined) return [];
       const rejection = this.rejections.get(type, after);
-      if (rejection !== undefined) return [this.#acknowledge(rejection)];
-      if (after.version !== good?.version || !typesNeedingAck.has(type)) return [];
+      if (rejection !== undefined) return [this.#toNackReport(rejection)];
+      if (after.version !== lastAcked?.version || !typesNeedingAck.has(type)) return [];
       return [{ kind: "accepted", proxy: this.key, type, resources: [nameAndVersion(after)], message: "" }];
     });
   }
@@ -54,18 +54,18 @@ export class ProxyStreams {
     // Other clients may have accepted this version, so each stream must check again what its client should have.
     for (const stream of this.streams) stream.reconsider(type, resource.name);
     this.rejections.add(type, resource, message);
-    return this.#acknowledge({ type, name: resource.name, version: resource.version, message });
+    return this.#toNackReport({ type, name: resource.name, version: resource.version, message });
   }
 
   /** Records an ACK. Returns the resources that another client had rejected, as for a port in use on one node. */
   accept(type: ResourceType, resources: readonly XdsResource[]): readonly XdsResource[] {
-    return this.rejections.size === 0 ? [] : resources.filter((resource) => this.#pardon(type, resource));
+    return this.rejections.size === 0 ? [] : resources.filter((resource) => this.#clearRejection(type, resource));
   }
 
   /** Forgets that the current content of a resource was rejected. */
   retry(type: ResourceType, name: string): void {
     const resource = this.snapshot.get(type, name);
-    if (resource !== undefined) this.#pardon(type, resource);
+    if (resource !== undefined) this.#clearRejection(type, resource);
   }
 
   /** The resources whose current content is rejected. */
@@ -75,14 +75,14 @@ export class ProxyStreams {
     );
   }
 
-  #pardon(type: ResourceType, resource: XdsResource): boolean {
+  #clearRejection(type: ResourceType, resource: XdsResource): boolean {
     if (!this.rejections.has(type, resource)) return false;
     for (const stream of this.streams) stream.reconsider(type, resource.name);
     this.rejections.forget(type, resource);
     return true;
   }
 
-  #acknowledge({ type, name, version, message }: ResourceRejection): XdsAck {
+  #toNackReport({ type, name, version, message }: ResourceRejection): XdsAck {
     return { kind: "refused", proxy: this.key, type, resources: [{ name, version }], message };
   }
 }

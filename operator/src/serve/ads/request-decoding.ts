@@ -25,7 +25,7 @@ export function decodeRequest(protocol: XdsProtocol, bytes: Uint8Array): Decoded
 
 function decodeDelta(bytes: Uint8Array): DecodedRequest {
   const message = fromBinary(DeltaDiscoveryRequestSchema, bytes);
-  if (message.typeUrl === "") return withoutType;
+  if (message.typeUrl === "") return missingTypeError;
   return {
     kind: "request",
     node: message.node,
@@ -42,7 +42,7 @@ function decodeDelta(bytes: Uint8Array): DecodedRequest {
 
 function decodeSotw(bytes: Uint8Array): DecodedRequest {
   const message = fromBinary(DiscoveryRequestSchema, bytes);
-  if (message.typeUrl === "") return withoutType;
+  if (message.typeUrl === "") return missingTypeError;
   return {
     kind: "request",
     node: message.node,
@@ -55,4 +55,4 @@ function decodeSotw(bytes: Uint8Array): DecodedRequest {
   };
 }
 
-const withoutType: DecodedRequest = { kind: "malformed", message: "the request has no resource type" };
+const missingTypeError: DecodedRequest = { kind: "malformed", message: "the request has no resource type" };

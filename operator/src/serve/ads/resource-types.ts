@@ -18,8 +18,7 @@ export const resourceTypes = [
  * The steps in which a rollout sends a change. Resources come before those that refer to them:
  *
  * - `make`: clusters, endpoints and secrets. It ends when Envoy has acknowledged them and its new clusters have
- *   endpoints. The
- *   later steps end with Envoy's ACKs or NACKs.
+ *   endpoints. The later steps end with Envoy's ACKs or NACKs.
  * - `extend`: filter configurations. They precede listeners, because a listener that is added again while its old
  *   connections drain opens at once, with the filter configurations that Envoy still has.
  * - `listen`: listeners and new route tables.
@@ -54,22 +53,37 @@ type ResourceTypeTraits = {
 
 const prefix = "type.googleapis.com/";
 
-const discovery = `${prefix}envoy.config`;
+const configTypePrefix = `${prefix}envoy.config`;
 
 export const typeTraits: Readonly<Record<ResourceType, ResourceTypeTraits>> = {
-  cluster: row(`${discovery}.cluster.v3.Cluster`, "make", { wildcard: true, goneEndsWaiting: true }),
-  endpoint: row(`${discovery}.endpoint.v3.ClusterLoadAssignment`, "make", { wildcard: false, goneEndsWaiting: true }),
-  secret: row(`${prefix}envoy.extensions.transport_sockets.tls.v3.Secret`, "make", {
+  cluster: defineTraits(`${configTypePrefix}.cluster.v3.Cluster`, "make", { wildcard: true, goneEndsWaiting: true }),
+  endpoint: defineTraits(`${configTypePrefix}.endpoint.v3.ClusterLoadAssignment`, "make", {
     wildcard: false,
     goneEndsWaiting: true,
   }),
-  extension: row(`${discovery}.core.v3.TypedExtensionConfig`, "extend", { wildcard: false, goneEndsWaiting: false }),
-  listener: row(`${discovery}.listener.v3.Listener`, "listen", { wildcard: true, goneEndsWaiting: true }),
-  route: row(`${discovery}.route.v3.RouteConfiguration`, "route", { wildcard: false, goneEndsWaiting: false }),
-  virtualHost: row(`${discovery}.route.v3.VirtualHost`, "host", { wildcard: true, goneEndsWaiting: true }),
+  secret: defineTraits(`${prefix}envoy.extensions.transport_sockets.tls.v3.Secret`, "make", {
+    wildcard: false,
+    goneEndsWaiting: true,
+  }),
+  extension: defineTraits(`${configTypePrefix}.core.v3.TypedExtensionConfig`, "extend", {
+    wildcard: false,
+    goneEndsWaiting: false,
+  }),
+  listener: defineTraits(`${configTypePrefix}.listener.v3.Listener`, "listen", {
+    wildcard: true,
+    goneEndsWaiting: true,
+  }),
+  route: defineTraits(`${configTypePrefix}.route.v3.RouteConfiguration`, "route", {
+    wildcard: false,
+    goneEndsWaiting: false,
+  }),
+  virtualHost: defineTraits(`${configTypePrefix}.route.v3.VirtualHost`, "host", {
+    wildcard: true,
+    goneEndsWaiting: true,
+  }),
 };
 
-function row(
+function defineTraits(
   typeUrl: string,
   step: RolloutStep,
   flags: Pick<ResourceTypeTraits, "wildcard" | "goneEndsWaiting">,
@@ -79,9 +93,9 @@ function row(
 
 const byTypeUrl = new Map(resourceTypes.map((type) => [typeTraits[type].typeUrl, type]));
 
-export const typeOfUrl = (typeUrl: string): ResourceType | undefined => byTypeUrl.get(typeUrl);
+export const resourceTypeOfUrl = (typeUrl: string): ResourceType | undefined => byTypeUrl.get(typeUrl);
 
-export function perType<T>(make: (type: ResourceType) => T): Readonly<Record<ResourceType, T>> {
+export function byResourceType<T>(make: (type: ResourceType) => T): Readonly<Record<ResourceType, T>> {
   return {
     cluster: make("cluster"),
     endpoint: make("endpoint"),

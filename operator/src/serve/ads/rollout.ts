@@ -30,7 +30,7 @@ export type RolloutOptions = {
 };
 
 /** The longest delay between two rollouts. */
-const maxDelayMs = 250;
+const maxRolloutPauseMs = 250;
 
 type RunningRollout = {
   /**
@@ -78,12 +78,12 @@ export class Rollouts {
   readonly #target: RolloutTarget;
   readonly #options: RolloutOptions;
   #current: RunningRollout | undefined;
-  readonly #changed = new Map<ResourceType, Set<string>>();
-  #unused = new Set<string>();
+  readonly #pendingChanges = new Map<ResourceType, Set<string>>();
+  #unusedClusters = new Set<string>();
   /** Clusters in their grace period, with the function that stops its timer. */
-  readonly #graces = new Map<Set<string>, () => void>();
+  readonly #gracePeriods = new Map<Set<string>, () => void>();
   #cancelDeadline: (() => void) | undefined;
-  #finished = 0;
+  #finishedCount = 0;
   #delayUntil = 0;
   #cancelDelay: (() => void) | undefined;
 
@@ -109,14 +109,15 @@ export class Rollouts {
 
   /** Returns a function that tells whether all changes so far have been rolled out. */
   barrier(): () => boolean {
-    const last = this.#finished + Number(this.#current !== undefined) + Number(this.#changed.size > 0);
-    return () => this.#finished >= last;
+    const requiredCount =
+      this.#finishedCount + Number(this.#current !== undefined) + Number(this.#pendingChanges.size > 0);
+    return () => this.#finishedCount >= requiredCount;
   }
 
   /** Adds a changed resource to the next rollout. */
   changed(type: ResourceType, name: string): void {
-    const names = this.#changed.get(type);
-    if (names === undefined) this.#changed.set(type, new Set([name]));
+    const names = this.#pendingChanges.get(type);
+    if (names === undefined) this.#pendingChanges.set(type, new Set([name]));
     else names.add(name);
   }
 
@@ -124,15 +125,15 @@ export class Rollouts {
   retire(cluster: string): void {
     // A new stream sends all routes in its first rollout, so the cluster can go after that one.
     if (this.#current?.isFirst && this.#current.step === "make") this.#current.unused.add(cluster);
-    else this.#unused.add(cluster);
+    else this.#unusedClusters.add(cluster);
   }
 
   /** Keeps a cluster that is needed again. */
   keep(cluster: string): void {
-    this.#unused.delete(cluster);
+    this.#unusedClusters.delete(cluster);
     this.#current?.unused.delete(cluster);
     this.#current?.expired.delete(cluster);
-    for (const clusters of this.#graces.keys()) clusters.delete(cluster);
+    for (const clusters of this.#gracePeriods.keys()) clusters.delete(cluster);
   }
 
   /**
@@ -146,29 +147,29 @@ export class Rollouts {
   /** Sends what is due and advances as far as the client's ACKs allow. */
   run(): void {
     this.#target.sendDue();
-    while (this.#current !== undefined || this.#startNext()) {
+    while (this.#current !== undefined || this.#startNextRollout()) {
       if (!this.#isStepDone()) return this.#startDeadline();
-      this.#advance();
+      this.#advanceStep();
       this.#target.sendDue();
     }
   }
 
   close(): void {
     this.#stopDeadline();
-    for (const cancel of this.#graces.values()) cancel();
-    this.#graces.clear();
+    for (const cancel of this.#gracePeriods.values()) cancel();
+    this.#gracePeriods.clear();
     this.#cancelDelay?.();
     this.#current = undefined;
   }
 
-  #startNext(): boolean {
-    if ((this.#changed.size === 0 && this.#unused.size === 0) || this.#isDelayed()) return false;
+  #startNextRollout(): boolean {
+    if ((this.#pendingChanges.size === 0 && this.#unusedClusters.size === 0) || this.#isDelayed()) return false;
     const contents = new Map<ResourceType, ReadonlyMap<string, XdsResource | undefined>>();
-    for (const [type, names] of this.#changed)
+    for (const [type, names] of this.#pendingChanges)
       contents.set(type, new Map([...names].map((name) => [name, this.#target.contentOf(type, name)])));
-    this.#changed.clear();
-    const unused = this.#unused;
-    this.#unused = new Set();
+    this.#pendingChanges.clear();
+    const unused = this.#unusedClusters;
+    this.#unusedClusters = new Set();
     this.#current = startRollout({ isFirst: false, contents, unused });
     return true;
   }
@@ -197,17 +198,18 @@ export class Rollouts {
       current.awaited.set(type, response);
       if (!this.#target.isAcknowledged(type, response)) return false;
     }
-    return current.step !== "make" || this.#isWarm(current);
+    return current.step !== "make" || this.#areClustersWarm(current);
   }
 
   #responseToAwait(current: RunningRollout, type: ResourceType): number {
     // Usually a step waits for ACKs only if this rollout has changed the type. It waits for all responses if routes are
     // about to use new clusters, or if clusters are about to be removed.
-    const waits = current.isFirst || current.step === "make" || current.unused.size > 0 || current.contents.has(type);
-    return waits ? this.#target.lastDue(type) : 0;
+    const mustAwaitAck =
+      current.isFirst || current.step === "make" || current.unused.size > 0 || current.contents.has(type);
+    return mustAwaitAck ? this.#target.lastDue(type) : 0;
   }
 
-  #isWarm(current: RunningRollout): boolean {
+  #areClustersWarm(current: RunningRollout): boolean {
     current.warming ??= new Set(this.#target.warming);
     for (const name of current.warming) {
       if (this.#target.warming.has(name)) return false;
@@ -216,7 +218,7 @@ export class Rollouts {
     return true;
   }
 
-  #advance(): void {
+  #advanceStep(): void {
     const current = this.#current;
     if (current === undefined) return;
     this.#stopDeadline();
@@ -245,28 +247,28 @@ export class Rollouts {
 
   #finish(current: RunningRollout): void {
     this.#current = undefined;
-    this.#finished++;
+    this.#finishedCount++;
     const { unused, expired, routesSince } = current;
     const now = this.#now();
-    if (!current.isFirst) this.#delayUntil = now + Math.min(now - (routesSince ?? now), maxDelayMs);
+    if (!current.isFirst) this.#delayUntil = now + Math.min(now - (routesSince ?? now), maxRolloutPauseMs);
     // After a timeout, the client may still have routes to these clusters, so the next rollout removes them.
-    if (current.timedOut) for (const cluster of [...unused, ...expired]) this.#unused.add(cluster);
+    if (current.timedOut) for (const cluster of [...unused, ...expired]) this.#unusedClusters.add(cluster);
     else {
       if (expired.size > 0) this.#target.removeClusters(expired);
-      if (unused.size > 0) this.#startGrace(unused);
+      if (unused.size > 0) this.#startGracePeriod(unused);
     }
   }
 
-  #startGrace(clusters: Set<string>): void {
+  #startGracePeriod(clusters: Set<string>): void {
     const cancel = this.#options.clock.after(this.#options.graceMs, () => {
-      this.#graces.delete(clusters);
+      this.#gracePeriods.delete(clusters);
       // If a rollout is running, remove the clusters only after it: it may switch a listener to an old route table that
       // still uses them.
       if (this.#current === undefined) this.#target.removeClusters(clusters);
       else for (const cluster of clusters) this.#current.expired.add(cluster);
       this.run();
     });
-    this.#graces.set(clusters, cancel);
+    this.#gracePeriods.set(clusters, cancel);
   }
 
   /** Continues without the client's ACKs after `stepTimeoutMs`. */
@@ -283,7 +285,7 @@ export class Rollouts {
         },
         "Envoy has not answered in time; continuing without it",
       );
-      this.#advance();
+      this.#advanceStep();
       this.run();
     });
   }

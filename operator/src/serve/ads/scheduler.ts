@@ -7,20 +7,22 @@ const sliceMs = 5;
  */
 export class StreamScheduler<T> {
   readonly #work: (item: T) => void;
-  readonly #mayGoOn: () => boolean;
+  readonly #canContinue: () => boolean;
   readonly #waiting = new Set<T>();
   readonly #newcomers = new Set<T>();
-  /** The newcomer that has joined the queue last. The next follows when it has had its turn, and the round is over. */
-  #joined: { readonly item: T } | undefined;
+  /**
+   * The newcomer that has joined the queue last. The next follows when it has had its turn, and the time slice is over.
+   */
+  #admittedNewcomer: { readonly item: T } | undefined;
   /** Time spent working in this turn of the event loop. */
   #spentMs = 0;
-  #isRoundOpen = false;
+  #isNextSliceScheduled = false;
   #isWorking = false;
 
-  /** Items wait while `mayGoOn` returns false; the caller calls `resume` when that changes. */
-  constructor(work: (item: T) => void, mayGoOn: () => boolean = () => true) {
+  /** Items wait while `canContinue` returns false; the caller calls `resume` when that changes. */
+  constructor(work: (item: T) => void, canContinue: () => boolean = () => true) {
     this.#work = work;
-    this.#mayGoOn = mayGoOn;
+    this.#canContinue = canContinue;
   }
 
   get waiting(): number {
@@ -43,17 +45,17 @@ export class StreamScheduler<T> {
   }
 
   resume(): void {
-    if (this.#isWorking || this.waiting === 0 || this.#spentMs >= sliceMs || !this.#mayGoOn()) return;
-    this.#openRound();
-    this.#letNewcomerJoin();
+    if (this.#isWorking || this.waiting === 0 || this.#spentMs >= sliceMs || !this.#canContinue()) return;
+    this.#scheduleNextSlice();
+    this.#admitOneNewcomer();
     this.#isWorking = true;
-    const began = performance.now() - this.#spentMs;
+    const sliceStartMs = performance.now() - this.#spentMs;
     try {
       for (const item of this.#waiting) {
-        if (!this.#mayGoOn()) break;
+        if (!this.#canContinue()) break;
         this.#waiting.delete(item);
         this.#work(item);
-        this.#spentMs = performance.now() - began;
+        this.#spentMs = performance.now() - sliceStartMs;
         if (this.#spentMs >= sliceMs) break;
       }
     } finally {
@@ -61,21 +63,21 @@ export class StreamScheduler<T> {
     }
   }
 
-  #letNewcomerJoin(): void {
+  #admitOneNewcomer(): void {
     const next = this.#newcomers.values().next();
-    if (this.#joined !== undefined || next.done) return;
-    this.#joined = { item: next.value };
+    if (this.#admittedNewcomer !== undefined || next.done) return;
+    this.#admittedNewcomer = { item: next.value };
     this.#newcomers.delete(next.value);
     this.#waiting.add(next.value);
   }
 
-  #openRound(): void {
-    if (this.#isRoundOpen) return;
-    this.#isRoundOpen = true;
+  #scheduleNextSlice(): void {
+    if (this.#isNextSliceScheduled) return;
+    this.#isNextSliceScheduled = true;
     setImmediate(() => {
-      this.#isRoundOpen = false;
+      this.#isNextSliceScheduled = false;
       this.#spentMs = 0;
-      if (this.#joined && !this.#waiting.has(this.#joined.item)) this.#joined = undefined;
+      if (this.#admittedNewcomer && !this.#waiting.has(this.#admittedNewcomer.item)) this.#admittedNewcomer = undefined;
       this.resume();
     });
   }

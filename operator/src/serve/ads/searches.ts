@@ -2,19 +2,20 @@
 import type { Clock } from "../../core/lib/index.ts";
 import type { ResourceType } from "./resource-types.ts";
 
-export type RunningSearch = { readonly isOver: boolean };
+export type RunningBisection = { readonly isOver: boolean };
 
-export type OwnSearch = RunningSearch & { readonly end: () => void };
+export type OwnedBisection = RunningBisection & { readonly end: () => void };
 
 /**
- * The running search of each type. Only one client of a proxy searches; the others that reject the same response wait
- * for its result, because otherwise each of a thousand clients would get the bad resource again and again.
+ * The running bisection (search) of each resource type. Only one client of a proxy searches; the others that reject the
+ * same response wait for its result, because otherwise each of a thousand clients would get the bad resource again and
+ * again.
  */
-export class Searches {
+export class BisectionCoordinator {
   readonly #clock: Clock;
   readonly #timeoutMs: number;
   readonly #onOver: () => void;
-  readonly #running = new Map<ResourceType, RunningSearch>();
+  readonly #running = new Map<ResourceType, RunningBisection>();
 
   /**
    * A search ends after `timeoutMs` at the latest, since its client may never respond. `onOver` is then called, as at
@@ -26,11 +27,11 @@ export class Searches {
     this.#onOver = onOver;
   }
 
-  running(type: ResourceType): RunningSearch | undefined {
+  running(type: ResourceType): RunningBisection | undefined {
     return this.#running.get(type);
   }
 
-  begin(type: ResourceType): OwnSearch {
+  begin(type: ResourceType): OwnedBisection {
     const search = { isOver: false, end: () => this.#end(type, search, cancel) };
     const cancel = this.#clock.after(this.#timeoutMs, search.end);
     if (!this.#running.has(type)) this.#running.set(type, search);

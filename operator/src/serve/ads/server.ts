@@ -11,10 +11,10 @@ import {
   type TableSubscriptions,
   tooOldMessage,
 } from "../../core/lib/index.ts";
-import { Adaptations, adapted, forProxy } from "./adaptations.ts";
-import { type ConnectedEnvoy, OldEnvoys, tooOldVersionOf } from "./connected-envoys.ts";
+import { adapt, Adaptations, adaptationsForProxy } from "./adaptations.ts";
+import { type ConnectedEnvoy, RefusedOldEnvoys, tooOldVersionOf } from "./connected-envoys.ts";
 import { type AdsConnection, type ClientAdmission, createConnection } from "./connection.ts";
-import { type AdsCounters, createCounters, recordFailedHandshakes } from "./counters.ts";
+import { type AdsCounters, createCounters, createHandshakeRecorder } from "./counters.ts";
 import {
   type CallHandlers,
   createGrpcServer,
@@ -25,8 +25,8 @@ import {
   type TlsCredentials,
 } from "./grpc/index.ts";
 import { AdmissionQueue } from "./admission-queue.ts";
-import { type AdsLimits, defaultLimits, Outflow } from "./outflow.ts";
-import type { OwnSecrets, SecretsClient } from "./own-secrets.ts";
+import { type AdsLimits, defaultAdsLimits, SendBackpressure } from "./outflow.ts";
+import type { PerClientSecrets, SecretsClient } from "./own-secrets.ts";
 import type { PolicyStream, StreamPolicy } from "./policy.ts";
 import { nameAndVersion, ProxyStreams } from "./proxy.ts";
 import type { ResourceRejection } from "./rejections.ts";
@@ -34,7 +34,7 @@ import type { Relay, RelayClient } from "./relay.ts";
 import type { ClientNode } from "./request-decoding.ts";
 import type { ResourceChange, XdsAck } from "./resource.ts";
 import { encodeDelta } from "./response-encoding.ts";
-import { Searches } from "./searches.ts";
+import { BisectionCoordinator } from "./searches.ts";
 import type { ResourceType } from "./resource-types.ts";
 import { methodPaths, type XdsProtocol } from "./request.ts";
 import { AdsStream } from "./stream.ts";
@@ -74,7 +74,7 @@ export type AdsServerOptions = {
   /** Opens the `StreamPolicy` of each admitted client. Default: only the steps of a rollout order its resources. */
   readonly openPolicy?: (stream: PolicyStream) => StreamPolicy;
   /** Supplies the secrets that are made for one admitted client alone. Default: clients get only published secrets. */
-  readonly openSecrets?: (client: SecretsClient) => OwnSecrets;
+  readonly openSecrets?: (client: SecretsClient) => PerClientSecrets;
   readonly clock?: Clock;
   /** How long a step of a rollout waits for a client; clusters may take a while to warm. Default: 10,000. */
   readonly stepTimeoutMs?: number;
@@ -165,39 +165,39 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
   const streamsOfNodes = new Map<string, Map<AdsStream, string>>();
   const identities = new WeakMap<AdsStream, Pick<AdsClient, "nodeId" | "address">>();
   const calls = new WeakMap<AdsStream, GrpcCall>();
-  const oldEnvoys = new OldEnvoys(clock);
-  const authorized = new WeakMap<AdsStream, AuthorizeRequest>();
+  const oldEnvoys = new RefusedOldEnvoys(clock);
+  const authorizedRequests = new WeakMap<AdsStream, AuthorizeRequest>();
   const counters = createCounters();
   const ackListeners = new Set<(ack: XdsAck) => void>();
   const fallbackListeners = new Set<(fallback: ListenerFallback) => void>();
   const tableListeners = new Set<Parameters<TableSubscriptions["onUnknown"]>[0]>();
   const connectionListeners = new Set<(event: ConnectionEvent) => void>();
-  const limits = { ...defaultLimits, ...options.limits };
-  const outflow = new Outflow({
+  const limits = { ...defaultAdsLimits, ...options.limits };
+  const outflow = new SendBackpressure({
     clock,
     ...limits,
     maxBytes: limits.maxBytesUnderWay,
-    onRoom: () => turns.resume(),
+    onRoom: () => scheduler.resume(),
   });
-  const turns = new StreamScheduler<AdsConnection>(
+  const scheduler = new StreamScheduler<AdsConnection>(
     (connection) => connection.serve(),
     () => outflow.hasRoom,
   );
   const admissionQueue = new AdmissionQueue(clock);
   let serial = 0;
-  let awayReason: string | undefined;
+  let turnAwayReason: string | undefined;
 
-  function takeTurns(proxy: Pick<ProxyStreams, "streams">): void {
-    turns.take([...proxy.streams].flatMap((stream) => connections.get(stream) ?? []));
+  function scheduleStreams(proxy: Pick<ProxyStreams, "streams">): void {
+    scheduler.take([...proxy.streams].flatMap((stream) => connections.get(stream) ?? []));
   }
 
-  function proxyOf(key: string): ProxyStreams {
+  function getOrCreateProxy(key: string): ProxyStreams {
     const known = proxies.get(key);
     if (known !== undefined) return known;
     const proxy = new ProxyStreams(
       key,
       () => ++serial,
-      (own) => new Searches(clock, stepTimeoutMs, () => queueMicrotask(() => takeTurns(own))),
+      (own) => new BisectionCoordinator(clock, stepTimeoutMs, () => queueMicrotask(() => scheduleStreams(own))),
     );
     proxies.set(key, proxy);
     return proxy;
@@ -226,12 +226,14 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
     provenNode: string | undefined,
   ): AdsStream {
     const clusterAdaptations = options.adaptationsOf?.(node.cluster) ?? [];
-    const ownAdaptations = () => forProxy(proxy.key, [...adaptations.of(node.id), ...clusterAdaptations]);
+    const clientAdaptations = () => adaptationsForProxy(proxy.key, [...adaptations.of(node.id), ...clusterAdaptations]);
     let lastSerial = 0;
     const deliver = (content: ResponseContent): string => {
-      const due = ownAdaptations().filter(({ type }) => type === content.type);
+      const applicable = clientAdaptations().filter(({ type }) => type === content.type);
       const resources =
-        due.length > 0 ? content.resources.map((each) => adapted(due, content.type, each)) : content.resources;
+        applicable.length > 0
+          ? content.resources.map((each) => adapt(applicable, content.type, each))
+          : content.resources;
       const encoded = proxy.fanout.encode({ ...content, resources }, lastSerial);
       lastSerial = encoded.serial;
       const count = counters.types[content.type];
@@ -244,7 +246,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
     };
     const onChange = (name: string) => {
       stream.resend("secret", name);
-      turns.take([connection]);
+      scheduler.take([connection]);
     };
     // Collections exist in the delta protocol only.
     const collections = protocol === "delta" ? options.collections : undefined;
@@ -269,13 +271,13 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
       },
       openPolicy: options.openPolicy,
       getsCompactForms: options.getsCompactForms?.(node.cluster),
-      adaptations: ownAdaptations,
+      adaptations: clientAdaptations,
       ownSecrets: options.openSecrets?.({ proxy: proxy.key, node: provenNode, onChange }),
-      onAccepted: (type, resources, news) => {
+      onAccepted: (type, resources, newlyAccepted) => {
         counters.types[type].acks++;
         // Report only the first ACK of each version: a thousand clients may accept it, and each report costs as much as
         // a translation.
-        const reported = new Set([...news, ...proxy.accept(type, resources)]);
+        const reported = new Set([...newlyAccepted, ...proxy.accept(type, resources)]);
         if (reported.size === 0) return;
         notify(ackListeners, {
           kind: "accepted",
@@ -287,8 +289,8 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
       },
       onUnknownTable: (name) => notify(tableListeners, { proxy: proxy.key, name }),
       onFallback: () => notifyFallback(proxy.key),
-      onNack: (type, words, sent) => {
-        const message = rejectionMessage(words);
+      onNack: (type, envoyError, sent) => {
+        const message = rejectionMessage(envoyError);
         counters.types[type].nacks++;
         own.debug({ type, envoy: message }, "Envoy rejected a response");
         // Envoy accepts a repeat of a rejected secret unchecked, so sending parts of the response may find none of them.
@@ -301,8 +303,8 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
           message,
         });
       },
-      onRejected: (type, resource, words) => {
-        const message = rejectionMessage(words);
+      onRejected: (type, resource, envoyError) => {
+        const message = rejectionMessage(envoyError);
         const ack = proxy.reject(type, resource, message);
         if (ack === undefined) return;
         counters.types[type].refused++;
@@ -312,19 +314,19 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
         );
         notify(ackListeners, ack);
         // Other clients of the proxy may be waiting for this result.
-        queueMicrotask(() => takeTurns(proxy));
+        queueMicrotask(() => scheduleStreams(proxy));
       },
     });
     return stream;
   }
 
-  function accept(call: GrpcCall, protocol: XdsProtocol): CallHandlers {
+  function acceptCall(call: GrpcCall, protocol: XdsProtocol): CallHandlers {
     let node: ClientNode | undefined;
     let proxy: ProxyStreams | undefined;
 
     function admit(claimed: ClientNode, peer: GrpcPeer): ClientAdmission {
       admissionQueue.leave(call);
-      if (awayReason !== undefined) return { kind: "elsewhere", message: awayReason };
+      if (turnAwayReason !== undefined) return { kind: "elsewhere", message: turnAwayReason };
       const request = { nodeId: claimed.id, nodeCluster: claimed.cluster, peer };
       const authorization = authorize(request);
       if (authorization.kind === "refused") {
@@ -332,37 +334,41 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
         logger.warn({ node: claimed.id, peer: peer.address, reason: authorization.message }, "rejected an xDS client");
         return authorization;
       }
-      const from = { ...claimed, id: authorization.node ?? claimed.id };
-      const tooOld = options.refusesOldEnvoys ? tooOldVersionOf(from) : undefined;
-      if (tooOld !== undefined) {
-        const message = `this Envoy ${tooOldMessage(tooOld)}`;
+      const client = { ...claimed, id: authorization.node ?? claimed.id };
+      const unsupportedVersion = options.refusesOldEnvoys ? tooOldVersionOf(client) : undefined;
+      if (unsupportedVersion !== undefined) {
+        const message = `this Envoy ${tooOldMessage(unsupportedVersion)}`;
         counters.streams.refused++;
-        if (oldEnvoys.add(authorization.key, from.id, tooOld))
-          logger.warn({ proxy: authorization.key, node: from.id, reason: message }, "rejected an xDS client");
+        if (oldEnvoys.add(authorization.key, client.id, unsupportedVersion))
+          logger.warn({ proxy: authorization.key, node: client.id, reason: message }, "rejected an xDS client");
         return { kind: "refused", message };
       }
-      node = from;
-      proxy = proxyOf(authorization.key);
-      const own = logger.child({ proxy: proxy.key, node: from.id });
-      const stream = openStream(proxy, from, connection, protocol, own, authorization.node);
+      node = client;
+      proxy = getOrCreateProxy(authorization.key);
+      const own = logger.child({ proxy: proxy.key, node: client.id });
+      const stream = openStream(proxy, client, connection, protocol, own, authorization.node);
       proxy.streams.add(stream);
       connections.set(stream, connection);
-      streamsOfNodes.set(from.id, (streamsOfNodes.get(from.id) ?? new Map<AdsStream, string>()).set(stream, proxy.key));
-      identities.set(stream, { nodeId: from.id, address: peer.address });
-      authorized.set(stream, request);
+      streamsOfNodes.set(
+        client.id,
+        (streamsOfNodes.get(client.id) ?? new Map<AdsStream, string>()).set(stream, proxy.key),
+      );
+      identities.set(stream, { nodeId: client.id, address: peer.address });
+      authorizedRequests.set(stream, request);
       calls.set(stream, call);
       counters.streams.open++;
       counters.streams.total++;
       own.info({ protocol, peer: peer.address }, "Envoy connected");
-      notifyConnection("connected", proxy, from, protocol);
+      notifyConnection("connected", proxy, client, protocol);
       const reconnect = (reason: string) => connection.end(grpcStatus.unavailable, reason);
-      const relay = options.openRelay?.({ proxy: proxy.key, node: from, protocol, reconnect, send: connection.write });
+      const send = connection.write;
+      const relay = options.openRelay?.({ proxy: proxy.key, node: client, protocol, reconnect, send });
       return { kind: "admitted", stream, logger: own, relay };
     }
 
     function onEnd(stream: AdsStream | undefined, reason: string): void {
       admissionQueue.leave(call);
-      turns.drop(connection);
+      scheduler.drop(connection);
       if (stream === undefined) return;
       connections.delete(stream);
       counters.streams.open--;
@@ -372,7 +378,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
       if (nodeStreams?.delete(stream) && nodeStreams.size === 0) streamsOfNodes.delete(node.id);
       if (stream.fallbackError !== undefined) notifyFallback(proxy.key);
       // A proxy for which nothing was published exists only because of its clients, so drop it with the last one.
-      if (proxy.streams.size === 0 && !proxy.snapshot.published) drop(proxy);
+      if (proxy.streams.size === 0 && !proxy.snapshot.published) dropProxy(proxy);
       logger.info({ proxy: proxy.key, node: node.id, reason }, "Envoy disconnected");
       notifyConnection("disconnected", proxy, node, protocol);
     }
@@ -384,9 +390,9 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
     }
 
     function onRequest(isNew: boolean): void {
-      if (!isNew) return turns.take([connection]);
+      if (!isNew) return scheduler.take([connection]);
       admissionQueue.heard(call);
-      turns.takeNewcomer(connection);
+      scheduler.takeNewcomer(connection);
     }
 
     admissionQueue.enter(call);
@@ -411,46 +417,47 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
     notify(fallbackListeners, { proxy: key, error: errors.toSorted()[0] });
   }
 
-  function drop(proxy: ProxyStreams): void {
+  function dropProxy(proxy: ProxyStreams): void {
     if (proxies.get(proxy.key) === proxy) proxies.delete(proxy.key);
   }
 
   const server = createGrpcServer({
     methods: {
       ...options.methods,
-      [methodPaths.delta]: (call) => accept(call, "delta"),
-      [methodPaths.sotw]: (call) => accept(call, "sotw"),
+      [methodPaths.delta]: (call) => acceptCall(call, "delta"),
+      [methodPaths.sotw]: (call) => acceptCall(call, "sotw"),
     },
     maxReceiveBytes,
     ...(options.findFile && { findFile: options.findFile }),
     keepaliveMs: options.keepaliveMs ?? 30_000,
-    onHandshakeFailure: recordFailedHandshakes(counters.failedHandshakes, logger, clock),
+    onHandshakeFailure: createHandshakeRecorder(counters.failedHandshakes, logger, clock),
   });
 
   return {
     publish: (key, changes) => {
-      const proxy = proxyOf(key);
+      const proxy = getOrCreateProxy(key);
       const known = proxy.apply(changes);
       if (known === undefined) return logger.debug({ proxy: key }, "sending nothing: the publication has no changes");
-      takeTurns(proxy);
+      scheduleStreams(proxy);
       for (const ack of known) notify(ackListeners, ack);
     },
-    adapt: (nodeId, owner, now) => {
-      const before = adaptations.set(nodeId, owner, now);
+    adapt: (nodeId, owner, nextAdaptations) => {
+      const before = adaptations.set(nodeId, owner, nextAdaptations);
       const streams = streamsOfNodes.get(nodeId);
       if (streams === undefined) return;
-      for (const [stream, key] of streams) stream.resendVariants(forProxy(key, before), forProxy(key, now));
-      takeTurns({ streams: new Set(streams.keys()) });
+      for (const [stream, key] of streams)
+        stream.resendVariants(adaptationsForProxy(key, before), adaptationsForProxy(key, nextAdaptations));
+      scheduleStreams({ streams: new Set(streams.keys()) });
     },
     reauthorize: (key) => {
       for (const stream of proxies.get(key)?.streams ?? []) {
-        const request = authorized.get(stream);
+        const request = authorizedRequests.get(stream);
         const authorization = request && authorize(request);
         if (authorization?.kind === "refused") connections.get(stream)?.refuse(authorization.message);
       }
     },
     turnAway: (reason) => {
-      awayReason = reason;
+      turnAwayReason = reason;
       if (reason === undefined) return;
       for (const connection of connections.values())
         connection.end(grpcStatus.unavailable, reason, { closesConnection: true });
@@ -466,7 +473,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
       const proxy = proxies.get(key);
       if (proxy === undefined) return;
       proxy.retry(type, name);
-      takeTurns(proxy);
+      scheduleStreams(proxy);
     },
     onVerdict: (listener) => subscribe(ackListeners, listener),
     onFallback: (listener) => subscribe(fallbackListeners, listener),

@@ -1,12 +1,12 @@
 import type { AppliedChange, ResourceChange, XdsResource } from "./resource.ts";
-import { perType, type ResourceType } from "./resource-types.ts";
+import { byResourceType, type ResourceType } from "./resource-types.ts";
 
 /** The published xDS resources of one proxy (Envoy configuration), and the last ACKed ("good") version of each. */
 export class Snapshot {
-  readonly #current = perType(() => new Map<string, XdsResource>());
+  readonly #current = byResourceType(() => new Map<string, XdsResource>());
   /** Resources whose current version no client has accepted yet, with the version that was accepted last. */
-  readonly #unproven = perType(() => new Map<string, XdsResource | undefined>());
-  readonly #hosts = new Map<string, Set<string>>();
+  readonly #lastAckedOfUnacked = byResourceType(() => new Map<string, XdsResource | undefined>());
+  readonly #hostsByTable = new Map<string, Set<string>>();
   #published = false;
 
   /** Whether anything was published. Until then clients get no response, not even an empty one. */
@@ -23,8 +23,8 @@ export class Snapshot {
   #applyOne({ type, name, resource: after }: ResourceChange): AppliedChange[] {
     const before = this.#current[type].get(name);
     if (before?.version === after?.version) return [];
-    const good = this.goodOf(type, name);
-    const unproven = this.#unproven[type];
+    const lastAcked = this.goodOf(type, name);
+    const unproven = this.#lastAckedOfUnacked[type];
     if (after === undefined) {
       this.#current[type].delete(name);
       unproven.delete(name);
@@ -34,7 +34,7 @@ export class Snapshot {
       if (!unproven.has(name)) unproven.set(name, before);
       if (type === "virtualHost") this.#addHost(name);
     }
-    return [{ type, name, before, good, after }];
+    return [{ type, name, before, good: lastAcked, after }];
   }
 
   get(type: ResourceType, name: string): XdsResource | undefined {
@@ -43,7 +43,7 @@ export class Snapshot {
 
   /** The version that was accepted last, which may be the current one. */
   goodOf(type: ResourceType, name: string): XdsResource | undefined {
-    const unproven = this.#unproven[type];
+    const unproven = this.#lastAckedOfUnacked[type];
     return unproven.has(name) ? unproven.get(name) : this.#current[type].get(name);
   }
 
@@ -53,7 +53,7 @@ export class Snapshot {
 
   /** Records that a client accepted a resource. Returns false if that was known. */
   accepted(type: ResourceType, resource: XdsResource): boolean {
-    const unproven = this.#unproven[type];
+    const unproven = this.#lastAckedOfUnacked[type];
     if (!unproven.has(resource.name)) return false;
     if (this.#current[type].get(resource.name)?.version === resource.version) return unproven.delete(resource.name);
     if (unproven.get(resource.name)?.version === resource.version) return false;
@@ -70,21 +70,21 @@ export class Snapshot {
   }
 
   hostsOf(routeTable: string): Iterable<string> {
-    return this.#hosts.get(routeTable) ?? [];
+    return this.#hostsByTable.get(routeTable) ?? [];
   }
 
   #addHost(name: string): void {
     const table = routeTableOf(name);
-    const hosts = this.#hosts.get(table);
-    if (hosts === undefined) this.#hosts.set(table, new Set([name]));
+    const hosts = this.#hostsByTable.get(table);
+    if (hosts === undefined) this.#hostsByTable.set(table, new Set([name]));
     else hosts.add(name);
   }
 
   #dropHost(name: string): void {
     const table = routeTableOf(name);
-    const hosts = this.#hosts.get(table);
+    const hosts = this.#hostsByTable.get(table);
     hosts?.delete(name);
-    if (hosts?.size === 0) this.#hosts.delete(table);
+    if (hosts?.size === 0) this.#hostsByTable.delete(table);
   }
 }
 

@@ -1,54 +1,68 @@
-// The state machine of one Envoy's ADS stream: xDS requests, published changes and time go in, responses come out. A
-// change stays hidden from that Envoy until the rollout (its make-before-break sequence) reveals it.
+// The state machine of one Envoy's ADS stream: xDS requests, published changes and timers go in, responses come out. It
+// coordinates these parts:
+// - `TypeSession`: the subscriptions and the response in flight of one resource type.
+// - `ClientView`: which version of each resource this Envoy (the client) should have now.
+// - `Rollouts`: the make-before-break order. A published change stays hidden in the view until its step reveals it.
+// - `StreamPolicy`, `SharedFilterLists`, `PreferredListeners` and `CollectionSession`: optional parts that delay
+//   resources or send variants of them.
 import type { Adaptation, Clock, Logger } from "../../core/lib/index.ts";
-import { adapted } from "./adaptations.ts";
+import { adapt } from "./adaptations.ts";
 import { type CollectionOptions, CollectionSession } from "./collection-session.ts";
 import { subscribeDelta, subscribeSotw } from "./subscriptions.ts";
-import { awaiting, type ClientVersion, uncertain } from "./client-version.ts";
-import { HostDiscovery } from "./host-discovery.ts";
-import type { OwnSecrets } from "./own-secrets.ts";
+import { awaiting, type ClientVersion, uncertainVersion } from "./client-version.ts";
+import { VhdsTracker } from "./host-discovery.ts";
+import type { PerClientSecrets } from "./own-secrets.ts";
 import type { PolicyStream, StreamPolicy } from "./policy.ts";
 import { PreferredListeners } from "./preferred-listeners.ts";
 import type { PublicationReader } from "./publications.ts";
 import type { RejectedResources } from "./rejections.ts";
 import type { DeltaRequest, SotwRequest, XdsProtocol } from "./request.ts";
 import type { AppliedChange, XdsResource } from "./resource.ts";
-import { perType, type ResourceType, resourceTypes, typeOfUrl, typeTraits } from "./resource-types.ts";
+import { byResourceType, type ResourceType, resourceTypeOfUrl, resourceTypes, typeTraits } from "./resource-types.ts";
 import { Rollouts } from "./rollout.ts";
-import type { Searches } from "./searches.ts";
-import { SharedLists } from "./shared-lists.ts";
+import type { BisectionCoordinator } from "./searches.ts";
+import { SharedFilterLists } from "./shared-lists.ts";
 import type { Snapshot } from "./snapshot.ts";
 import type { StreamParts } from "./stream-parts.ts";
-import { type ResponseContent, formOf, TypeSession } from "./type-session.ts";
+import { type ResponseContent, responseFormOf, TypeSession } from "./type-session.ts";
 import { ClientView, type DesiredAction } from "./view.ts";
-import { Warming } from "./warming.ts";
+import { WarmingClusters } from "./warming.ts";
 
 export type AdsStreamOptions = {
   readonly protocol: XdsProtocol;
   readonly snapshot: Snapshot;
   readonly rejections: RejectedResources;
-  readonly searches: Searches;
+  readonly searches: BisectionCoordinator;
   /** Changes published from now on, already applied to the snapshot. */
   readonly publications: PublicationReader;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly stepTimeoutMs: number;
   readonly graceMs: number;
-  /** The adaptations that `deliver` applies for this client at the moment. Default: none. */
+  /**
+   * The adaptations (functions that rewrite a shared resource for one Envoy) that `deliver` applies for this client at
+   * the moment. Default: none.
+   */
   readonly adaptations?: () => readonly Adaptation[];
-  readonly ownSecrets?: OwnSecrets | undefined;
+  readonly ownSecrets?: PerClientSecrets | undefined;
   readonly openPolicy?: ((stream: PolicyStream) => StreamPolicy) | undefined;
-  /** The xdstp collections that the client can subscribe to. Without them, it gets no preferred listeners. */
+  /**
+   * The xdstp collections of scoped routes (SRDS) that the client can subscribe to. Without them, it gets no preferred
+   * listeners, the variants that use split route tables.
+   */
   readonly collections?: CollectionOptions | undefined;
-  /** Whether the client gets the compact forms of route tables and hosts. Default: false. */
+  /**
+   * Whether the client gets the compact variants of route tables and virtual hosts, in which filter lists that hosts
+   * share are stored once, in the table. Default: false.
+   */
   readonly getsCompactForms?: boolean | undefined;
   /** Sends a response and returns its nonce. */
   readonly deliver: (content: ResponseContent) => string;
   /**
-   * The client accepted a response. `fresh` are those of its resources that no client of the proxy had accepted
+   * The client accepted a response. `newAcks` are those of its resources that no client of the proxy had accepted
    * before.
    */
-  readonly onAccepted: (type: ResourceType, resources: readonly XdsResource[], fresh: readonly XdsResource[]) => void;
+  readonly onAccepted: (type: ResourceType, resources: readonly XdsResource[], newAcks: readonly XdsResource[]) => void;
   /** The client rejected a response with these resources; which of them is bad may not be known yet. */
   readonly onNack: (type: ResourceType, message: string, resources: readonly XdsResource[]) => void;
   /** The client has connected with a route table that is not published. */
@@ -62,18 +76,21 @@ export type AdsStreamOptions = {
 type XdsRequest = DeltaRequest | SotwRequest;
 
 /** Requests that a client may send before the first publication: far more than there are types. */
-const maxBacklog = 1000;
+const maxEarlyRequests = 1000;
 
 export class AdsStream {
   readonly #options: AdsStreamOptions;
   readonly #parts: StreamParts;
-  #backlog: XdsRequest[] = [];
-  /** For the debug log: the types for which a response may be expected now, each with its count of responses so far. */
-  readonly #expected = new Map<ResourceType, number>();
+  #earlyRequests: XdsRequest[] = [];
+  /**
+   * For the debug log that says why nothing was sent: the types for which a request or a change may cause a response,
+   * each with its count of responses so far.
+   */
+  readonly #responseCountsBefore = new Map<ResourceType, number>();
   readonly #policy: StreamPolicy | undefined;
-  readonly #preferred: PreferredListeners | undefined;
+  readonly #preferredListeners: PreferredListeners | undefined;
   readonly #collections: CollectionSession | undefined;
-  readonly #lists: SharedLists | undefined;
+  readonly #sharedLists: SharedFilterLists | undefined;
   /** When the last response of each type was sent. */
   readonly #sentAtMs = new Map<ResourceType, number>();
   /** Whether the client has got the whole configuration once, which takes the first rollout. */
@@ -84,15 +101,15 @@ export class AdsStream {
   constructor(options: AdsStreamOptions) {
     this.#options = options;
     const { snapshot, rejections, logger, onFallback: onChange } = options;
-    const clock = this.#upToDate(options.clock);
+    const clock = this.#withCatchUpTimers(options.clock);
     const view = new ClientView(snapshot, rejections);
-    const sessions = perType((type) => this.#session(type, view));
-    const warming = new Warming(view, sessions.endpoint);
+    const sessions = byResourceType((type) => this.#createTypeSession(type, view));
+    const warming = new WarmingClusters(view, sessions.endpoint);
     const rollouts = new Rollouts(
       {
         contentOf: (type, name) => snapshot.get(type, name),
-        reveal: (type, name, content) => this.#reveal(type, name, content),
-        isNew: (type, name) => view.isHidden(type, name) && isUnused(view.hidden(type, name)),
+        reveal: (type, name, content) => this.#revealChange(type, name, content),
+        isNew: (type, name) => view.isHidden(type, name) && isAbsentOrDraining(view.hidden(type, name)),
         removeClusters: (clusters) => this.#removeClusters(clusters),
         sendDue: () => this.#sendDue(),
         lastDue: (type) => sessions[type].lastDue(),
@@ -101,15 +118,15 @@ export class AdsStream {
       },
       { clock, logger, stepTimeoutMs: options.stepTimeoutMs, graceMs: options.graceMs },
     );
-    const hosts = new HostDiscovery(snapshot, view, sessions.route, sessions.virtualHost);
+    const hosts = new VhdsTracker(snapshot, view, sessions.route, sessions.virtualHost);
     this.#parts = { snapshot, view, sessions, hosts, warming, rollouts };
-    this.#lists = options.getsCompactForms ? new SharedLists(this.#parts, logger) : undefined;
+    this.#sharedLists = options.getsCompactForms ? new SharedFilterLists(this.#parts, logger) : undefined;
     this.isSynced = rollouts.barrier();
     const resend = () => {
-      this.#resendPreferred();
+      this.#resendPreferredListeners();
       this.run();
     };
-    this.#preferred = options.collections && new PreferredListeners({ clock, logger, resend, onChange });
+    this.#preferredListeners = options.collections && new PreferredListeners({ clock, logger, resend, onChange });
     this.#collections =
       options.collections &&
       new CollectionSession({
@@ -127,126 +144,128 @@ export class AdsStream {
           this.run();
         }),
       isRollingOut: () => (rollouts.step ?? "make") !== "make",
-      isSettled: () => rollouts.barrier()() && !this.#runsOldContent(),
+      isSettled: () => rollouts.barrier()() && !this.#keepsOldVersionAfterNack(),
       published: (type) => [...snapshot.names(type)].flatMap((name) => snapshot.get(type, name) ?? []),
       hasAsked: (type) => sessions[type].asked,
-      lacks: (type, name) => this.#lacking(type, name).length > 0,
+      lacks: (type, name) => this.#resourceIfUnacked(type, name).length > 0,
       lacking: (type) =>
         [sessions[type].behind(), sessions[type].underWay()]
           .values()
           .flatMap((names) => names)
-          .flatMap((name) => this.#lacking(type, name)),
+          .flatMap((name) => this.#resourceIfUnacked(type, name)),
       awaits: (type, name) => sessions[type].awaits(name),
     });
   }
 
-  #lacking(type: ResourceType, name: string): readonly XdsResource[] {
-    const resource = this.#options.snapshot.get(type, name);
-    const isDue =
-      resource && this.#parts.sessions[type].lacks(resource) && !this.#options.rejections.has(type, resource);
+  #resourceIfUnacked(type: ResourceType, name: string): readonly XdsResource[] {
+    const { snapshot, rejections } = this.#options;
+    const resource = snapshot.get(type, name);
+    const isDue = resource && this.#parts.sessions[type].lacks(resource) && !rejections.has(type, resource);
     return isDue ? [resource] : [];
   }
 
-  /** A clock whose timers first process what was published meanwhile. */
-  #upToDate(clock: Clock): Clock {
+  /** Wraps a clock so that its timers first process the changes that were published meanwhile. */
+  #withCatchUpTimers(clock: Clock): Clock {
     return {
       ...clock,
       after: (delayMs, action) =>
         clock.after(delayMs, () => {
-          this.#catchUp();
+          this.#processPublications();
           action();
         }),
     };
   }
 
-  #session(type: ResourceType, view: ClientView): TypeSession {
+  #createTypeSession(type: ResourceType, view: ClientView): TypeSession {
     const { snapshot, rejections, searches, protocol } = this.#options;
     return new TypeSession({
       type,
-      form: formOf(protocol, type),
-      desired: (name, have) => this.#desired(type, view, name, have),
+      form: responseFormOf(protocol, type),
+      desired: (name, current) => this.#desiredAction(type, view, name, current),
       names: () => view.names(type),
       contentOf: (name, version) => view.contentOf(type, name, version),
       isProven: (resource) => snapshot.isProven(type, resource),
       isRejected: (resource) => rejections.has(type, resource),
-      onRejected: (resource, message) => this.#rejected(type, resource, message),
+      onRejected: (resource, message) => this.#recordRejected(type, resource, message),
       searches,
     });
   }
 
   /** Whether this type can be delayed. A state-of-the-world response cannot leave a listener or cluster out. */
-  #canWait(type: ResourceType): boolean {
-    return formOf(this.#options.protocol, type) !== "whole";
+  #canDelayType(type: ResourceType): boolean {
+    return responseFormOf(this.#options.protocol, type) !== "whole";
   }
 
-  #desired(type: ResourceType, view: ClientView, name: string, have: ClientVersion): DesiredAction {
-    const own = type === "secret" ? this.#options.ownSecrets?.get(name) : undefined;
-    if (own !== undefined) return typeof own === "object" && this.#options.rejections.has(type, own) ? "leave" : own;
-    const desired = type === "virtualHost" ? this.#parts.hosts.desired(name, have) : view.desired(type, name, have);
-    if (typeof desired !== "object" || desired.version === have || !this.#canWait(type)) return desired;
-    if (type === "route" && this.#lists?.holds(desired)) return "leave";
-    return this.#policy?.holds(type, desired, typeof have === "string" ? have : undefined) ? "leave" : desired;
+  #desiredAction(type: ResourceType, view: ClientView, name: string, current: ClientVersion): DesiredAction {
+    const { ownSecrets, rejections } = this.#options;
+    const secret = type === "secret" ? ownSecrets?.get(name) : undefined;
+    if (secret !== undefined) return typeof secret === "object" && rejections.has(type, secret) ? "leave" : secret;
+    const next = type === "virtualHost" ? this.#parts.hosts.desired(name, current) : view.desired(type, name, current);
+    if (typeof next !== "object" || next.version === current || !this.#canDelayType(type)) return next;
+    if (type === "route" && this.#sharedLists?.holds(next)) return "leave";
+    return this.#policy?.holds(type, next, typeof current === "string" ? current : undefined) ? "leave" : next;
   }
 
   // ------------------------------------------------------------ requests and publications
 
   /** Processes a request; the caller then calls `run`. */
   receive(request: XdsRequest): "taken" | "ignored" | "too many" {
-    this.#catchUp();
+    this.#processPublications();
     if (!this.#options.snapshot.published) {
-      if (this.#backlog.length >= maxBacklog) return "too many";
-      this.#backlog.push(request);
-      this.#debug(typeOfUrl(request.typeUrl), "nothing has been published for this proxy yet");
+      if (this.#earlyRequests.length >= maxEarlyRequests) return "too many";
+      this.#earlyRequests.push(request);
+      this.#debug(resourceTypeOfUrl(request.typeUrl), "nothing has been published for this proxy yet");
       return "taken";
     }
-    this.#receiveBacklog();
+    this.#processEarlyRequests();
     if (this.#collections?.receive(request)) return "taken";
-    const type = typeOfUrl(request.typeUrl);
+    const type = resourceTypeOfUrl(request.typeUrl);
     const { protocol } = this.#options;
     // VHDS exists in the delta protocol only.
     if (type === undefined || (protocol === "sotw" && type === "virtualHost")) return "ignored";
     this.#started = true;
     const session = this.#parts.sessions[type];
-    const first = !session.asked;
+    const isFirst = !session.asked;
     session.asked = true;
-    const stale = protocol === "sotw" && !first && request.nonce !== session.nonce;
-    if (stale) {
+    const hasStaleNonce = protocol === "sotw" && !isFirst && request.nonce !== session.nonce;
+    if (hasStaleNonce) {
       this.#debug(type, "ignoring an answer to an earlier response");
       return "taken";
     }
-    const isReply = session.awaited !== undefined && request.nonce === session.awaited;
-    if (first || !isReply || request.error !== undefined) this.#expect(type);
-    if (isReply) this.#handleAck(type, session, request.error);
+    const isAckOrNack = session.awaited !== undefined && request.nonce === session.awaited;
+    if (isFirst || !isAckOrNack || request.error !== undefined) this.#noteResponseExpected(type);
+    if (isAckOrNack) this.#handleAckOrNack(type, session, request.error);
     if ("subscribe" in request) {
-      const current = subscribeDelta(this.#parts, type, first ? this.#claimed(type, request) : request, first);
-      if (current.length > 0) this.#accept(type, current);
+      const delta = isFirst ? this.#withInitialVersions(type, request) : request;
+      const upToDate = subscribeDelta(this.#parts, type, delta, isFirst);
+      if (upToDate.length > 0) this.#recordAccepted(type, upToDate);
     } else {
-      subscribeSotw(this.#parts, type, request, first);
+      subscribeSotw(this.#parts, type, request, isFirst);
     }
     // Resend the resources that are adapted to this client: from an earlier stream, it may have their unadapted
     // version.
-    if (first) this.#resendOwnForms(type);
+    if (isFirst) this.#resendClientVariants(type);
     this.#parts.rollouts.asked(type);
     return "taken";
   }
 
   /** Processes the requests that came before the first publication. No later request may overtake them. */
-  #receiveBacklog(): void {
-    for (const request of this.#backlog.splice(0)) this.receive(request);
+  #processEarlyRequests(): void {
+    for (const request of this.#earlyRequests.splice(0)) this.receive(request);
   }
 
-  #resendOwnForms(type: ResourceType): void {
-    const ofType = this.#adaptations().filter((each) => each.type === type);
-    this.resendVariants([], ofType);
-    if (type === "listener") this.#resendPreferred();
+  #resendClientVariants(type: ResourceType): void {
+    const adaptationsOfType = this.#adaptations().filter((each) => each.type === type);
+    this.resendVariants([], adaptationsOfType);
+    if (type === "listener") this.#resendPreferredListeners();
   }
 
-  #resendPreferred(): void {
-    if (this.#preferred === undefined) return;
+  #resendPreferredListeners(): void {
+    if (this.#preferredListeners === undefined) return;
     const { view } = this.#parts;
     for (const name of view.names("listener")) {
-      const shown = view.shown("listener", name);
-      if (typeof shown === "object" && shown.preferred) this.#sendAgain("listener", name);
+      const visible = view.shown("listener", name);
+      if (typeof visible === "object" && visible.preferred) this.#markForResend("listener", name);
     }
   }
 
@@ -254,93 +273,96 @@ export class AdsStream {
     return this.#options.adaptations?.() ?? [];
   }
 
-  /** Notes what the client has when it connects. Returns its request with the versions of the published resources. */
-  #claimed(type: ResourceType, request: DeltaRequest): DeltaRequest {
+  /**
+   * Reports the unpublished route tables in a reconnecting client's `initial_resource_versions`. Returns the request
+   * with the versions of compact variants replaced by those of the published resources.
+   */
+  #withInitialVersions(type: ResourceType, request: DeltaRequest): DeltaRequest {
     const { snapshot, onUnknownTable } = this.#options;
     for (const name of type === "route" ? request.initialVersions.keys() : [])
       if (snapshot.get("route", name) === undefined) onUnknownTable?.(name);
-    return this.#lists ? { ...request, initialVersions: this.#lists.claimed(type, request.initialVersions) } : request;
+    const lists = this.#sharedLists;
+    return lists ? { ...request, initialVersions: lists.claimed(type, request.initialVersions) } : request;
   }
 
-  /** Envoy's error, while the client cannot load the preferred form of its listeners. */
+  /** Envoy's error, while the client cannot load the listeners that use split route tables. */
   get fallbackError(): string | undefined {
-    return this.#preferred?.error;
+    return this.#preferredListeners?.error;
   }
 
   usesTable(name: string): boolean {
     return this.#parts.sessions.route.names.has(name);
   }
 
-  #catchUp(): void {
-    for (const changes of this.#options.publications.take()) if (this.#started) this.#process(changes);
+  #processPublications(): void {
+    for (const changes of this.#options.publications.take()) if (this.#started) this.#processChanges(changes);
   }
 
-  #process(changes: readonly AppliedChange[]): void {
-    for (const { type } of changes) this.#expect(type);
+  #processChanges(changes: readonly AppliedChange[]): void {
+    for (const { type } of changes) this.#noteResponseExpected(type);
     for (const change of changes) this.#collections?.changed(change);
-    for (const change of changes) if (change.type === "cluster") this.#applyNow(change);
+    for (const change of changes) if (change.type === "cluster") this.#applyWithoutRollout(change);
     for (const change of changes) {
       if (typeTraits[change.type].step !== "make") this.#hideUntilRollout(change);
-      else if (change.type !== "cluster") this.#applyNow(change);
+      else if (change.type !== "cluster") this.#applyWithoutRollout(change);
     }
     // A client may still have a resource that we have removed. If that resource is published again with the same
-    // version, we would not send it, and the client would lack its variant. So force it to be sent.
+    // version, the versions match and we would send nothing, so the client would lack its adapted variant. So force it
+    // to be sent.
+    const added = changes.filter(({ before }) => before === undefined);
     for (const { type, name } of this.#adaptations())
-      if (
-        name !== undefined &&
-        changes.some((each) => each.type === type && each.name === name && each.before === undefined)
-      )
-        this.#sendAgain(type, name);
+      if (name !== undefined && added.some((each) => each.type === type && each.name === name))
+        this.#markForResend(type, name);
   }
 
   /**
    * Call it, and then `run`, when a resource was NACKed or is to be retried, which changes what clients should have.
    */
   reconsider(type: ResourceType, name: string): void {
-    this.#catchUp();
+    this.#processPublications();
     if (!this.#started) return;
     const { view, sessions } = this.#parts;
-    const shown = view.shown(type, name);
-    sessions[type].touch(name, typeof shown === "string" ? undefined : shown);
+    const visible = view.shown(type, name);
+    sessions[type].touch(name, typeof visible === "string" ? undefined : visible);
   }
 
   /** Resends the resources whose variants differ between two lists of adaptations. The caller then calls `run`. */
   resendVariants(before: readonly Adaptation[], now: readonly Adaptation[]): void {
-    this.#catchUp();
+    this.#processPublications();
     const { snapshot, view, sessions } = this.#parts;
-    for (const { type, name: only } of [...before, ...now])
-      for (const name of only === undefined ? view.names(type) : [only]) {
+    for (const { type, name: adaptedName } of [...before, ...now])
+      for (const name of adaptedName === undefined ? view.names(type) : [adaptedName]) {
         if (!sessions[type].wants(name) || sessions[type].awaits(name)) continue;
-        const shown = view.shown(type, name);
-        const shared = shown === "later" ? snapshot.get(type, name) : shown;
-        if (typeof shared === "object" && adapted(before, type, shared).version !== adapted(now, type, shared).version)
+        const visible = view.shown(type, name);
+        const shared = visible === "later" ? snapshot.get(type, name) : visible;
+        if (typeof shared === "object" && adapt(before, type, shared).version !== adapt(now, type, shared).version)
           sessions[type].know(name, awaiting);
       }
   }
 
-  /** Sends one resource again, which may also be one of `ownSecrets`. */
+  /** Sends one resource again. It may be one of `ownSecrets`, which exist for this client alone. */
   resend(type: ResourceType, name: string): void {
-    this.#catchUp();
-    this.#sendAgain(type, name);
+    this.#processPublications();
+    this.#markForResend(type, name);
   }
 
-  #sendAgain(type: ResourceType, name: string): void {
+  #markForResend(type: ResourceType, name: string): void {
     const { view, sessions } = this.#parts;
-    const shown = view.shown(type, name);
-    const isOwn = type === "secret" && this.#options.ownSecrets?.get(name) !== undefined;
-    if (sessions[type].wants(name) && (isOwn || typeof shown === "object" || shown === "later"))
+    const visible = view.shown(type, name);
+    const isClientSecret = type === "secret" && this.#options.ownSecrets?.get(name) !== undefined;
+    if (sessions[type].wants(name) && (isClientSecret || typeof visible === "object" || visible === "later"))
       sessions[type].know(name, awaiting);
   }
 
   /** Sends what is due. */
   run(): void {
     if (this.#closed) return;
-    this.#catchUp();
-    if (this.#options.snapshot.published) this.#receiveBacklog();
+    this.#processPublications();
+    if (this.#options.snapshot.published) this.#processEarlyRequests();
     if (!this.#started) return;
     this.#parts.rollouts.run();
     this.#collections?.sendDue();
-    this.#explain();
+    this.#logWhyNothingWasSent();
   }
 
   /** Whether the client has acknowledged every response, and none is pending. */
@@ -366,23 +388,23 @@ export class AdsStream {
    * now. Later changes of routes do not delay it.
    */
   barrier(): () => boolean {
-    this.#catchUp();
+    this.#processPublications();
     const { sessions, rollouts } = this.#parts;
     const isRolledOut = rollouts.barrier();
-    return () => this.#closed || (isRolledOut() && sessions.extension.lastDue() === 0 && !this.#isHolding());
+    return () => this.#closed || (isRolledOut() && sessions.extension.lastDue() === 0 && !this.#isDelayingUpdates());
   }
 
-  /** Whether the client still runs old resources, because new ones wait for others. */
-  #isHolding(): boolean {
-    return this.#policy?.isHolding() === true || this.#lists?.isHolding() === true;
+  /** Whether the client still runs old resources, because the policy or a shared filter list delays their updates. */
+  #isDelayingUpdates(): boolean {
+    return this.#policy?.isHolding() === true || this.#sharedLists?.isHolding() === true;
   }
 
   close(): void {
     this.#closed = true;
-    this.#backlog = [];
+    this.#earlyRequests = [];
     this.#parts.rollouts.close();
     this.#policy?.close();
-    this.#preferred?.close();
+    this.#preferredListeners?.close();
     this.#options.ownSecrets?.close();
     this.#options.publications.close();
     for (const type of resourceTypes) this.#parts.sessions[type].close();
@@ -390,17 +412,17 @@ export class AdsStream {
 
   // ------------------------------------------------------------ changes
 
-  #hideUntilRollout({ type, name, before, good }: AppliedChange): void {
+  #hideUntilRollout({ type, name, before, good: lastAcked }: AppliedChange): void {
     const { view, rollouts } = this.#parts;
-    if (!view.isHidden(type, name)) view.hide(type, name, view.given(type, before, good));
+    if (!view.isHidden(type, name)) view.hide(type, name, view.given(type, before, lastAcked));
     rollouts.changed(type, name);
   }
 
-  #applyNow({ type, name, before, good, after }: AppliedChange): void {
+  #applyWithoutRollout({ type, name, before, good: lastAcked, after }: AppliedChange): void {
     const { view, sessions, rollouts, warming } = this.#parts;
     const session = sessions[type];
-    const hidden = view.isHidden(type, name);
-    const seen = hidden ? view.given(type, view.hidden(type, name)) : view.given(type, before, good);
+    const wasHidden = view.isHidden(type, name);
+    const seen = wasHidden ? view.given(type, view.hidden(type, name)) : view.given(type, before, lastAcked);
     if (after !== undefined) {
       view.unhide(type, name);
       if (type === "cluster") rollouts.keep(name);
@@ -420,7 +442,7 @@ export class AdsStream {
     session.touch(name, seen);
   }
 
-  #reveal(type: ResourceType, name: string, content: XdsResource | undefined): void {
+  #revealChange(type: ResourceType, name: string, content: XdsResource | undefined): void {
     const { snapshot, view, sessions, hosts } = this.#parts;
     // An earlier rollout has already revealed the same content.
     if (!view.isHidden(type, name)) return;
@@ -428,12 +450,12 @@ export class AdsStream {
     if (snapshot.get(type, name)?.version === content?.version) view.unhide(type, name);
     else view.hide(type, name, content);
     sessions[type].touch(name, type === "virtualHost" ? hosts.given(name, seen) : seen);
-    if (type === "virtualHost") this.#lists?.revealed(name);
+    if (type === "virtualHost") this.#sharedLists?.revealed(name);
   }
 
   #removeClusters(clusters: ReadonlySet<string>): void {
     const { view, sessions, warming, rollouts } = this.#parts;
-    if (this.#runsOldContent() || this.#isHolding()) {
+    if (this.#keepsOldVersionAfterNack() || this.#isDelayingUpdates()) {
       for (const name of clusters) rollouts.retire(name);
       return;
     }
@@ -449,7 +471,7 @@ export class AdsStream {
   }
 
   /** Whether the client rejected a new version and still runs the old one, which may need the removed clusters. */
-  #runsOldContent(): boolean {
+  #keepsOldVersionAfterNack(): boolean {
     const { snapshot, rejections } = this.#options;
     for (const { type, name, version } of rejections.all())
       if (
@@ -468,10 +490,10 @@ export class AdsStream {
     const { sessions, rollouts, warming } = this.#parts;
     for (const type of resourceTypes) {
       if (!rollouts.maySend(type)) continue;
-      if (type === "virtualHost") this.#lists?.review();
+      if (type === "virtualHost") this.#sharedLists?.review();
       const sent = sessions[type].send((shared) => {
-        const content = this.#lists?.apply(shared) ?? shared;
-        return this.#options.deliver(this.#preferred?.apply(content) ?? content);
+        const content = this.#sharedLists?.apply(shared) ?? shared;
+        return this.#options.deliver(this.#preferredListeners?.apply(content) ?? content);
       });
       if (sent === undefined) continue;
       this.#sentAtMs.set(type, this.#now());
@@ -479,15 +501,15 @@ export class AdsStream {
     }
   }
 
-  #handleAck(type: ResourceType, session: TypeSession, error: string | undefined): void {
+  #handleAckOrNack(type: ResourceType, session: TypeSession, error: string | undefined): void {
     this.#collections?.resume();
     if (error !== undefined) return this.#handleNack(type, session, error);
     const { hosts, warming } = this.#parts;
     const { resources, removed } = session.accepted();
-    this.#lists?.accepted(type);
-    if (type === "listener") this.#preferred?.accepted();
+    this.#sharedLists?.accepted(type);
+    if (type === "listener") this.#preferredListeners?.accepted();
     if (type === "endpoint") for (const name of [...resources.map((one) => one.name), ...removed]) warming.done(name);
-    this.#accept(type, resources);
+    this.#recordAccepted(type, resources);
     if (type === "route")
       hosts.delivered(
         resources.map(({ name }) => name).filter((name) => session.names.has(name) && !session.awaits(name)),
@@ -495,29 +517,29 @@ export class AdsStream {
   }
 
   #handleNack(type: ResourceType, session: TypeSession, error: string): void {
-    if (type === "listener" && this.#preferred?.fallsBack(error)) {
+    if (type === "listener" && this.#preferredListeners?.fallsBack(error)) {
       const names = [...session.underWay()];
       session.postponed();
       // Envoy keeps the listeners that it had, so it must also be notified if one has been removed meanwhile.
-      for (const name of names) if (session.wants(name)) session.know(name, uncertain);
+      for (const name of names) if (session.wants(name)) session.know(name, uncertainVersion);
       return;
     }
-    const mayRetry = this.#canWait(type) && session.resourcesInFlight().length > 0;
-    const isTemporary = mayRetry && this.#policy?.postpones(type, session.resourcesInFlight(), error) === true;
-    if (this.#lists?.fallsBack(type, isTemporary) === true || isTemporary) return session.postponed();
+    const canPostpone = this.#canDelayType(type) && session.resourcesInFlight().length > 0;
+    const isTemporary = canPostpone && this.#policy?.postpones(type, session.resourcesInFlight(), error) === true;
+    if (this.#sharedLists?.fallsBack(type, isTemporary) === true || isTemporary) return session.postponed();
     this.#options.onNack(type, error, session.resourcesInFlight());
     // Stop waiting for the rejected clusters to warm, since some of them may never be sent again.
     if (type === "cluster") for (const name of session.underWay()) this.#parts.warming.done(name);
     session.rejected(error);
   }
 
-  #accept(type: ResourceType, resources: readonly XdsResource[]): void {
+  #recordAccepted(type: ResourceType, resources: readonly XdsResource[]): void {
     for (const resource of resources) this.#policy?.answered(type, resource, true);
-    const fresh = resources.filter((resource) => this.#parts.snapshot.accepted(type, resource));
-    this.#options.onAccepted(type, resources, fresh);
+    const newAcks = resources.filter((resource) => this.#parts.snapshot.accepted(type, resource));
+    this.#options.onAccepted(type, resources, newAcks);
   }
 
-  #rejected(type: ResourceType, resource: XdsResource, message: string): void {
+  #recordRejected(type: ResourceType, resource: XdsResource, message: string): void {
     this.#policy?.answered(type, resource, false);
     if (type === "listener") this.#parts.view.endSecondChance(resource.name);
     // A cluster stops waiting for endpoints that were rejected.
@@ -525,13 +547,13 @@ export class AdsStream {
     this.#options.onRejected(type, resource, message);
   }
 
-  #expect(type: ResourceType): void {
-    if (!this.#expected.has(type)) this.#expected.set(type, this.#parts.sessions[type].sent);
+  #noteResponseExpected(type: ResourceType): void {
+    if (!this.#responseCountsBefore.has(type)) this.#responseCountsBefore.set(type, this.#parts.sessions[type].sent);
   }
 
   /** Logs why nothing was sent where a response may be expected. */
-  #explain(): void {
-    for (const [type, sentBefore] of this.#expected) {
+  #logWhyNothingWasSent(): void {
+    for (const [type, sentBefore] of this.#responseCountsBefore) {
       const session = this.#parts.sessions[type];
       if (session.sent !== sentBefore) continue;
       const { step } = this.#parts.rollouts;
@@ -541,7 +563,7 @@ export class AdsStream {
         this.#debug(type, `waiting for another step: "${step}"`);
       else this.#debug(type, "sending nothing: Envoy is up to date, or has rejected the rest");
     }
-    this.#expected.clear();
+    this.#responseCountsBefore.clear();
   }
 
   #debug(type: ResourceType | undefined, message: string): void {
@@ -550,4 +572,5 @@ export class AdsStream {
 }
 
 /** Whether no new connection can be using this version of a route table. */
-const isUnused = (table: XdsResource | undefined): boolean => table === undefined || table.isDraining === true;
+const isAbsentOrDraining = (table: XdsResource | undefined): boolean =>
+  table === undefined || table.isDraining === true;

@@ -1,4 +1,5 @@
-// Applies the subscriptions in an Envoy's xDS request. Its claims are its `initial_resource_versions`.
+// Applies the subscriptions in an Envoy's xDS request. In `initial_resource_versions`, Envoy claims to have some
+// resources already.
 import { absent, awaiting } from "./client-version.ts";
 import type { DeltaRequest, SotwRequest } from "./request.ts";
 import { type ResourceType, typeTraits } from "./resource-types.ts";
@@ -7,7 +8,7 @@ import type { StreamParts } from "./stream-parts.ts";
 
 const wildcardName = "*";
 
-const noClaims: ReadonlyMap<string, string> = new Map();
+const noInitialVersions: ReadonlyMap<string, string> = new Map();
 
 /**
  * Applies a delta request to the client's subscriptions. The first request of a type also lists the resources that the
@@ -18,33 +19,35 @@ export function subscribeDelta(
   parts: StreamParts,
   type: ResourceType,
   request: DeltaRequest,
-  first: boolean,
+  isFirstRequest: boolean,
 ): readonly XdsResource[] {
   const session = parts.sessions[type];
-  const claims = first ? request.initialVersions : noClaims;
+  const initialVersions = isFirstRequest ? request.initialVersions : noInitialVersions;
   for (const name of request.unsubscribe) {
     if (name === wildcardName) session.unsubscribeAll();
     else unsubscribeFromName(parts, type, name);
   }
   // For wildcard types, an empty first request subscribes to everything.
-  const legacy = first && request.subscribe.length === 0 && typeTraits[type].wildcard;
-  if (legacy || request.subscribe.includes(wildcardName)) subscribeAll(parts, type, claims);
+  const isLegacyWildcard = isFirstRequest && request.subscribe.length === 0 && typeTraits[type].wildcard;
+  if (isLegacyWildcard || request.subscribe.includes(wildcardName)) subscribeAll(parts, type, initialVersions);
   // After a reconnect, Envoy subscribes to clusters first, unless some are still waiting for endpoints. In that case it
   // subscribes to endpoints first, and wrongly claims to have those that it waits for. So we ignore its claims then.
-  const ignoresClaims = first && type === "endpoint" && !parts.sessions.cluster.asked;
+  const ignoresInitialVersions = isFirstRequest && type === "endpoint" && !parts.sessions.cluster.asked;
   for (const name of request.subscribe)
-    if (name !== wildcardName) subscribeToName(parts, type, name, ignoresClaims ? undefined : claims.get(name));
-  if (first && type === "route") parts.hosts.claimed([...claims.keys()].filter((name) => session.names.has(name)));
-  return currentClaims(parts, type, claims);
+    if (name !== wildcardName)
+      subscribeToName(parts, type, name, ignoresInitialVersions ? undefined : initialVersions.get(name));
+  if (isFirstRequest && type === "route")
+    parts.hosts.claimed([...initialVersions.keys()].filter((name) => session.names.has(name)));
+  return resourcesAlreadyCurrent(parts, type, initialVersions);
 }
 
-export function subscribeToName(parts: StreamParts, type: ResourceType, name: string, claim?: string): void {
+export function subscribeToName(parts: StreamParts, type: ResourceType, name: string, initialVersion?: string): void {
   // A client that subscribes to a route table without stating a version has dropped it, with its virtual hosts.
-  if (type === "route" && claim === undefined) parts.hosts.forgotten(name);
-  const forced = type === "endpoint" && parts.warming.has(name);
+  if (type === "route" && initialVersion === undefined) parts.hosts.forgotten(name);
+  const mustResend = type === "endpoint" && parts.warming.has(name);
   // Store the snapshot's copy of the name, so that all streams share one string and save memory.
-  const shared = parts.snapshot.get(type, name)?.name ?? name;
-  parts.sessions[type].subscribe(shared, forced ? awaiting : (claim ?? awaiting));
+  const internedName = parts.snapshot.get(type, name)?.name ?? name;
+  parts.sessions[type].subscribe(internedName, mustResend ? awaiting : (initialVersion ?? awaiting));
 }
 
 export function unsubscribeFromName(parts: StreamParts, type: ResourceType, name: string): void {
@@ -53,18 +56,18 @@ export function unsubscribeFromName(parts: StreamParts, type: ResourceType, name
   if (type === "endpoint") parts.warming.done(name);
 }
 
-function subscribeAll(parts: StreamParts, type: ResourceType, claims: ReadonlyMap<string, string>): void {
+function subscribeAll(parts: StreamParts, type: ResourceType, initialVersions: ReadonlyMap<string, string>): void {
   const session = parts.sessions[type];
   if (type === "virtualHost") {
     session.subscribeAll(false);
-    parts.hosts.asked(claims);
+    parts.hosts.asked(initialVersions);
     return;
   }
   // A client that has nothing waits for a first response, even an empty one.
-  session.subscribeAll(claims.size === 0);
-  if (type === "listener" && claims.size === 0) parts.view.giveSecondChances();
-  for (const name of parts.view.names(type)) session.know(name, claims.get(name) ?? absent);
-  for (const [name, version] of claims) {
+  session.subscribeAll(initialVersions.size === 0);
+  if (type === "listener" && initialVersions.size === 0) parts.view.giveSecondChances();
+  for (const name of parts.view.names(type)) session.know(name, initialVersions.get(name) ?? absent);
+  for (const [name, version] of initialVersions) {
     if (parts.view.shown(type, name) !== "nothing") continue;
     if (type === "cluster") {
       // The client has a cluster that is no longer published. Remove it only after updating the routes that may use it.
@@ -75,13 +78,13 @@ function subscribeAll(parts: StreamParts, type: ResourceType, claims: ReadonlyMa
   }
 }
 
-function currentClaims(
+function resourcesAlreadyCurrent(
   parts: StreamParts,
   type: ResourceType,
-  claims: ReadonlyMap<string, string>,
+  initialVersions: ReadonlyMap<string, string>,
 ): readonly XdsResource[] {
   const resources: XdsResource[] = [];
-  for (const [name, version] of claims) {
+  for (const [name, version] of initialVersions) {
     const resource = parts.snapshot.get(type, name);
     if (resource?.version === version && parts.sessions[type].wants(name)) resources.push(resource);
   }
@@ -93,17 +96,22 @@ function currentClaims(
  * tell which resources the client has, since Envoy applies part of a response that it rejects.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-docs/xds_protocol#how-the-client-specifies-what-resources-to-return
  */
-export function subscribeSotw(parts: StreamParts, type: ResourceType, request: SotwRequest, first: boolean): void {
+export function subscribeSotw(
+  parts: StreamParts,
+  type: ResourceType,
+  request: SotwRequest,
+  isFirstRequest: boolean,
+): void {
   const session = parts.sessions[type];
   const names = new Set(request.names);
   // An empty request subscribes to everything, unless the client has named resources before.
-  const legacy = names.size === 0 && typeTraits[type].wildcard && (first || session.wildcard);
-  const all = names.delete(wildcardName) || legacy;
-  if (all && !session.wildcard) {
+  const isLegacyWildcard = names.size === 0 && typeTraits[type].wildcard && (isFirstRequest || session.wildcard);
+  const wantsAll = names.delete(wildcardName) || isLegacyWildcard;
+  if (wantsAll && !session.wildcard) {
     session.subscribeAll(true);
     for (const name of parts.view.names(type)) session.know(name, absent);
   }
-  if (!all && session.wildcard) session.unsubscribeAll();
+  if (!wantsAll && session.wildcard) session.unsubscribeAll();
   for (const name of session.names) if (!names.has(name)) unsubscribeFromName(parts, type, name);
   for (const name of names) if (!session.names.has(name)) subscribeToName(parts, type, name);
 }

@@ -1,9 +1,9 @@
 // Decides which version of each xDS resource one Envoy (the client) should have now. A published change stays hidden
 // until its step of the make-before-break rollout, and a NACKed version gives way to the last ACKed one.
-import { absent, awaiting, type ClientVersion, reportedAbsent, uncertain } from "./client-version.ts";
+import { absent, awaiting, type ClientVersion, reportedAbsent, uncertainVersion } from "./client-version.ts";
 import type { RejectedResources } from "./rejections.ts";
 import type { XdsResource } from "./resource.ts";
-import { perType, type ResourceType, typeTraits } from "./resource-types.ts";
+import { byResourceType, type ResourceType, typeTraits } from "./resource-types.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**
@@ -22,9 +22,9 @@ export class ClientView {
    * For each change that a rollout has yet to reveal, the content that is shown instead of the snapshot's. Undefined
    * means whatever the client has.
    */
-  readonly #hidden = perType(() => new Map<string, XdsResource | undefined>());
+  readonly #hiddenChanges = byResourceType(() => new Map<string, XdsResource | undefined>());
   /** The versions of the rejected listeners that this client may try once, by name. */
-  readonly #secondChances = new Map<string, string>();
+  readonly #retryableListeners = new Map<string, string>();
 
   constructor(snapshot: Snapshot, rejections: RejectedResources) {
     this.#snapshot = snapshot;
@@ -32,39 +32,41 @@ export class ClientView {
   }
 
   isHidden(type: ResourceType, name: string): boolean {
-    return this.#hidden[type].has(name);
+    return this.#hiddenChanges[type].has(name);
   }
 
   /** What is shown in place of a hidden change. */
   hidden(type: ResourceType, name: string): XdsResource | undefined {
-    return this.#hidden[type].get(name);
+    return this.#hiddenChanges[type].get(name);
   }
 
   hiddenNames(type: ResourceType): Iterable<string> {
-    return this.#hidden[type].keys();
+    return this.#hiddenChanges[type].keys();
   }
 
-  /** Hides the snapshot's content: the client keeps or gets `instead`. */
-  hide(type: ResourceType, name: string, instead: XdsResource | undefined): void {
-    this.#hidden[type].set(name, instead);
+  /** Hides the snapshot's content: the client keeps or gets `substitute`. */
+  hide(type: ResourceType, name: string, substitute: XdsResource | undefined): void {
+    this.#hiddenChanges[type].set(name, substitute);
   }
 
   unhide(type: ResourceType, name: string): void {
-    this.#hidden[type].delete(name);
+    this.#hiddenChanges[type].delete(name);
   }
 
-  /** The resource, or its last ACKed version if this one was NACKed. Undefined if there is no usable version. */
+  /**
+   * Returns the resource, or its last ACKed version if this one was NACKed. Undefined if there is no usable version.
+   */
   given(
     type: ResourceType,
     resource: XdsResource | undefined,
-    good = resource && this.#snapshot.goodOf(type, resource.name),
+    lastAcked = resource && this.#snapshot.goodOf(type, resource.name),
   ): XdsResource | undefined {
     if (resource === undefined || !this.#rejections.has(type, resource)) return resource;
-    return good === undefined || this.#rejections.has(type, good) ? undefined : good;
+    return lastAcked === undefined || this.#rejections.has(type, lastAcked) ? undefined : lastAcked;
   }
 
   shown(type: ResourceType, name: string): ShownResource {
-    const hiddenOfType = this.#hidden[type];
+    const hiddenOfType = this.#hiddenChanges[type];
     const hidden = hiddenOfType.size > 0 && hiddenOfType.has(name);
     const resource = hidden ? hiddenOfType.get(name) : this.#snapshot.get(type, name);
     if (resource === undefined) return hidden ? "later" : "nothing";
@@ -72,66 +74,66 @@ export class ClientView {
   }
 
   /**
-   * Call it for a client that has no listeners. It would start without the port of a rejected one, although the cause
-   * may have been the state of the client that rejected it.
+   * Lets a client that has no listeners try each NACKed listener once. Otherwise it would start without the port of a
+   * rejected one, although the cause may have been the state of the client that rejected it.
    */
   giveSecondChances(): void {
     for (const { type, name, version } of this.#rejections.all())
       if (type === "listener" && this.#snapshot.get(type, name)?.version === version)
-        this.#secondChances.set(name, version);
+        this.#retryableListeners.set(name, version);
   }
 
   endSecondChance(listener: string): void {
-    this.#secondChances.delete(listener);
+    this.#retryableListeners.delete(listener);
   }
 
-  desired(type: ResourceType, name: string, have: ClientVersion): DesiredAction {
-    if (type === "listener" && have === absent && !this.isHidden(type, name)) {
+  desired(type: ResourceType, name: string, clientVersion: ClientVersion): DesiredAction {
+    if (type === "listener" && clientVersion === absent && !this.isHidden(type, name)) {
       const current = this.#snapshot.get(type, name);
-      if (current !== undefined && current.version === this.#secondChances.get(name)) return current;
+      if (current !== undefined && current.version === this.#retryableListeners.get(name)) return current;
     }
     const shown = this.shown(type, name);
     switch (shown) {
       case "later":
         return "leave";
       case "rejected":
-        if (have === awaiting || (have === reportedAbsent && !typeTraits[type].goneEndsWaiting))
-          return this.#fallbackFor(type, name);
+        if (clientVersion === awaiting || (clientVersion === reportedAbsent && !typeTraits[type].goneEndsWaiting))
+          return this.#actionToEndWaiting(type, name);
         return "leave";
       case "nothing":
-        return typeTraits[type].wildcard || have === awaiting || have === absent ? "gone" : "leave";
+        return typeTraits[type].wildcard || clientVersion === awaiting || clientVersion === absent ? "gone" : "leave";
       default:
-        return this.#isWithheld(type, name, have, shown) ? "leave" : shown;
+        return this.#isWithheld(type, name, clientVersion, shown) ? "leave" : shown;
     }
   }
 
   /** What to send so that a client stops waiting for content that was rejected. */
-  #fallbackFor(type: ResourceType, name: string): DesiredAction {
+  #actionToEndWaiting(type: ResourceType, name: string): DesiredAction {
     return typeTraits[type].goneEndsWaiting ? "gone" : (this.#snapshot.get(type, name) ?? "gone");
   }
 
-  /** Whether to withhold `shown`, if that is an earlier version that stands in for the current one. */
-  #isWithheld(type: ResourceType, name: string, have: ClientVersion, shown: XdsResource): boolean {
+  /** Whether to withhold `shown`, if that is an earlier version that replaces the NACKed current one. */
+  #isWithheld(type: ResourceType, name: string, clientVersion: ClientVersion, shown: XdsResource): boolean {
     const current = this.#snapshot.get(type, name)?.version;
     if (current === undefined || current === shown.version) return false;
     // The client has accepted the version that another client of the proxy rejected.
-    if (have === current) return true;
+    if (clientVersion === current) return true;
     // Do not give an older listener to a client that has none: it may name a removed route table, and wait for that
     // forever.
-    return type === "listener" && !this.isHidden(type, name) && typeof have !== "string";
+    return type === "listener" && !this.isHidden(type, name) && typeof clientVersion !== "string";
   }
 
   /** All names that the client may have. */
   *names(type: ResourceType): Iterable<string> {
     yield* this.#snapshot.names(type);
-    for (const name of this.#hidden[type].keys()) if (this.#snapshot.get(type, name) === undefined) yield name;
+    for (const name of this.#hiddenChanges[type].keys()) if (this.#snapshot.get(type, name) === undefined) yield name;
   }
 
-  /** The content of the client's version, if still known; for `uncertain`, the last accepted one. */
+  /** The content of the client's version, if still known; for `uncertainVersion`, the last accepted one. */
   contentOf(type: ResourceType, name: string, version: string): XdsResource | undefined {
-    if (version === uncertain) return this.#snapshot.goodOf(type, name);
+    if (version === uncertainVersion) return this.#snapshot.goodOf(type, name);
     const candidates = [
-      this.#hidden[type].get(name),
+      this.#hiddenChanges[type].get(name),
       this.#snapshot.get(type, name),
       this.#snapshot.goodOf(type, name),
     ];

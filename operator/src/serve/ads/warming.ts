@@ -11,7 +11,7 @@ import type { ClientView } from "./view.ts";
  * they must be sent again, even unchanged.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/intro/arch_overview/upstream/cluster_manager#cluster-warming
  */
-export class Warming {
+export class WarmingClusters {
   readonly #view: ClientView;
   readonly #endpoints: TypeSession;
   readonly #names = new Set<string>();

@@ -30,12 +30,12 @@ export function createAgentModules(store: RunningModuleStore, architecture = hos
   let assignments: AgentAssignments = new Map();
   let byId: ReadonlyMap<string, Assignment> = new Map();
   /** The files that Envoy may have loaded, by the id of their assignment. */
-  const offered = new Map<string, Extract<ModuleResolution, { kind: "ready" }>>();
+  const filesGivenToEnvoy = new Map<string, Extract<ModuleResolution, { kind: "ready" }>>();
   /**
    * The assignments for which the agent uses the operator's copy from now on, because their source has failed, is slow,
    * or now has a build whose signature is refused.
    */
-  let unreachable = new Set<string>();
+  let idsUsingMirror = new Set<string>();
 
   function syncStore(): void {
     const wanted = new Map<string, WantedModule>();
@@ -43,12 +43,13 @@ export function createAgentModules(store: RunningModuleStore, architecture = hos
       if (id !== fetchingAssignmentOf(id)) continue;
       const state = store.state(id);
       if (state?.kind === "failed" && (state.reason === "FetchFailed" || isSignatureReason(state.reason)))
-        unreachable.add(id);
-      const canUseCopy = mirrored !== undefined && (request.kind === "wasm" || mirrored.architecture === architecture);
-      const chosen = canUseCopy && unreachable.has(id) ? mirrored.request : request;
+        idsUsingMirror.add(id);
+      const canUseMirror =
+        mirrored !== undefined && (request.kind === "wasm" || mirrored.architecture === architecture);
+      const chosenRequest = canUseMirror && idsUsingMirror.has(id) ? mirrored.request : request;
       // The operator's copy needs no signature here: the operator has verified it, and names it by its hash.
-      const signatures = chosen.url.startsWith(mirrorPrefix) ? undefined : policy.signatures;
-      if (isUnavailable !== true) wanted.set(id, { request: chosen, policy: { ...policy, signatures } });
+      const signatures = chosenRequest.url.startsWith(mirrorPrefix) ? undefined : policy.signatures;
+      if (isUnavailable !== true) wanted.set(id, { request: chosenRequest, policy: { ...policy, signatures } });
     }
     store.want(wanted);
   }
@@ -58,12 +59,12 @@ export function createAgentModules(store: RunningModuleStore, architecture = hos
 
   return {
     architecture,
-    reset: () => offered.clear(),
+    reset: () => filesGivenToEnvoy.clear(),
     assign: (next) => {
       assignments = next;
       byId = new Map([...next].map(([id, wanted]) => [id, { ...wanted, id, wanted }]));
-      for (const id of offered.keys()) if (!next.has(id)) offered.delete(id);
-      unreachable = unreachable.intersection(next);
+      for (const id of filesGivenToEnvoy.keys()) if (!next.has(id)) filesGivenToEnvoy.delete(id);
+      idsUsingMirror = idsUsingMirror.intersection(next);
       syncStore();
     },
     orders: () => byId,
@@ -72,12 +73,12 @@ export function createAgentModules(store: RunningModuleStore, architecture = hos
       if (assignment === undefined) return { kind: "pending" };
       if (assignment.isUnavailable === true) return { kind: "failed", failOpen: assignment.request.failOpen === true };
       const resolution = resolveModule(store, fetchingAssignmentOf(id), assignment);
-      if (resolution.kind === "ready") offered.set(id, resolution);
+      if (resolution.kind === "ready") filesGivenToEnvoy.set(id, resolution);
       return resolution;
     },
     // Envoy can still use a deleted file that it has loaded: the dynamic loader knows a library by its path.
     lost: (id) => {
-      const file = offered.get(id);
+      const file = filesGivenToEnvoy.get(id);
       return file && !existsSync(file.path) ? file : undefined;
     },
     failure: (id) => {
@@ -86,7 +87,7 @@ export function createAgentModules(store: RunningModuleStore, architecture = hos
     },
     hurry: (id) => {
       if (store.state(fetchingAssignmentOf(id))?.kind !== "pending") return;
-      unreachable.add(fetchingAssignmentOf(id));
+      idsUsingMirror.add(fetchingAssignmentOf(id));
       syncStore();
     },
     onChange: store.onChange,

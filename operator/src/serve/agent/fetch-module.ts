@@ -2,8 +2,8 @@ import { hash } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import { setTimeout } from "node:timers/promises";
-import { getFromMirror, trialPath } from "../delivery/index.ts";
-import { type AccessOptions, readAccess } from "./operator-access.ts";
+import { getFromMirror, trialDownloadPath } from "../delivery/index.ts";
+import { type AccessOptions, readOperatorAccess } from "./operator-access.ts";
 
 export type FetchModuleOptions = AccessOptions & { readonly sha256: string; readonly output: string };
 
@@ -16,10 +16,10 @@ const retryMs = 200;
  */
 export async function fetchModule(options: FetchModuleOptions): Promise<void> {
   const { sha256, output } = options;
-  const [access, signal] = [readAccess(options), AbortSignal.timeout(retryForMs)];
+  const [access, signal] = [readOperatorAccess(options), AbortSignal.timeout(retryForMs)];
   for (let lastError: unknown; ; await setTimeout(retryMs)) {
     try {
-      const { status, body } = await getFromMirror(access, trialPath(sha256), signal);
+      const { status, body } = await getFromMirror(access, trialDownloadPath(sha256), signal);
       const bytes = await buffer(body);
       if (status !== 200) throw new Error(`the operator answers ${status}`);
       if (hash("sha256", bytes) !== sha256) throw new Error("the operator has sent a different file than requested");

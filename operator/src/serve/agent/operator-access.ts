@@ -13,7 +13,12 @@ export type AccessOptions = {
   readonly identityFolder: string;
 };
 
-export function readAccess({ adsName, adsHost = adsName, adsPort, identityFolder }: AccessOptions): OperatorAccess {
+export function readOperatorAccess({
+  adsName,
+  adsHost = adsName,
+  adsPort,
+  identityFolder,
+}: AccessOptions): OperatorAccess {
   const read = (name: string) => readFileSync(join(identityFolder, name));
   const address = `${adsHost.includes(":") ? `[${adsHost}]` : adsHost}:${adsPort}`;
   return { address, servername: adsName, ca: read("ca.crt"), cert: read("tls.crt"), key: read("tls.key") };

@@ -1,7 +1,7 @@
 // The gRPC client with which the agent, an Envoy's sidecar, reaches the operator.
 import { Client, type ClientDuplexStream, credentials } from "@grpc/grpc-js";
 import { trustAnchorsOf } from "../../core/lib/index.ts";
-import { keysMethod } from "../ads/index.ts";
+import { jwksMethodPath } from "../ads/index.ts";
 import type { OperatorAccess } from "../delivery/index.ts";
 
 export type ByteStream = ClientDuplexStream<Buffer, Buffer>;
@@ -55,14 +55,14 @@ export function connectToOperator(
 const timeoutMs = 4_000;
 
 /** Forwards Envoy's request for an identity provider's JWKS to the operator. Undefined if it does not respond. */
-export async function askForKeys(access: () => OperatorAccess, id: string): Promise<string | undefined> {
+export async function fetchJwksFromOperator(access: () => OperatorAccess, id: string): Promise<string | undefined> {
   const { promise, resolve } = Promise.withResolvers<string | undefined>();
   const giveUp = () => resolve(undefined);
   const timer = setTimeout(giveUp, timeoutMs);
   let operator: OperatorClient | undefined;
   try {
     operator = connectToOperator(access(), giveUp);
-    operator.open(keysMethod, (keys) => resolve(keys.toString())).write(Buffer.from(id));
+    operator.open(jwksMethodPath, (keys) => resolve(keys.toString())).write(Buffer.from(id));
     return await promise;
   } catch {
     // Unreadable certificates need no report here, because the xDS stream reports them.

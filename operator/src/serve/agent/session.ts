@@ -41,7 +41,7 @@ export type SessionOptions = {
 };
 
 /** When either side ends the stream, Envoy reconnects. */
-export function openSession(
+export function openAgentSession(
   call: GrpcCall,
   protocol: XdsProtocol,
   { access, modules, conversions, logger, databases, onNode }: SessionOptions,
@@ -50,9 +50,9 @@ export function openSession(
   const send = (framed: Buffer) => call.send(framed, () => undefined);
   const relay = openEnvoyRelay(
     { protocol, reconnect, send },
-    { supply: modules, databases, conversions, clock: systemClock, report: (failures) => report?.(failures) },
+    { supply: modules, databases, conversions, clock: systemClock, report: (failures) => reportFailures?.(failures) },
   );
-  let report: ((failures: readonly AssignmentFailure[]) => void) | undefined;
+  let reportFailures: ((failures: readonly AssignmentFailure[]) => void) | undefined;
   let operator: OperatorClient | undefined;
   let xds: ByteStream | undefined;
   let unsubscribe: (() => void) | undefined;
@@ -60,7 +60,7 @@ export function openSession(
 
   /** A message that cannot be handled ends the stream, not the process. */
   const fail = (error: unknown) => call.end(grpcStatus.internal, messageOf(error));
-  const catching =
+  const withErrorHandling =
     <T>(handle: (message: T) => void) =>
     (message: T) => {
       try {
@@ -70,19 +70,19 @@ export function openSession(
       }
     };
 
-  function connect(first: Buffer): void {
+  function connect(firstRequest: Buffer): void {
     const schema = protocol === "delta" ? DeltaDiscoveryRequestSchema : DiscoveryRequestSchema;
-    const request = fromBinary(schema, first);
+    const request = fromBinary(schema, firstRequest);
     if (request.node === undefined) return call.end(grpcStatus.invalidArgument, "the first request has no node");
-    const isNew =
+    const isFreshEnvoy =
       "versionInfo" in request ? request.versionInfo === "" : Object.keys(request.initialResourceVersions).length === 0;
-    if (isNew) modules.reset();
+    if (isFreshEnvoy) modules.reset();
     onNode(request.node);
     request.node.clientFeatures.push(agentFeature);
     request.node.metadata = { ...request.node.metadata, architecture: modules.architecture };
     operator = connectToOperator(access(), reconnect);
     followAssignments(operator, request.node);
-    xds = operator.open(methodPaths[protocol], catching(onResponse));
+    xds = operator.open(methodPaths[protocol], withErrorHandling(onResponse));
     xds.once("metadata", () => logger.info({ protocol }, "connected Envoy to the operator"));
     xds.write(Buffer.from(toBinary(schema, request)));
   }
@@ -103,8 +103,8 @@ export function openSession(
       isFirst = false;
       relay.refresh();
     };
-    const stream = client.open(assignmentsMethod, catching(onAssignments));
-    report = (failures) => void stream.write(encodeAgentReport({ ...identity, failures }));
+    const stream = client.open(assignmentsMethod, withErrorHandling(onAssignments));
+    reportFailures = (failures) => void stream.write(encodeAgentReport({ ...identity, failures }));
     unsubscribe = modules.onChange(relay.refresh);
     relay.refresh();
   }
@@ -113,13 +113,13 @@ export function openSession(
   const onResponse = (message: Buffer): void => dispatch(relay.pass(frameMessage(message)));
 
   function dispatch(relayed: Relayed | Promise<Relayed>): void {
-    if (relayed instanceof Promise) return void relayed.then(catching(dispatch), fail);
+    if (relayed instanceof Promise) return void relayed.then(withErrorHandling(dispatch), fail);
     if (relayed.kind === "forward") send(relayed.framed);
     if (relayed.kind === "reject") xds?.write(relayed.request);
   }
 
   return {
-    onMessage: catching((request) => {
+    onMessage: withErrorHandling((request) => {
       relay.observe(request);
       if (xds === undefined) connect(request);
       else xds.write(request);

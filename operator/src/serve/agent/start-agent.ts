@@ -1,15 +1,15 @@
 import { chmod, mkdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { type ClientNode, createGrpcServer, keyMethods, methodPaths, removeStaleSocket } from "../ads/index.ts";
-import { createLocalDatabases, getFromMirror, mirrorSupply, moduleMetrics } from "../delivery/index.ts";
+import { type ClientNode, createGrpcServer, createJwksMethods, methodPaths, removeStaleSocket } from "../ads/index.ts";
+import { createLocalDatabases, createMirrorDatabaseSupply, getFromMirror, moduleMetrics } from "../delivery/index.ts";
 import type { Logger } from "../../core/lib/index.ts";
 import { createModuleStore, type HttpClient } from "../../modules/index.ts";
 import { createMetrics, serveMetrics } from "../../core/telemetry/index.ts";
 import { createConversionCounters, mirrorPrefix } from "../relay/index.ts";
 import { createAgentModules } from "./agent-modules.ts";
-import { askForKeys } from "./operator-client.ts";
-import { type AccessOptions, readAccess } from "./operator-access.ts";
-import { openSession } from "./session.ts";
+import { fetchJwksFromOperator } from "./operator-client.ts";
+import { type AccessOptions, readOperatorAccess } from "./operator-access.ts";
+import { openAgentSession } from "./session.ts";
 
 export type AgentOptions = AccessOptions & {
   /** The Unix socket on which Envoy connects. */
@@ -29,7 +29,7 @@ const maxReceiveBytes = 64 * 1024 * 1024;
 /** Starts the xDS proxy that runs beside an Envoy and gives it modules as local files. Rejects if it cannot run. */
 export async function startAgent(options: AgentOptions): Promise<Agent> {
   const { socket, logger, metricsPort } = options;
-  const access = () => readAccess(options);
+  const access = () => readOperatorAccess(options);
   // Read the certificate files once now, so that a missing one fails the start instead of each connection.
   access();
   const cacheFolder = resolve(options.cacheFolder);
@@ -44,7 +44,7 @@ export async function startAgent(options: AgentOptions): Promise<Agent> {
     clientFor: (url) => (url.startsWith(mirrorPrefix) ? mirror : undefined),
   });
   let nodeCluster = "";
-  const supply = mirrorSupply(access, () => nodeCluster);
+  const supply = createMirrorDatabaseSupply(access, () => nodeCluster);
   const databases = createLocalDatabases({
     folder: join(cacheFolder, "in-use"),
     supply,
@@ -61,9 +61,9 @@ export async function startAgent(options: AgentOptions): Promise<Agent> {
   };
   const server = createGrpcServer({
     methods: {
-      [methodPaths.delta]: (call) => openSession(call, "delta", session),
-      [methodPaths.sotw]: (call) => openSession(call, "sotw", session),
-      ...keyMethods((id) => askForKeys(access, id)),
+      [methodPaths.delta]: (call) => openAgentSession(call, "delta", session),
+      [methodPaths.sotw]: (call) => openAgentSession(call, "sotw", session),
+      ...createJwksMethods((id) => fetchJwksFromOperator(access, id)),
     },
     maxReceiveBytes,
     keepaliveMs: 30_000,

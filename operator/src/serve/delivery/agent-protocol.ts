@@ -4,7 +4,7 @@ import { fieldOf, fieldsOf, isFields, listOf, parseJson, Sensitive, textOf } fro
 import type { WantedModule } from "../../modules/index.ts";
 import type { Assignment, AssignmentFailure } from "../relay/index.ts";
 import { readArchitecture } from "./envoy-reports.ts";
-import { readFailure } from "./trial-record.ts";
+import { readModuleFailure } from "./trial-record.ts";
 
 // On the wire, an assignment is called `order`. Agents of earlier releases depend on that.
 export const assignmentsMethod = "/gatewright.modules.v1.Modules/StreamOrders";
@@ -49,13 +49,14 @@ export function parseAgentReport(bytes: Buffer): AgentReport | undefined {
   };
 }
 
-export const parseFailure = (text: string): AssignmentFailure | undefined => readAssignmentFailure(parseJson(text));
+export const parseAssignmentFailure = (text: string): AssignmentFailure | undefined =>
+  readAssignmentFailure(parseJson(text));
 
 function readAssignmentFailure(value: unknown): AssignmentFailure | undefined {
   const { order: id, keepsPrevious, isLeftOut } = fieldsOf(value);
-  const { reason, message = "" } = readFailure(value) ?? {};
-  const effect = { keepsPrevious: keepsPrevious === true, ...(isLeftOut === true && { isLeftOut }) };
-  return reason && { order: textOf(id), reason, message: message.slice(0, maxMessageLength), ...effect };
+  const { reason, message = "" } = readModuleFailure(value) ?? {};
+  const effectOnEnvoy = { keepsPrevious: keepsPrevious === true, ...(isLeftOut === true && { isLeftOut }) };
+  return reason && { order: textOf(id), reason, message: message.slice(0, maxMessageLength), ...effectOnEnvoy };
 }
 
 export function encodeAssignments(assignments: AgentAssignments): Buffer {

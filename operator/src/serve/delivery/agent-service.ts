@@ -10,11 +10,11 @@ import {
 } from "../ads/index.ts";
 import { configurationTraits } from "../../core/ir/index.ts";
 import { filledSettings, type RunningModuleStore } from "../../modules/index.ts";
-import { formatReference, type Assignment, usableOf } from "../relay/index.ts";
+import { type Assignment, formatReference, servingModuleOf } from "../relay/index.ts";
 import { type AgentAssignment, encodeAssignments, parseAgentReport } from "./agent-protocol.ts";
-import { type Assignments, assignmentsFor } from "./assignments.ts";
-import { architectureOf, type ModuleBuilds, platformOf } from "./builds.ts";
-import { type EnvoyKind, type EnvoyReport, type EnvoyReports, readArchitecture } from "./envoy-reports.ts";
+import { type Assignments, assignmentsForEnvoy } from "./assignments.ts";
+import { architectureOfPlatform, type ModuleBuilds, requiredPlatformOf } from "./builds.ts";
+import { type EnvoyReport, type EnvoyReports, type EnvoyVersionAndArch, readArchitecture } from "./envoy-reports.ts";
 
 export type DeliveryParts = {
   readonly store: RunningModuleStore;
@@ -27,24 +27,27 @@ export type DeliveryParts = {
 };
 
 /** Sends an agent the assignments of its configuration, and records what it cannot get. */
-export function serveAgent(call: GrpcCall, { assignments, envoys, authorize, watchers }: DeliveryParts): CallHandlers {
+export function serveAgentStream(
+  call: GrpcCall,
+  { assignments, envoys, authorize, watchers }: DeliveryParts,
+): CallHandlers {
   let agent: EnvoyReport | undefined;
   let nodeId = "";
-  let sent: Buffer | undefined;
+  let lastSentMessage: Buffer | undefined;
   const failures = envoys.open();
 
   function sendAssignments(): void {
     if (agent === undefined) return;
     const own = new Map<string, AgentAssignment>();
-    for (const assignment of assignmentsFor(assignments.byProxy.get(agent.proxy) ?? new Map(), nodeId).values()) {
-      const forAgent = assignmentFor(assignment, agent, assignments.builds);
+    for (const assignment of assignmentsForEnvoy(assignments.byProxy.get(agent.proxy) ?? new Map(), nodeId).values()) {
+      const forAgent = toAgentAssignment(assignment, agent, assignments.builds);
       const [settings, { isGuard = false }] = [filledSettings(assignment.wanted), assignment.wanted];
-      const { id, wanted: _, ...marks } = assignment;
-      if (forAgent) own.set(id, { ...forAgent, settings, isGuard, ...marks });
+      const { id, wanted: _, ...assignmentFlags } = assignment;
+      if (forAgent) own.set(id, { ...forAgent, settings, isGuard, ...assignmentFlags });
     }
     const message = encodeAssignments(own);
-    if (sent?.equals(message) !== true) call.send(frameMessage(message), () => undefined);
-    sent = message;
+    if (lastSentMessage?.equals(message) !== true) call.send(frameMessage(message), () => undefined);
+    lastSentMessage = message;
   }
 
   function onMessage(bytes: Buffer): void {
@@ -54,15 +57,15 @@ export function serveAgent(call: GrpcCall, { assignments, envoys, authorize, wat
     if (authorization.kind === "refused") return call.end(grpcStatus.permissionDenied, authorization.message);
     if (!configurationTraits(authorization.key).hasAgent)
       return call.end(grpcStatus.permissionDenied, "nodes have no agent");
-    const seen = (agent ??= {
+    const agentIdentity = (agent ??= {
       proxy: authorization.key,
       envoyVersion: report.envoyVersion,
       ...readArchitecture(report.architecture),
     });
     nodeId = report.nodeId;
-    const ids = [...(assignments.byProxy.get(seen.proxy)?.keys() ?? [])];
+    const ids = [...(assignments.byProxy.get(agentIdentity.proxy)?.keys() ?? [])];
     const own = ids.flatMap((id) => report.failures.find((failure) => failure.order === id) ?? []);
-    failures.set(own.map((failure) => ({ ...seen, failure })));
+    failures.set(own.map((failure) => ({ ...agentIdentity, failure })));
     watchers.add(sendAssignments);
     sendAssignments();
   }
@@ -81,30 +84,35 @@ export function serveAgent(call: GrpcCall, { assignments, envoys, authorize, wat
  * Otherwise, and for `file:` URLs, it downloads the operator's copy. Undefined while the operator is still fetching
  * that.
  */
-function assignmentFor(
+function toAgentAssignment(
   { id, wanted }: Assignment,
-  envoy: EnvoyKind,
+  envoy: EnvoyVersionAndArch,
   builds: ModuleBuilds,
 ): AgentAssignment | undefined {
-  const [{ envoyVersion }, platform] = [envoy, platformOf(wanted, envoy)];
-  const architecture = architectureOf(platform);
+  const [{ envoyVersion }, platform] = [envoy, requiredPlatformOf(wanted, envoy)];
+  const architecture = architectureOfPlatform(platform);
   const { architecture: _, ...policy } = { ...wanted.policy, envoyVersion };
   const { kind, use, requester, failOpen = false } = wanted.request;
   const request = { kind, use, requester, failOpen, url: "" };
   const state = builds.state(id, platform);
-  const sha256 = usableOf(state)?.sha256;
+  const sha256 = servingModuleOf(state)?.sha256;
   // The copy lacks the image's annotations, by which the operator has checked the Envoy version. So set
   // `builtForEnvoy`, or the agent's own check could refuse the file.
-  const copy = sha256 && {
+  const mirrorRequest = sha256 && {
     ...request,
     url: formatReference({ order: id, sha256 }),
     sha256,
     builtForEnvoy: envoyVersion,
   };
   // The agent must not fetch a build that has yet to pass its trial (a test load in a separate Envoy).
-  const isWithheld = (state.kind === "pending" && state.isOnTrial) || wanted.processors?.[architecture]?.failure;
-  if (policy.delivery === "Agent" && !isWithheld && !/^file:/i.test(wanted.request.url))
-    return { request: wanted.request, policy, ...(copy && { mirrored: { request: copy, architecture } }) };
-  if (copy) return { request: copy, policy };
+  const mustNotFetchSource =
+    (state.kind === "pending" && state.isOnTrial) || wanted.processors?.[architecture]?.failure;
+  if (policy.delivery === "Agent" && !mustNotFetchSource && !/^file:/i.test(wanted.request.url))
+    return {
+      request: wanted.request,
+      policy,
+      ...(mirrorRequest && { mirrored: { request: mirrorRequest, architecture } }),
+    };
+  if (mirrorRequest) return { request: mirrorRequest, policy };
   return state.kind === "failed" ? { request, policy, isUnavailable: true } : undefined;
 }

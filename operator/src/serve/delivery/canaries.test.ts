@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { chooseCanaries, type EnvoyPod, isClearlyWorse, watchCanaries } from "./canaries.ts";
+import { chooseCanaries, createCanaryHealthCheck, type EnvoyPod, hasHigherErrorRate } from "./canaries.ts";
 
 const runtime = { image: "envoy", env: {} };
 const pod = (envoy: string, more: Partial<EnvoyPod> = {}): EnvoyPod => ({
@@ -36,13 +36,13 @@ describe("the first Envoys", () => {
   it("hold nothing back by being unready, and are not blamed if their whole Gateway was always out of reach", async () => {
     const unready = (name: string, more = {}) => pod(name, { isReady: false, ...more });
     const answering = [[unready("a", { answers: async () => ({ all: 0, errors: 0 }) }), pod("b")]];
-    assert.equal((await watchCanaries(["a"])(answering, 0)).kind, "well");
+    assert.equal((await createCanaryHealthCheck(["a"])(answering, 0)).kind, "well");
     for (const [first, kind] of [
       [["a"], "gone"],
       [["a", "x"], "well"],
     ] as const) {
       const [observe, fleet] = [
-        watchCanaries(first),
+        createCanaryHealthCheck(first),
         [
           [unready("a"), unready("b")],
           [pod("x"), pod("y")],
@@ -63,10 +63,10 @@ describe("the first Envoys", () => {
     [3000, 100_000, 0, 200_000, false],
   ] as const)
     it(`are ${isWorse ? "" : "not "}clearly worse with ${errors} errors of ${all}, beside ${otherErrors} of ${otherAll}`, () =>
-      assert.equal(isClearlyWorse({ errors, all }, { errors: otherErrors, all: otherAll }), isWorse));
+      assert.equal(hasHigherErrorRate({ errors, all }, { errors: otherErrors, all: otherAll }), isWorse));
 
   it("are not blamed for errors from before, or for statistics that are out of reach", async () => {
-    const observe = watchCanaries(["a"]);
+    const observe = createCanaryHealthCheck(["a"]);
     for (const more of [0, 100]) {
       const counting = (errors: number) => ({ answers: async () => ({ all: 100 + more, errors }) });
       assert.equal((await observe([[pod("a", counting(100)), pod("b", counting(0))]], more)).kind, "well");
@@ -80,7 +80,7 @@ describe("the first Envoys", () => {
       [50, "well"],
       [0, "failed"],
     ] as const) {
-      const observe = watchCanaries(["a"]);
+      const observe = createCanaryHealthCheck(["a"]);
       const fleet = (all: number, errors: number) => [
         [pod("a", { answers: async () => ({ all, errors }) }), pod("b", { answers: async () => ({ all, errors: 0 }) })],
       ];
@@ -90,7 +90,7 @@ describe("the first Envoys", () => {
   });
 
   it("hang if they are neither ready nor answer for some seconds", async () => {
-    const observe = watchCanaries(["a"]);
+    const observe = createCanaryHealthCheck(["a"]);
     const fleet = [[pod("a", { isReady: false }), pod("b")]];
     assert.deepEqual([(await observe(fleet, 0)).kind, (await observe(fleet, 4_000)).kind], ["unready", "failed"]);
   });

@@ -15,7 +15,7 @@ import type { Revision, TrialVerdict } from "./trial-record.ts";
 /** A module that is ready for its trial: a verified file with its settings. */
 export type TrialCandidate = (
   | Omit<NativeCode, "file" | "kind">
-  | { readonly plugin: ReturnType<typeof triedPlugin> }
+  | { readonly plugin: ReturnType<typeof pluginConfigForTrial> }
 ) & {
   readonly wanted: WantedModule;
   readonly use: Revision["use"];
@@ -44,16 +44,19 @@ export function trialCandidateOf(wanted: WantedModule, build: ReadyModule, path:
   const { sha256, settings = "{}", startsThreads = false } = build;
   const code: Omit<NativeCode, "file"> | Omit<WasmCode, "file"> = JSON.parse(filledSettings({ ...wanted, settings }));
   const file = { wanted, use: wanted.request.use, sha256, path };
-  if (code.kind === "wasm") return { ...file, plugin: triedPlugin(code, wanted) };
+  if (code.kind === "wasm") return { ...file, plugin: pluginConfigForTrial(code, wanted) };
   return { ...code, doNotClose: code.doNotClose || startsThreads, ...file };
 }
 
-/** A trial that could not run does not count as a failure, and blocks nothing. */
+/**
+ * Returns the verdict of a trial. One that could not run gives `untried` with the reason: that is not a failure, and
+ * blocks nothing.
+ */
 export const trialVerdictOf = (trial: ReturnType<TryModule>, { wanted }: TrialCandidate): Promise<TrialVerdict> =>
   trial.then(
     (failure) => {
       if (failure === undefined) return {};
-      return failedForNoBackend(failure, wanted)
+      return failedForLackOfBackends(failure, wanted)
         ? { untried: "it needs a backend to start" }
         : { failure: redactModuleFailure(failure, wanted) };
     },
@@ -64,7 +67,7 @@ export const trialVerdictOf = (trial: ReturnType<TryModule>, { wanted }: TrialCa
  * Envoy's PluginConfig for a trial, without the code. The plugin may make no calls, because a trial loads the original
  * file, into which `restrictCalls` has not put its checks.
  */
-function triedPlugin(code: Omit<WasmCode, "file">, { request, callouts = [] }: WantedModule) {
+function pluginConfigForTrial(code: Omit<WasmCode, "file">, { request, callouts = [] }: WantedModule) {
   const { rootId, config, env, hostEnv, isPrivileged } = code;
   const keyValues = { ...env, ...(callouts.length > 0 && { [calloutsVariable]: callouts.join(",") }) };
   return {
@@ -79,5 +82,5 @@ function triedPlugin(code: Omit<WasmCode, "file">, { request, callouts = [] }: W
 }
 
 /** Whether the plugin may have failed only because a trial has no backends. */
-const failedForNoBackend = ({ message }: ModuleFailure, { callouts = [] }: WantedModule): boolean =>
+const failedForLackOfBackends = ({ message }: ModuleFailure, { callouts = [] }: WantedModule): boolean =>
   callouts.length > 0 && /restricted proxy-wasm capability: proxy_(http|grpc)_/.test(message);

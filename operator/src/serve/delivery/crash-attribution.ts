@@ -1,6 +1,7 @@
-// Decides whether an Envoy's crash is blamed on a new revision of a module, which is then withdrawn (rolled back).
+// Decides whether an Envoy's crash is blamed on a new revision of a module, which is then rolled back ("withdrawn" in
+// statuses).
 import { deepEqual } from "../../core/lib/index.ts";
-import { probationMs } from "./lifecycle.ts";
+import { crashBlameWindowMs } from "./lifecycle.ts";
 import type { ServedRevision } from "./trial-record.ts";
 
 /** The image and environment that an Envoy runs in. */
@@ -27,20 +28,23 @@ export type Crash = {
   };
 };
 
-/** A revision of a module that has reached Envoys, and so may have caused a crash. */
+/**
+ * A revision of a module that has reached Envoys at `sinceMs`, and so may have caused a crash. `canaries` are its
+ * canary Envoys, and `proxies` the configurations that use it.
+ */
 type RecentRevision = Pick<ServedRevision, "sinceMs" | "first"> & {
   readonly proxies: readonly string[];
   /** The image and environment of the extension's class. */
   readonly runtime: EnvoyRuntime;
 };
 
-/** For this long after a withdrawal, Envoys that have not heard of it can still crash in the withdrawn module. */
-const graceMs = 5_000;
+/** For this long after a rollback, Envoys that have not received it can still crash in the bad module. */
+const rollbackGraceMs = 5_000;
 /**
  * How long Envoy's watchdog may take to end a hung Envoy. So a module that hangs can cause a crash this long after its
- * withdrawal.
+ * rollback.
  */
-const hangMs = 35_000;
+const watchdogKillMs = 35_000;
 
 type StreamPeriod = { readonly openedMs: number; closedMs: number };
 type EnvoyHistory = { streams: readonly StreamPeriod[]; crashesMs: readonly number[] };
@@ -49,10 +53,10 @@ type EnvoyHistory = { streams: readonly StreamPeriod[]; crashesMs: readonly numb
 export class CrashAttribution {
   readonly #nowMs: () => number;
   readonly #histories = new Map<string, EnvoyHistory>();
-  /** For each configuration, when a revision that may crash its Envoys was last withdrawn. */
-  readonly #withdrawnMs = new Map<string, number>();
+  /** For each configuration, when a revision that may crash its Envoys was last rolled back. */
+  readonly #lastRollbackMs = new Map<string, number>();
   readonly #startMs: number;
-  #sweptMs = 0;
+  #lastPruneMs = 0;
 
   constructor(nowMs: () => number) {
     this.#nowMs = nowMs;
@@ -68,7 +72,7 @@ export class CrashAttribution {
   }
 
   withdrawn(proxies: readonly string[]): void {
-    for (const proxy of proxies) this.#withdrawnMs.set(proxy, this.#nowMs());
+    for (const proxy of proxies) this.#lastRollbackMs.set(proxy, this.#nowMs());
   }
 
   /**
@@ -76,38 +80,40 @@ export class CrashAttribution {
    * replica that served its Envoy can return true: only that one knows that the Envoy had received the module.
    */
   countsAgainst({ proxy, atMs, pod }: Crash, revision: RecentRevision | undefined): boolean {
-    const withdrawnMs = this.#withdrawnMs.get(proxy) ?? -Infinity;
-    const explainedMs = Math.max(this.#startMs, withdrawnMs + graceMs);
-    if (atMs <= explainedMs || pod === undefined) return atMs > explainedMs;
+    const lastRollbackMs = this.#lastRollbackMs.get(proxy) ?? -Infinity;
+    const ignoreUntilMs = Math.max(this.#startMs, lastRollbackMs + rollbackGraceMs);
+    if (atMs <= ignoreUntilMs || pod === undefined) return atMs > ignoreUntilMs;
     const history = this.#historyOf(proxy, pod.envoy);
     const { streams, crashesMs } = history;
     history.crashesMs = [...new Set([...crashesMs, atMs])].slice(-32);
     if (revision === undefined) return false;
-    const { sinceMs, first = [], proxies, runtime } = revision;
-    const fromMs = Math.max(sinceMs, pod.startedMs);
-    // This Envoy may have hung in another module, which was withdrawn after `revision` arrived.
-    if (fromMs < withdrawnMs && atMs < explainedMs + hangMs) return false;
-    if (!streams.some(({ openedMs, closedMs }) => openedMs <= atMs && closedMs >= fromMs)) return false;
+    const { sinceMs, first: canaries = [], proxies, runtime } = revision;
+    const runsRevisionSinceMs = Math.max(sinceMs, pod.startedMs);
+    // This Envoy may have hung in another module, which was rolled back after `revision` arrived.
+    if (runsRevisionSinceMs < lastRollbackMs && atMs < ignoreUntilMs + watchdogKillMs) return false;
+    if (!streams.some(({ openedMs, closedMs }) => openedMs <= atMs && closedMs >= runsRevisionSinceMs)) return false;
     if (proxies.every((each) => each === proxy)) return true;
-    const wasUnstable = crashesMs.some((ms) => ms > Math.max(explainedMs, sinceMs - probationMs) && ms < sinceMs);
-    // The crash of a first (canary) Envoy counts whatever its image and environment are: a withdrawal then only
-    // restores the revision that the other Envoys still run.
-    return !wasUnstable && (first.includes(pod.envoy) || isSameRuntime(runtime, pod.runtime));
+    const wasUnstable = crashesMs.some(
+      (ms) => ms > Math.max(ignoreUntilMs, sinceMs - crashBlameWindowMs) && ms < sinceMs,
+    );
+    // The crash of a canary counts whatever its image and environment are: a rollback then only restores the revision
+    // that the other Envoys still run.
+    return !wasUnstable && (canaries.includes(pod.envoy) || isSameRuntime(runtime, pod.runtime));
   }
 
   #historyOf(proxy: string, envoy: string): EnvoyHistory {
-    this.#sweep();
+    this.#pruneHistories();
     const key = `${proxy} ${envoy}`;
     const history = this.#histories.get(key) ?? { streams: [], crashesMs: [] };
     this.#histories.set(key, history);
     return history;
   }
 
-  #sweep(): void {
-    const oldMs = this.#nowMs() - 2 * probationMs;
-    if (this.#sweptMs > oldMs) return;
-    this.#sweptMs = this.#nowMs();
+  #pruneHistories(): void {
+    const cutoffMs = this.#nowMs() - 2 * crashBlameWindowMs;
+    if (this.#lastPruneMs > cutoffMs) return;
+    this.#lastPruneMs = this.#nowMs();
     for (const [key, { streams, crashesMs }] of this.#histories)
-      if (Math.max(...crashesMs, ...streams.map(({ closedMs }) => closedMs)) < oldMs) this.#histories.delete(key);
+      if (Math.max(...crashesMs, ...streams.map(({ closedMs }) => closedMs)) < cutoffMs) this.#histories.delete(key);
   }
 }

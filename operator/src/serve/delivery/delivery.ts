@@ -14,14 +14,14 @@ import {
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
 import { createConversionCounters, type EnvoyDatabases } from "../relay/index.ts";
 import { assignmentsMethod } from "./agent-protocol.ts";
-import { type DeliveryParts, serveAgent } from "./agent-service.ts";
-import { servingDatabases } from "./databases/serving.ts";
+import { type DeliveryParts, serveAgentStream } from "./agent-service.ts";
+import { withDatabaseDelivery } from "./databases/serving.ts";
 import { lifecycleMetrics, moduleMetrics } from "./metrics.ts";
-import { findMirrored } from "./mirror.ts";
-import { createModuleOrder } from "./module-order.ts";
+import { findMirroredFile } from "./mirror.ts";
+import { createModuleOrderPolicy } from "./module-order.ts";
 import { Assignments } from "./assignments.ts";
 import { type EnvoyReport, EnvoyReports } from "./envoy-reports.ts";
-import { serveEnvoy } from "./envoy-service.ts";
+import { openModuleRelay } from "./envoy-service.ts";
 import type { TrialsOptions } from "./trials-options.ts";
 import { Trials } from "./trials.ts";
 
@@ -58,19 +58,22 @@ export type Delivery = ModuleStore & {
 };
 
 export const createDelivery = (options: DeliveryOptions): Delivery =>
-  servingDatabases((databasesOf) => deliverFrom(createModuleStore(options), options, databasesOf), options);
+  withDatabaseDelivery(
+    (databasesOf) => createDeliveryForStore(createModuleStore(options), options, databasesOf),
+    options,
+  );
 
-export function deliverFrom(
+export function createDeliveryForStore(
   store: RunningModuleStore,
   options: DeliveryOptions,
   databasesOf?: (proxy: string) => EnvoyDatabases,
 ): Delivery {
   const { clock = systemClock, authorize = ({ nodeCluster }) => ({ kind: "proxy", key: nodeCluster }) } = options;
   const { isReplica = () => false } = options;
-  const envoys = new EnvoyReports(clock, (proxies) => {
+  const envoyReports = new EnvoyReports(clock, (proxies) => {
     if (proxies.some((proxy) => assignments.proxies.has(proxy))) update();
   });
-  const assignments: Assignments = new Assignments(store, envoys, (delayMs, action) =>
+  const assignments: Assignments = new Assignments(store, envoyReports, (delayMs, action) =>
     clock.after(delayMs, () => {
       action();
       update();
@@ -78,11 +81,11 @@ export function deliverFrom(
   );
   const trials = new Trials(options, assignments, store.fileOf, update);
   const watchers = new Set<() => void>();
-  const parts: DeliveryParts = { store, assignments, envoys, authorize, watchers, isReplica };
+  const parts: DeliveryParts = { store, assignments, envoys: envoyReports, authorize, watchers, isReplica };
   const conversions = createConversionCounters();
   const listeners = new Set<(keys: readonly string[]) => void>();
-  let announced: ReadonlyMap<string, ModuleState | undefined> = new Map();
-  let isUsed = false;
+  let lastNotifiedStates: ReadonlyMap<string, ModuleState | undefined> = new Map();
+  let hasEverHadModules = false;
   let isClosed = false;
 
   function update(): void {
@@ -90,13 +93,13 @@ export function deliverFrom(
     assignments.sync();
     trials.sync();
     // Listeners may publish or end streams, which must not happen while a stream or a round is working.
-    queueMicrotask(announce);
+    queueMicrotask(notifyListeners);
   }
 
-  function announce(): void {
-    const before = announced;
-    announced = new Map(trials.keys().map((key) => [key, trials.state(key)]));
-    const changed = trials.keys().filter((key) => !deepEqual(before.get(key), announced.get(key)));
+  function notifyListeners(): void {
+    const before = lastNotifiedStates;
+    lastNotifiedStates = new Map(trials.keys().map((key) => [key, trials.state(key)]));
+    const changed = trials.keys().filter((key) => !deepEqual(before.get(key), lastNotifiedStates.get(key)));
     if (changed.length > 0) for (const listener of listeners) listener(changed);
     for (const watcher of watchers) watcher();
   }
@@ -113,17 +116,17 @@ export function deliverFrom(
         message: textOf(message).slice(0, 512),
         mayBeHang: mayBeHang === true,
       });
-    return serveEnvoy(client, parts, {
+    return openModuleRelay(client, parts, {
       clock,
       conversions,
       databases: databasesOf?.(proxy),
       downloadFolder: options.sharesDisk ? undefined : textOf(node.metadata?.["TMPDIR"]) || "/tmp",
-      isUsed: () => isUsed,
+      isUsed: () => hasEverHadModules,
       onClose: trials.attribution.connected(proxy, node.id),
     });
   }
 
-  function fetched(isWaiting = () => false): Promise<void> {
+  function waitUntilFetched(isWaiting = () => false): Promise<void> {
     return new Promise((resolve) => {
       const check = (): void => {
         if (isWaiting() || assignments.keys().some((key) => assignments.state(key)?.kind === "pending")) return;
@@ -138,7 +141,7 @@ export function deliverFrom(
   store.onChange(update);
   return {
     want: (modules) => {
-      isUsed ||= modules.size > 0;
+      hasEverHadModules ||= modules.size > 0;
       trials.want(modules);
     },
     state: (key) => trials.state(key),
@@ -153,21 +156,21 @@ export function deliverFrom(
     },
     serving: {
       openRelay,
-      openPolicy: createModuleOrder,
-      findFile: (path, peer) => findMirrored(path, peer, parts),
-      methods: { [assignmentsMethod]: (call) => serveAgent(call, parts) },
+      openPolicy: createModuleOrderPolicy,
+      findFile: (path, peer) => findMirroredFile(path, peer, parts),
+      methods: { [assignmentsMethod]: (call) => serveAgentStream(call, parts) },
     },
     metrics: [...moduleMetrics(store, conversions), ...lifecycleMetrics(() => trials.lives())],
-    fetched,
-    settled: () => fetched(() => trials.isTrying),
+    fetched: waitUntilFetched,
+    settled: () => waitUntilFetched(() => trials.isTrying),
     trials,
     records: () => assignments.records(),
     restore: (records) => {
       assignments.restore(records);
       update();
     },
-    reports: () => [...assignments.proxies.keys()].flatMap((proxy) => envoys.own(proxy)),
+    reports: () => [...assignments.proxies.keys()].flatMap((proxy) => envoyReports.own(proxy)),
     onReports: (listener) => void watchers.add(listener),
-    adopt: (replica, reports) => envoys.adopt(replica, reports),
+    adopt: (replica, reports) => envoyReports.adopt(replica, reports),
   };
 }

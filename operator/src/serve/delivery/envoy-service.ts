@@ -1,5 +1,5 @@
-// Opens the relay for one Envoy's xDS stream. It rewrites responses to name the builds of Wasm and dynamic modules for
-// that Envoy's version and CPU architecture, and records which of them the Envoy cannot get.
+// Opens the relay, a rewriter of responses, for one Envoy's xDS stream. It changes them to name the builds of Wasm and
+// dynamic modules for that Envoy's version and CPU architecture, and records which of them the Envoy cannot get.
 import type { Relay, RelayClient } from "../ads/index.ts";
 import type { Clock } from "../../core/lib/index.ts";
 import {
@@ -13,12 +13,12 @@ import {
   openEnvoyRelay,
   readyFile,
   resolveState,
-  usableOf,
+  servingModuleOf,
 } from "../relay/index.ts";
 import { agentFeature } from "./agent-protocol.ts";
 import type { DeliveryParts } from "./agent-service.ts";
-import { assignmentsFor } from "./assignments.ts";
-import { platformOf } from "./builds.ts";
+import { assignmentsForEnvoy } from "./assignments.ts";
+import { requiredPlatformOf } from "./builds.ts";
 import { type EnvoyReport, envoyVersionOf, readArchitecture } from "./envoy-reports.ts";
 
 type EnvoyOptions = {
@@ -34,7 +34,7 @@ type EnvoyOptions = {
 
 const noAssignments: ReadonlyMap<string, Assignment> = new Map();
 
-export function serveEnvoy(client: RelayClient, parts: DeliveryParts, options: EnvoyOptions): Relay {
+export function openModuleRelay(client: RelayClient, parts: DeliveryParts, options: EnvoyOptions): Relay {
   const { proxy, node, protocol } = client;
   const { assignments, envoys, watchers } = parts;
   const { clock, conversions, databases, downloadFolder, isUsed } = options;
@@ -45,44 +45,48 @@ export function serveEnvoy(client: RelayClient, parts: DeliveryParts, options: E
     ...readArchitecture(node.metadata?.["architecture"]),
   };
   const canProbe = protocol === "delta" && !hasAgent && envoy.architecture === undefined;
-  const archProbe = canProbe ? new ArchitectureProbe(client.send, clock, begin) : undefined;
-  const hasNative = () => assignments.proxies.get(proxy)?.hasNative === true;
-  const hadNative = hasNative();
-  const isUndecided = () => assignments.isUndecided(envoy, hadNative && archProbe?.hasReconnected !== true);
+  const archProbe = canProbe ? new ArchitectureProbe(client.send, clock, startReporting) : undefined;
+  const hasNativeModule = () => assignments.proxies.get(proxy)?.hasNative === true;
+  const hadNativeAtConnect = hasNativeModule();
+  const needsPlatformCheck = () =>
+    assignments.isUndecided(envoy, hadNativeAtConnect && archProbe?.hasReconnected !== true);
   const reports = envoys.open();
-  let hasBegun = false;
-  let awaitsCheck = false;
+  let isReporting = false;
+  let awaitsPlatformCheck = false;
 
   function report(failures: readonly AssignmentFailure[]): void {
-    if (hasBegun) reports.set([envoy, ...failures.map((failure) => ({ ...envoy, failure }))]);
+    if (isReporting) reports.set([envoy, ...failures.map((failure) => ({ ...envoy, failure }))]);
   }
 
-  /** Called once we know as much about the Envoy as we can. */
-  function begin(architecture: string | undefined): void {
+  /**
+   * Starts to report this Envoy. It is called once the probe for its CPU architecture has ended, or at once if there is
+   * no probe.
+   */
+  function startReporting(architecture: string | undefined): void {
     envoy = { ...envoy, ...readArchitecture(architecture) };
-    hasBegun = true;
+    isReporting = true;
     report([]);
     // A module may not be checked for this Envoy's platform yet. The fail strategy must then neither replace a module
     // that this Envoy runs, nor be what it starts with. So send nothing until the check.
-    awaitsCheck ||= isUndecided();
+    awaitsPlatformCheck ||= needsPlatformCheck();
   }
 
   function refresh(): void {
-    if (hasNative()) archProbe?.ask();
-    if (!awaitsCheck) relay?.refresh();
-    else if (!isUndecided()) client.reconnect(`modules were checked for Envoy ${envoy.envoyVersion}`);
+    if (hasNativeModule()) archProbe?.ask();
+    if (!awaitsPlatformCheck) relay?.refresh();
+    else if (!needsPlatformCheck()) client.reconnect(`modules were checked for Envoy ${envoy.envoyVersion}`);
   }
 
-  function pass(framed: Buffer): ReturnType<Relay["pass"]> {
-    if (awaitsCheck) return { kind: "drop" };
+  function rewriteResponse(framed: Buffer): ReturnType<Relay["pass"]> {
+    if (awaitsPlatformCheck) return { kind: "drop" };
     const mayNameFiles = isUsed() || (databases !== undefined && mayHavePlaceholders(framed));
     return mayNameFiles && relay ? relay.pass(framed) : { kind: "forward", framed };
   }
 
-  const supply = supplyFor(() => envoy, node.id, parts, downloadFolder);
+  const supply = createModuleSupply(() => envoy, node.id, parts, downloadFolder);
   const relay = hasAgent ? undefined : openEnvoyRelay(client, { supply, databases, conversions, clock, report });
-  if (archProbe && hadNative) archProbe.ask();
-  else begin(undefined);
+  if (archProbe && hadNativeAtConnect) archProbe.ask();
+  else startReporting(undefined);
   relay?.start();
   watchers.add(refresh);
   return {
@@ -91,8 +95,8 @@ export function serveEnvoy(client: RelayClient, parts: DeliveryParts, options: E
       if (isUsed() || protocol === "sotw") relay?.observe(request);
     },
     pass: (framed) => {
-      if (hasNative()) archProbe?.ask();
-      return archProbe?.hold(framed)?.then(() => pass(framed)) ?? pass(framed);
+      if (hasNativeModule()) archProbe?.ask();
+      return archProbe?.hold(framed)?.then(() => rewriteResponse(framed)) ?? rewriteResponse(framed);
     },
     close: () => {
       watchers.delete(refresh);
@@ -104,30 +108,36 @@ export function serveEnvoy(client: RelayClient, parts: DeliveryParts, options: E
   };
 }
 
-function supplyFor(
+function createModuleSupply(
   envoy: () => EnvoyReport,
   nodeId: string,
   { assignments, store }: DeliveryParts,
   downloadFolder: string | undefined,
 ): ModuleSupply {
   const { builds } = assignments;
-  let [all, view] = [noAssignments, noAssignments];
+  let [cachedForProxy, cachedForEnvoy] = [noAssignments, noAssignments];
   const ownAssignments = () => {
-    const now = assignments.byProxy.get(envoy().proxy) ?? noAssignments;
-    if (now !== all) [all, view] = [now, assignmentsFor(now, nodeId)];
-    return view;
+    const currentForProxy = assignments.byProxy.get(envoy().proxy) ?? noAssignments;
+    if (currentForProxy !== cachedForProxy)
+      [cachedForProxy, cachedForEnvoy] = [currentForProxy, assignmentsForEnvoy(currentForProxy, nodeId)];
+    return cachedForEnvoy;
   };
   return {
     orders: ownAssignments,
     resolve: (id) => {
       const { wanted } = ownAssignments().get(id) ?? {};
-      return resolveState(store, wanted && builds.state(id, platformOf(wanted, envoy())), wanted, downloadFolder);
+      return resolveState(
+        store,
+        wanted && builds.state(id, requiredPlatformOf(wanted, envoy())),
+        wanted,
+        downloadFolder,
+      );
     },
     lost: (id) => {
       const { wanted } = ownAssignments().get(id) ?? {};
-      const platform = wanted && platformOf(wanted, envoy());
-      const known = platform && (usableOf(builds.state(id, platform)) ?? builds.recorded(id, platform));
-      return known && downloadFolder !== undefined ? readyFile(known, "", downloadFolder) : undefined;
+      const platform = wanted && requiredPlatformOf(wanted, envoy());
+      const lastKnownBuild = platform && (servingModuleOf(builds.state(id, platform)) ?? builds.recorded(id, platform));
+      return lastKnownBuild && downloadFolder !== undefined ? readyFile(lastKnownBuild, "", downloadFolder) : undefined;
     },
   };
 }

@@ -3,14 +3,14 @@ export {
   agentFeature,
   assignmentsMethod,
   encodeAgentReport,
+  parseAssignmentFailure,
   parseAssignments,
-  parseFailure,
 } from "./agent-protocol.ts";
 export { createLocalDatabases, type LocalDatabases } from "./databases/local-databases.ts";
-export { mirrorSupply } from "./databases/mirror.ts";
+export { createMirrorDatabaseSupply } from "./databases/mirror.ts";
 export { createDelivery, type Delivery, type DeliveryOptions } from "./delivery.ts";
 export { moduleMetrics } from "./metrics.ts";
-export { cachePath, trialConfiguration, trialPath } from "./mirror.ts";
+export { mirrorCachePath, trialConfigurationKey, trialDownloadPath } from "./mirror.ts";
 export { getFromMirror, type OperatorAccess } from "./mirror-client.ts";
 export type { ModuleRecord } from "./builds.ts";
 export { readTrialRecord, readWithdrawal, type TrialRecord } from "./trial-record.ts";

@@ -16,8 +16,8 @@ import { type Clock, silentLogger } from "../../core/lib/index.ts";
 import { hostArchitecture, type ModuleState, type RunningModuleStore, type WantedModule } from "../../modules/index.ts";
 import { frameMessage, type Relay, unframeMessage } from "../ads/index.ts";
 import { createManualClock } from "../ads/testing/index.ts";
-import { filterOfBuild, parseReference, typeUrls, usableOf } from "../relay/index.ts";
-import { deliverFrom, type Delivery } from "./delivery.ts";
+import { filterOfBuild, parseReference, servingModuleOf, typeUrls } from "../relay/index.ts";
+import { createDeliveryForStore, type Delivery } from "./delivery.ts";
 import { readTrialRecord, type TrialRecord } from "./trial-record.ts";
 
 /** The trial accepts the last two, and then one Envoy rejects them: the first, or another. */
@@ -79,7 +79,7 @@ function createStore(clock: Clock): RunningModuleStore {
 
 /** The filter that translation publishes. */
 function publishedBy(replica: Delivery): Buffer | undefined {
-  const { source, settings = "" } = usableOf(replica.state("x")) ?? {};
+  const { source, settings = "" } = servingModuleOf(replica.state("x")) ?? {};
   const reference = source?.kind === "http" ? parseReference(source.url) : undefined;
   if (reference === undefined) return undefined;
   const filter = { name: "x", typedConfig: filterOfBuild({ ...reference, use: "http", settings }) };
@@ -143,7 +143,7 @@ function createWorld() {
     });
 
   function startReplica(index: number): Delivery {
-    const replica = deliverFrom(createStore(clock), {
+    const replica = createDeliveryForStore(createStore(clock), {
       logger: silentLogger,
       cacheFolder: "",
       nowMs: clock.now,

@@ -1,6 +1,11 @@
 // The rollout of a TrafficExtension's module, as a pure function of state and event. Each revision (file and settings)
-// is fetched, test-loaded in a separate Envoy (its trial), run on canaries (the first Envoys), and then served by all
-// or withdrawn (rolled back): docs/adr/0086-one-life-cycle-of-modules.md
+// goes through these steps:
+// - It is fetched.
+// - It is test-loaded in a separate Envoy (its trial).
+// - It runs on canary Envoys (`first` in stored records).
+// - It is promoted to all Envoys, or rolled back (a `Withdrawal`).
+//
+// See docs/adr/0086-one-life-cycle-of-modules.md
 import {
   effectiveSettings,
   hasAllValues,
@@ -10,7 +15,7 @@ import {
   withEarlierValues,
 } from "../../modules/index.ts";
 import { classArchitectureOf } from "./builds.ts";
-import { type BuildIdentity, pairsOf, type TrialVerdicts } from "./override-trials.ts";
+import { type BuildIdentity, overridePairsOf, type TrialVerdicts } from "./override-trials.ts";
 import {
   digestOfParts,
   type Revision,
@@ -35,8 +40,8 @@ export type ModuleLifecycle = {
 export type LifecycleEvent =
   | { readonly kind: "edited"; readonly key: string; readonly wanted: WantedModule; readonly envoy: string }
   /**
-   * The trial of the wanted revision has ended. `first` are the Envoys that could get it before the others. `isStuck`
-   * is true if some Envoy still runs an earlier revision.
+   * The trial of the wanted revision has ended. `first` are the Envoys that could be its canaries. `isStuck` is true if
+   * some Envoy still runs an earlier revision.
    */
   | {
       readonly kind: "tried";
@@ -59,19 +64,19 @@ export type LifecycleEvent =
   | { readonly kind: "pruned"; readonly builds: readonly BuildIdentity[]; readonly recorded: TrialVerdicts }
   | { readonly kind: "failed"; readonly revision: Revision; readonly failure: ModuleFailure }
   /**
-   * The first Envoys are gone, and these take their place for the rest of the wait. If the list is empty, all Envoys
-   * get the revision.
+   * The canaries are gone, and these take their place for the rest of the wait. If the list is empty, all Envoys get
+   * the revision.
    */
   | { readonly kind: "moved"; readonly first: readonly string[] }
-  /** The first Envoys have had no failure so far. */
+  /** The canaries have had no failure so far. */
   | { readonly kind: "watched" }
   | { readonly kind: "heard"; readonly withdrawal: Withdrawal | undefined }
   /** What the leader or an earlier operator has decided. */
   | { readonly kind: "recorded"; readonly record: TrialRecord };
 
 /** A crash counts against a revision for this long after all Envoys got it. */
-export const probationMs = 600_000;
-const maxServed = { usual: 3, stuck: 9 };
+export const crashBlameWindowMs = 600_000;
+const maxKeptRevisions = { usual: 3, stuck: 9 };
 
 export const revisionId = ({ url, sha256, pull, use, settings }: Revision): string =>
   digestOfParts(sha256 || [url, pull], use, settings);
@@ -96,38 +101,41 @@ function withRevision(wanted: WantedModule, revision: Revision): WantedModule {
   return { ...wanted, settings, request, isFallback: true };
 }
 
-const isWanted = ({ wanted }: ModuleLifecycle, revision: Revision | undefined): boolean =>
+const isDesiredRevision = ({ wanted }: ModuleLifecycle, revision: Revision | undefined): boolean =>
   revision !== undefined && revisionId(revision) === revisionId(revisionOf(wanted));
 
-export const isWantedServed = (lifecycle: ModuleLifecycle): boolean => isWanted(lifecycle, lifecycle.served[0]);
+export const isDesiredRevisionServed = (lifecycle: ModuleLifecycle): boolean =>
+  isDesiredRevision(lifecycle, lifecycle.served[0]);
 
 /**
  * The last good revisions, the latest first. Every fallback takes its code from this list: after a failed trial or a
- * withdrawal, while Envoys wait for the first ones, and when an Envoy cannot load the latest.
+ * rollback, on the other Envoys during the canary phase, and when an Envoy cannot load the latest.
  */
-export function lastGoodOf(lifecycle: ModuleLifecycle): readonly WantedModule[] {
+export function lastGoodModulesOf(lifecycle: ModuleLifecycle): readonly WantedModule[] {
   const { overrides: _, ...wanted } = lifecycle.wanted;
-  return lifecycle.served.map(({ processors, ...each }) => ({
-    ...(isWanted(lifecycle, each) ? wanted : withRevision(wanted, each)),
-    ...(processors && { processors }),
+  return lifecycle.served.map(({ processors: verdictsByArch, ...each }) => ({
+    ...(isDesiredRevision(lifecycle, each) ? wanted : withRevision(wanted, each)),
+    ...(verdictsByArch && { processors: verdictsByArch }),
   }));
 }
 
-/** The withdrawal of the wanted revision, if any. One of earlier revisions does not count against a later edit. */
-export const withdrawalOf = ({ wanted, withdrawal }: ModuleLifecycle): Withdrawal | undefined =>
+/**
+ * Returns the rollback of the desired revision, if any. One of earlier revisions does not count against a later edit.
+ */
+export const rollbackOfDesired = ({ wanted, withdrawal }: ModuleLifecycle): Withdrawal | undefined =>
   withdrawal?.revisions.includes(revisionId(revisionOf(wanted))) ? withdrawal : undefined;
 
 /** Whether the serving revision has not passed a trial in the class's image and environment. */
 export const needsRetrial = ({ served: [latest], envoy }: ModuleLifecycle): boolean =>
   (latest?.envoy ?? envoy) !== envoy;
 
-export const retrialId = ({ edit, envoy, served: [latest] }: ModuleLifecycle): string =>
+export const retrialVerdictId = ({ edit, envoy, served: [latest] }: ModuleLifecycle): string =>
   digestOfParts(edit, envoy, latest && revisionId(latest));
 
 /** The id of the verdict on a wanted revision whose trial has timed out, and will be repeated. */
-export const repeatId = ({ edit, envoy }: ModuleLifecycle): string => digestOfParts("repeat", edit, envoy);
+export const timeoutVerdictId = ({ edit, envoy }: ModuleLifecycle): string => digestOfParts("repeat", edit, envoy);
 
-export const endOfWait = ({ wanted, served: [latest] }: ModuleLifecycle): number =>
+export const canaryDeadlineMs = ({ wanted, served: [latest] }: ModuleLifecycle): number =>
   (latest?.sinceMs ?? 0) + (wanted.firstEnvoyMs ?? 0);
 
 /**
@@ -142,11 +150,11 @@ export function revisionToBlame(
 ): ServedRevision | undefined {
   const own = latest?.first?.includes(envoy) === false ? earlier : latest;
   if (own === undefined || (own.kind === "wasm" && !mayBeHang) || atMs < own.sinceMs) return undefined;
-  return own.first !== undefined || atMs - (own.everywhereMs ?? own.sinceMs) < probationMs ? own : undefined;
+  return own.first !== undefined || atMs - (own.everywhereMs ?? own.sinceMs) < crashBlameWindowMs ? own : undefined;
 }
 
-/** The event that withdraws a revision which has failed in traffic. */
-export function withdrawalEvent(revision: ServedRevision, { reason, message: cause }: ModuleFailure): LifecycleEvent {
+/** Returns the event that rolls back a revision which has failed in traffic. */
+export function rollbackEvent(revision: ServedRevision, { reason, message: cause }: ModuleFailure): LifecycleEvent {
   const message = `the build ${(revision.file ?? revision.sha256).slice(0, 12)} or its configuration is withdrawn until the next edit: ${cause}`;
   return { kind: "failed", revision, failure: { reason, message } };
 }
@@ -161,7 +169,7 @@ export const createLifecycle = (wanted: WantedModule): ModuleLifecycle => ({
 });
 
 export function nextLifecycle(before: ModuleLifecycle, event: LifecycleEvent, nowMs: number): ModuleLifecycle {
-  const lifecycle = apply(before, event, nowMs);
+  const lifecycle = applyEvent(before, event, nowMs);
   const { kind, use } = revisionOf(lifecycle.wanted);
   const { values } = lifecycle.wanted;
   // Drop withdrawn revisions, and those that cannot serve as a fallback: they are for another kind of filter, they lack
@@ -176,24 +184,26 @@ export function nextLifecycle(before: ModuleLifecycle, event: LifecycleEvent, no
       ),
   );
   const next = served.length === lifecycle.served.length ? lifecycle : { ...lifecycle, served };
-  return served[0]?.first === undefined || canWait(next) ? next : promoted(next, nowMs);
+  return served[0]?.first === undefined || allowsCanaryPhase(next) ? next : promoteToAllEnvoys(next, nowMs);
 }
 
-function apply(lifecycle: ModuleLifecycle, event: LifecycleEvent, nowMs: number): ModuleLifecycle {
+function applyEvent(lifecycle: ModuleLifecycle, event: LifecycleEvent, nowMs: number): ModuleLifecycle {
   const [latest, ...earlier] = lifecycle.served;
   switch (event.kind) {
     case "edited":
-      return edited(lifecycle, event);
+      return applyEdit(lifecycle, event);
     case "tried": {
       const { failure } = event.verdict;
-      const { [repeatId(lifecycle)]: _, ...verdicts } = lifecycle.verdicts;
+      const { [timeoutVerdictId(lifecycle)]: _, ...verdicts } = lifecycle.verdicts;
       const ended = { ...lifecycle, verdicts };
-      return failure ? failed(ended, revisionOf(lifecycle.wanted), failure) : passed(ended, event, nowMs);
+      return failure
+        ? applyFailure(ended, revisionOf(lifecycle.wanted), failure)
+        : applyPassedTrial(ended, event, nowMs);
     }
     case "retried": {
       if (latest === undefined) return lifecycle;
       if (event.verdict.failure)
-        return { ...lifecycle, verdicts: { ...lifecycle.verdicts, [retrialId(lifecycle)]: event.verdict } };
+        return { ...lifecycle, verdicts: { ...lifecycle.verdicts, [retrialVerdictId(lifecycle)]: event.verdict } };
       const { untried: _, everywhereMs: _everywhereMs, ...rest } = latest;
       const served = [{ ...rest, ...event.verdict, sinceMs: nowMs }, ...earlier];
       return { ...lifecycle, served: served.map((each) => ({ ...each, envoy: lifecycle.envoy })) };
@@ -207,34 +217,34 @@ function apply(lifecycle: ModuleLifecycle, event: LifecycleEvent, nowMs: number)
     case "pruned": {
       const builds = [...event.builds, ...lifecycle.served, revisionOf(lifecycle.wanted)];
       const ids = new Set([
-        retrialId(lifecycle),
-        repeatId(lifecycle),
-        ...builds.flatMap((build) => pairsOf(lifecycle, build).map(({ id }) => id)),
+        retrialVerdictId(lifecycle),
+        timeoutVerdictId(lifecycle),
+        ...builds.flatMap((build) => overridePairsOf(lifecycle, build).map(({ id }) => id)),
       ]);
       const own = Object.entries(lifecycle.verdicts).filter(([id]) => ids.has(id));
       return { ...lifecycle, verdicts: { ...Object.fromEntries(own), ...event.recorded } };
     }
     case "failed":
-      return failed(lifecycle, event.revision, redactModuleFailure(event.failure, lifecycle.wanted));
+      return applyFailure(lifecycle, event.revision, redactModuleFailure(event.failure, lifecycle.wanted));
     case "moved":
       return latest?.first ? { ...lifecycle, served: [{ ...latest, first: event.first }, ...earlier] } : lifecycle;
     case "watched":
-      return nowMs >= endOfWait(lifecycle) ? promoted(lifecycle, nowMs) : lifecycle;
+      return nowMs >= canaryDeadlineMs(lifecycle) ? promoteToAllEnvoys(lifecycle, nowMs) : lifecycle;
     case "heard":
-      return withReportedWithdrawal(lifecycle, event.withdrawal);
+      return mergeRollback(lifecycle, event.withdrawal);
     default:
-      return recorded(lifecycle, event.record);
+      return applyRecord(lifecycle, event.record);
   }
 }
 
-function edited(
+function applyEdit(
   before: ModuleLifecycle,
-  { key, wanted: stated, envoy }: LifecycleEvent & { readonly kind: "edited" },
+  { key, wanted: editedModule, envoy }: LifecycleEvent & { readonly kind: "edited" },
 ): ModuleLifecycle {
-  const inUse = before.served.map(({ settings }) => settings);
-  const wanted = stated.values
-    ? { ...stated, values: withEarlierValues(stated.values, before.wanted.values, inUse) }
-    : stated;
+  const servedSettings = before.served.map(({ settings }) => settings);
+  const wanted = editedModule.values
+    ? { ...editedModule, values: withEarlierValues(editedModule.values, before.wanted.values, servedSettings) }
+    : editedModule;
   const revision = revisionOf(wanted);
   const edit = digestOfParts(key, revision, wanted.edition, wanted.envoy);
   const lifecycle = {
@@ -245,87 +255,95 @@ function edited(
     withdrawal: edit === before.edit ? before.withdrawal : undefined,
   };
   // A revision that only canaries have run is not known to be good, so it is dropped when the next one comes.
-  const served = lifecycle.served.filter((each) => each.first === undefined || isWanted(lifecycle, each));
+  const served = lifecycle.served.filter((each) => each.first === undefined || isDesiredRevision(lifecycle, each));
   // The serving file may have moved to another URL, so update its revision from the wanted one.
   const next = {
     ...lifecycle,
-    served: served.map((each) => (isWanted(lifecycle, each) ? { ...each, ...revision } : each)),
+    served: served.map((each) => (isDesiredRevision(lifecycle, each) ? { ...each, ...revision } : each)),
   };
   // A build that has failed on its architecture gets another trial after an edit, like a withdrawn revision.
   return edit === before.edit
     ? next
-    : withArchitectureVerdicts(next, ({ processors }) => processors && withoutFailed(processors));
+    : withArchitectureVerdicts(
+        next,
+        ({ processors: verdictsByArch }) => verdictsByArch && withoutFailedVerdicts(verdictsByArch),
+      );
 }
 
-const withoutFailed = (verdicts: TrialVerdicts): TrialVerdicts =>
+const withoutFailedVerdicts = (verdicts: TrialVerdicts): TrialVerdicts =>
   Object.fromEntries(Object.entries(verdicts).filter(([, { failure }]) => failure === undefined));
 
 function withArchitectureVerdicts(
   lifecycle: ModuleLifecycle,
-  processorsOf: (revision: ServedRevision) => TrialVerdicts | undefined,
+  verdictsOf: (revision: ServedRevision) => TrialVerdicts | undefined,
 ): ModuleLifecycle {
   const served = lifecycle.served.map((each) => {
-    const processors = processorsOf(each);
-    return processors ? { ...each, processors } : each;
+    const verdictsByArch = verdictsOf(each);
+    return verdictsByArch ? { ...each, processors: verdictsByArch } : each;
   });
   return { ...lifecycle, served };
 }
 
-function passed(
+function applyPassedTrial(
   lifecycle: ModuleLifecycle,
   event: LifecycleEvent & { readonly kind: "tried" },
   nowMs: number,
 ): ModuleLifecycle {
-  const { verdict, file, first, isStuck, processors } = event;
+  const { verdict, file, first: canaries, isStuck, processors: verdictsByArch } = event;
   const revision = revisionOf(lifecycle.wanted);
   const latest = {
     ...revision,
     ...(revision.sha256 === "" && { file }),
     ...verdict,
-    ...(revision.kind !== "wasm" && { processors }),
+    ...(revision.kind !== "wasm" && { processors: verdictsByArch }),
     sinceMs: nowMs,
     envoy: lifecycle.envoy,
-    first,
+    first: canaries,
   };
-  const earlier = lifecycle.served.filter((each) => !isWanted(lifecycle, each));
-  const recent = earlier.slice(0, maxServed[isStuck ? "stuck" : "usual"] - 2);
-  // Besides the recent revisions, keep one as a safe fallback: the latest that began to serve at least `probationMs`
-  // ago, or else the oldest.
-  const proven = earlier.find(({ sinceMs }) => nowMs - sinceMs >= probationMs) ?? earlier.at(-1);
-  return { ...lifecycle, served: [...new Set([latest, ...recent, ...(proven ? [proven] : [])])] };
+  const earlier = lifecycle.served.filter((each) => !isDesiredRevision(lifecycle, each));
+  const recent = earlier.slice(0, maxKeptRevisions[isStuck ? "stuck" : "usual"] - 2);
+  // Besides the recent revisions, keep one as a safe fallback: the latest that began to serve at least
+  // `crashBlameWindowMs` ago, or else the oldest.
+  const safeFallback = earlier.find(({ sinceMs }) => nowMs - sinceMs >= crashBlameWindowMs) ?? earlier.at(-1);
+  return { ...lifecycle, served: [...new Set([latest, ...recent, ...(safeFallback ? [safeFallback] : [])])] };
 }
 
 /**
- * Whether the other Envoys can do without the latest revision while the first ones run it. They can if they have an
+ * Whether the other Envoys can do without the latest revision while the canaries run it. They can if they have an
  * earlier revision, or if the extension is not a guard and fails open. Wasm plugins go to all Envoys at once.
  */
-function canWait({ wanted, served: [latest, earlier] }: ModuleLifecycle): boolean {
+function allowsCanaryPhase({ wanted, served: [latest, earlier] }: ModuleLifecycle): boolean {
   if (!latest?.first?.length || latest.kind === "wasm" || !wanted.firstEnvoyMs) return false;
   return earlier ? earlier.envoy === latest.envoy : wanted.isGuard !== true && wanted.request.failOpen === true;
 }
 
-function promoted(lifecycle: ModuleLifecycle, nowMs: number): ModuleLifecycle {
+function promoteToAllEnvoys(lifecycle: ModuleLifecycle, nowMs: number): ModuleLifecycle {
   const [latest, ...earlier] = lifecycle.served;
   if (latest?.first === undefined) return lifecycle;
   const { first: _, ...rest } = latest;
   return { ...lifecycle, served: [{ ...rest, everywhereMs: nowMs }, ...earlier] };
 }
 
-const failed = (lifecycle: ModuleLifecycle, revision: Revision, { reason, message }: ModuleFailure): ModuleLifecycle =>
-  withReportedWithdrawal(lifecycle, { reason, message, edit: lifecycle.edit, revisions: [revisionId(revision)] });
+const applyFailure = (
+  lifecycle: ModuleLifecycle,
+  revision: Revision,
+  { reason, message }: ModuleFailure,
+): ModuleLifecycle =>
+  mergeRollback(lifecycle, { reason, message, edit: lifecycle.edit, revisions: [revisionId(revision)] });
 
 /**
  * Adds a withdrawal that a replica has reported. The result is the same in whichever order the withdrawals of one edit
  * arrive.
  */
-function withReportedWithdrawal(lifecycle: ModuleLifecycle, news: Withdrawal | undefined): ModuleLifecycle {
+function mergeRollback(lifecycle: ModuleLifecycle, reported: Withdrawal | undefined): ModuleLifecycle {
   const { withdrawal: own } = lifecycle;
-  if (news?.edit !== lifecycle.edit || news.revisions.every((id) => own?.revisions.includes(id))) return lifecycle;
-  const revisions = [...new Set([...(own?.revisions ?? []), ...news.revisions])];
-  return { ...lifecycle, withdrawal: { ...news, revisions } };
+  if (reported?.edit !== lifecycle.edit || reported.revisions.every((id) => own?.revisions.includes(id)))
+    return lifecycle;
+  const revisions = [...new Set([...(own?.revisions ?? []), ...reported.revisions])];
+  return { ...lifecycle, withdrawal: { ...reported, revisions } };
 }
 
-function recorded(lifecycle: ModuleLifecycle, record: TrialRecord): ModuleLifecycle {
+function applyRecord(lifecycle: ModuleLifecycle, record: TrialRecord): ModuleLifecycle {
   const isKnown = (revision: Revision) => lifecycle.served.some((each) => revisionId(each) === revisionId(revision));
   const served = record.served.map((each) => ({
     // Earlier releases recorded neither the image nor the CPU architecture.
@@ -335,7 +353,7 @@ function recorded(lifecycle: ModuleLifecycle, record: TrialRecord): ModuleLifecy
     // After a withdrawal, pin an earlier revision to the hash of its file: its tag may by now name the failed build.
     ...(record.withdrawal && !isKnown(each) && { sha256: each.file ?? each.sha256 }),
   }));
-  return withReportedWithdrawal(
+  return mergeRollback(
     { ...lifecycle, served, verdicts: { ...lifecycle.verdicts, ...record.verdicts } },
     record.withdrawal,
   );
@@ -346,4 +364,4 @@ function recorded(lifecycle: ModuleLifecycle, record: TrialRecord): ModuleLifecy
  * revision is compared instead.
  */
 export const isRecordCurrent = (lifecycle: ModuleLifecycle, { edit, served }: TrialRecord): boolean =>
-  edit === undefined ? isWanted(lifecycle, served[0]) : edit === lifecycle.edit;
+  edit === undefined ? isDesiredRevision(lifecycle, served[0]) : edit === lifecycle.edit;

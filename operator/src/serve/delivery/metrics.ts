@@ -2,9 +2,9 @@
 import type { RunningModuleStore } from "../../modules/index.ts";
 import type { MetricDefinition } from "../../core/telemetry/index.ts";
 import type { ConversionCounters } from "../relay/index.ts";
-import { type ModuleLifecycle, withdrawalOf } from "./lifecycle.ts";
+import { type ModuleLifecycle, rollbackOfDesired } from "./lifecycle.ts";
 
-const counter = (
+const labeledCounter = (
   name: string,
   help: string,
   label: string,
@@ -17,7 +17,7 @@ const counter = (
   read: () => [...read()].map(([key, value]) => ({ labels: { [label]: key }, value })),
 });
 
-const extensionOf = ({ wanted }: ModuleLifecycle): string => wanted.request.requester.replace(/^\w+ /, "");
+const extensionKeyOf = ({ wanted }: ModuleLifecycle): string => wanted.request.requester.replace(/^\w+ /, "");
 
 export const lifecycleMetrics = (lifecycles: () => readonly ModuleLifecycle[]): readonly MetricDefinition[] => [
   {
@@ -26,12 +26,14 @@ export const lifecycleMetrics = (lifecycles: () => readonly ModuleLifecycle[]): 
     kind: "gauge",
     labels: ["extension"],
     read: () =>
-      [...new Set(lifecycles().flatMap((life) => (life.served[0]?.first ? [extensionOf(life)] : [])))].map(
-        (extension) => ({
-          labels: { extension },
-          value: 1,
-        }),
-      ),
+      [
+        ...new Set(
+          lifecycles().flatMap((lifecycle) => (lifecycle.served[0]?.first ? [extensionKeyOf(lifecycle)] : [])),
+        ),
+      ].map((extension) => ({
+        labels: { extension },
+        value: 1,
+      })),
   },
   {
     name: "gatewright_module_withdrawn",
@@ -39,9 +41,9 @@ export const lifecycleMetrics = (lifecycles: () => readonly ModuleLifecycle[]): 
     kind: "gauge",
     labels: ["extension", "reason"],
     read: () =>
-      lifecycles().flatMap((life) => {
-        const { reason } = withdrawalOf(life) ?? {};
-        return reason ? [{ labels: { extension: extensionOf(life), reason }, value: 1 }] : [];
+      lifecycles().flatMap((lifecycle) => {
+        const { reason } = rollbackOfDesired(lifecycle) ?? {};
+        return reason ? [{ labels: { extension: extensionKeyOf(lifecycle), reason }, value: 1 }] : [];
       }),
   },
 ];
@@ -57,11 +59,11 @@ export const moduleMetrics = (
     kind: "gauge",
     read: () => [{ value: hashesInUse().size }],
   },
-  counter("gatewright_module_cache_lookups_total", "Lookups in the module cache.", "hit", () => [
+  labeledCounter("gatewright_module_cache_lookups_total", "Lookups in the module cache.", "hit", () => [
     ["true", counters.hits],
     ["false", counters.fetches],
   ]),
-  counter(
+  labeledCounter(
     "gatewright_module_fetches_total",
     "Attempts to fetch a module from its source.",
     "result",
@@ -73,7 +75,7 @@ export const moduleMetrics = (
     kind: "counter",
     read: () => [{ value: counters.fetchSeconds }],
   },
-  counter(
+  labeledCounter(
     "gatewright_module_conversions_total",
     "xDS responses whose modules were resolved for an Envoy.",
     "result",

@@ -19,7 +19,7 @@ export type OperatorAccess = {
  * How long a request may go without data. It is short, because a Service without ready pods may drop packets, and a
  * starting replica must not wait long.
  */
-const stallMs = 3_000;
+const idleTimeoutMs = 3_000;
 
 /** Sends a GET request to the operator, on a connection of its own. */
 export const getFromMirror = (
@@ -35,7 +35,7 @@ export const getFromMirror = (
     const session = connect(`https://${address}`, { ...tls, ca: trustAnchorsOf(tls.ca) }).on("error", fail);
     // Destroy the socket ourselves on an error: after a TLS alert, Node never closes it.
     session.on("connect", (_, socket) => socket.on("error", () => socket.destroy()));
-    session.setTimeout(stallMs, () => session.destroy(new Error("timeout")));
+    session.setTimeout(idleTimeoutMs, () => session.destroy(new Error("timeout")));
     const stream = session.request({ ":path": path }, { signal }).on("error", fail);
     // Start to read at once, into a buffer. If an HTTP/2 stream closes before its reader starts, Node treats it as
     // broken, although it has all its data.

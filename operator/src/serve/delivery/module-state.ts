@@ -1,9 +1,16 @@
 // Derives the state of a TrafficExtension's module for translation and statuses: pending, ready or failed. A trial is a
 // test load in a separate Envoy, and an override is the configuration that one route gives the module.
 import type { ModuleState, ReadyModule } from "../../modules/index.ts";
-import { usableOf } from "../relay/index.ts";
-import { isWantedServed, type ModuleLifecycle, needsRetrial, repeatId, retrialId, withdrawalOf } from "./lifecycle.ts";
-import { pairsOf, withheldOverrides } from "./override-trials.ts";
+import { servingModuleOf } from "../relay/index.ts";
+import {
+  isDesiredRevisionServed,
+  type ModuleLifecycle,
+  needsRetrial,
+  retrialVerdictId,
+  rollbackOfDesired,
+  timeoutVerdictId,
+} from "./lifecycle.ts";
+import { overridePairsOf, withheldOverrides } from "./override-trials.ts";
 
 /** The states of two module files: the one that Envoys get now, and the one that is to be tried. */
 export type FileStates = {
@@ -24,9 +31,9 @@ export type StatusNotes = {
   ignoredCrash?: { readonly proxy: string; readonly sinceMs: number };
 };
 
-/** The builds, current and replaced, that accept per-route configuration. */
-export function configuredBuilds({ serving }: FileStates): readonly ReadyModule[] {
-  const module = usableOf(serving);
+/** Returns the builds, current and replaced, that accept per-route configuration. */
+export function buildsWithRouteConfig({ serving }: FileStates): readonly ReadyModule[] {
+  const module = servingModuleOf(serving);
   return module ? [module, ...(module.replaced ?? [])].filter((build) => build.acceptsRouteConfig) : [];
 }
 
@@ -35,55 +42,55 @@ export function moduleStateOf(
   files: FileStates,
   { awaits, ignoredCrash }: StatusNotes,
 ): ModuleState | undefined {
-  const onTrial = { kind: "pending", isOnTrial: true, ...(awaits && { awaits }) } as const;
-  const state = isWantedServed(lifecycle)
-    ? servedState(lifecycle, files.serving, ignoredCrash)
-    : candidateState(lifecycle, files, onTrial);
+  const pendingTrialState = { kind: "pending", isOnTrial: true, ...(awaits && { awaits }) } as const;
+  const state = isDesiredRevisionServed(lifecycle)
+    ? stateOfServingRevision(lifecycle, files.serving, ignoredCrash)
+    : stateOfCandidateRevision(lifecycle, files, pendingTrialState);
   if (state === undefined) return undefined;
   const values = lifecycle.wanted.values && { values: lifecycle.wanted.values };
-  const withheld = withheldOverrides(lifecycle, configuredBuilds(files));
-  const previous = usableOf(state);
+  const withheld = withheldOverrides(lifecycle, buildsWithRouteConfig(files));
+  const previous = servingModuleOf(state);
   const awaitsArchTrial = state.kind === "ready" && files.untried.length > 0;
   if (previous === undefined || (withheld.length === 0 && !awaitsArchTrial))
     return values ? { ...state, ...values } : state;
   const hasAllVerdicts = !awaitsArchTrial && withheld.every(({ failure }) => failure);
-  return hasAllVerdicts ? { ...state, withheld, ...values } : { ...onTrial, previous, withheld, ...values };
+  return hasAllVerdicts ? { ...state, withheld, ...values } : { ...pendingTrialState, previous, withheld, ...values };
 }
 
-function servedState(
+function stateOfServingRevision(
   lifecycle: ModuleLifecycle,
   state: ModuleState | undefined,
   crash: StatusNotes["ignoredCrash"],
 ): ModuleState | undefined {
   const [latest] = lifecycle.served;
   if (state?.kind !== "ready" || latest === undefined) return state;
-  const { failure } = lifecycle.verdicts[retrialId(lifecycle)] ?? {};
+  const { failure } = lifecycle.verdicts[retrialVerdictId(lifecycle)] ?? {};
   if (failure) {
     const message = `Gateways do not get the new image or environment of the class, because it fails its trial there: ${failure.message}`;
     return { kind: "failed", reason: failure.reason, message, previous: state };
   }
-  const [overrideUntried] = pairsOf(lifecycle, latest).flatMap(({ verdict }) => verdict?.untried ?? []);
+  const [overrideUntried] = overridePairsOf(lifecycle, latest).flatMap(({ verdict }) => verdict?.untried ?? []);
   const [archUntried] = Object.values(latest.processors ?? {}).flatMap((verdict) => verdict.untried ?? []);
-  const untried = latest.untried ?? archUntried ?? (overrideUntried && `for an override, ${overrideUntried}`);
+  const untriedReason = latest.untried ?? archUntried ?? (overrideUntried && `for an override, ${overrideUntried}`);
   return {
     ...state,
-    ...(untried !== undefined && { untried }),
+    ...(untriedReason !== undefined && { untried: untriedReason }),
     ...(crash?.sinceMs === latest.sinceMs && { ignoredCrashAt: crash.proxy }),
     ...(needsRetrial(lifecycle) && { isOnRetrial: true }),
     ...(latest.first && { first: { envoys: latest.first, durationMs: lifecycle.wanted.firstEnvoyMs ?? 0 } }),
   };
 }
 
-function candidateState(
+function stateOfCandidateRevision(
   lifecycle: ModuleLifecycle,
   { serving, candidate = { kind: "pending" } }: FileStates,
-  onTrial: ModuleState,
+  pendingTrialState: ModuleState,
 ) {
-  const module = usableOf(serving);
+  const module = servingModuleOf(serving);
   const previous = module && { previous: module };
-  const failure = withdrawalOf(lifecycle) ?? lifecycle.verdicts[repeatId(lifecycle)]?.failure;
+  const failure = rollbackOfDesired(lifecycle) ?? lifecycle.verdicts[timeoutVerdictId(lifecycle)]?.failure;
   if (failure) return { kind: "failed", reason: failure.reason, message: failure.message, ...previous } as const;
-  if (candidate.kind === "ready") return { ...onTrial, ...previous };
-  const { previous: _, ...own } = candidate;
-  return { ...own, ...previous };
+  if (candidate.kind === "ready") return { ...pendingTrialState, ...previous };
+  const { previous: _, ...candidateProgress } = candidate;
+  return { ...candidateProgress, ...previous };
 }

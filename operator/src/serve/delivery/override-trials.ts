@@ -6,7 +6,7 @@ import { digestOfParts, type TrialVerdict } from "./trial-record.ts";
 
 export type BuildIdentity = Pick<ReadyModule, "sha256" | "settings">;
 export type TrialVerdicts = Readonly<Record<string, TrialVerdict>>;
-type WithVerdicts = { readonly wanted: WantedModule; readonly verdicts: TrialVerdicts };
+type ModuleWithVerdicts = { readonly wanted: WantedModule; readonly verdicts: TrialVerdicts };
 type OverridePair = {
   readonly id: string;
   readonly override: RouteSettings;
@@ -17,38 +17,43 @@ type OverridePair = {
 const maxBatchLength = 200_000;
 
 /** Caches the hashes of overrides: one may have 64 KiB, and they are looked up at each change of any module. */
-const hashed = new WeakMap<readonly RouteSettings[], ReadonlyMap<string, RouteSettings>>();
+const overridesByHashCache = new WeakMap<readonly RouteSettings[], ReadonlyMap<string, RouteSettings>>();
 
-export function pairsOf(
-  { wanted: { overrides }, verdicts }: WithVerdicts,
+export function overridePairsOf(
+  { wanted: { overrides }, verdicts }: ModuleWithVerdicts,
   { sha256, settings = "{}" }: BuildIdentity,
 ): OverridePair[] {
   if (overrides === undefined) return [];
   const byId =
-    hashed.get(overrides) ?? new Map(overrides.map((each) => [digestOfParts(each.filterName, each.config), each]));
-  hashed.set(overrides, byId);
+    overridesByHashCache.get(overrides) ??
+    new Map(overrides.map((each) => [digestOfParts(each.filterName, each.config), each]));
+  overridesByHashCache.set(overrides, byId);
   const build = digestOfParts(sha256, JSON.parse(settings).filterName);
-  return [...byId].map(([own, override]) => ({ id: build + own, override, verdict: verdicts[build + own] }));
+  return [...byId].map(([overrideHash, override]) => ({
+    id: build + overrideHash,
+    override,
+    verdict: verdicts[build + overrideHash],
+  }));
 }
 
-export const untriedPairs = (life: WithVerdicts, build: BuildIdentity): OverridePair[] =>
-  pairsOf(life, build).filter(({ verdict }) => verdict === undefined);
+export const untriedOverridePairs = (lifecycle: ModuleWithVerdicts, build: BuildIdentity): OverridePair[] =>
+  overridePairsOf(lifecycle, build).filter(({ verdict }) => verdict === undefined);
 
-export const verdictsFor = (pairs: readonly OverridePair[], verdict: TrialVerdict): TrialVerdicts =>
+export const sameVerdictForPairs = (pairs: readonly OverridePair[], verdict: TrialVerdict): TrialVerdicts =>
   Object.fromEntries(pairs.map(({ id }) => [id, verdict]));
 
 /** Loads the overrides together. If that fails, it tries each half, until it has found the bad ones. */
 export async function* tryOverrides(
   pairs: readonly OverridePair[],
-  load: (overrides: readonly RouteSettings[]) => Promise<TrialVerdict>,
+  testLoad: (overrides: readonly RouteSettings[]) => Promise<TrialVerdict>,
 ): AsyncGenerator<{ readonly kind: "judged"; readonly verdicts: TrialVerdicts }> {
   const batches = [pairs];
   for (let batch = batches.shift(); batch?.length; batch = batches.shift()) {
     const overrides = batch.map(({ override }) => override);
     const isTooLong = batch.length > 1 && JSON.stringify(overrides).length > maxBatchLength;
-    const verdict = isTooLong ? undefined : await load(overrides);
+    const verdict = isTooLong ? undefined : await testLoad(overrides);
     if (verdict === undefined || (verdict.failure && batch.length > 1)) batches.unshift(...splitInHalves(batch));
-    else yield { kind: "judged", verdicts: verdictsFor(batch, verdict) };
+    else yield { kind: "judged", verdicts: sameVerdictForPairs(batch, verdict) };
   }
 }
 
@@ -56,9 +61,12 @@ export async function* tryOverrides(
  * The overrides that Envoys must not get, because they have failed or still await their trial. If a build's file is
  * lost, no trial is possible, so its untried overrides are let through.
  */
-export const withheldOverrides = (life: WithVerdicts, builds: readonly ReadyModule[]): readonly WithheldOverride[] =>
+export const withheldOverrides = (
+  lifecycle: ModuleWithVerdicts,
+  builds: readonly ReadyModule[],
+): readonly WithheldOverride[] =>
   builds.flatMap((build) =>
-    pairsOf(life, build).flatMap(({ override, verdict }): readonly WithheldOverride[] => {
+    overridePairsOf(lifecycle, build).flatMap(({ override, verdict }): readonly WithheldOverride[] => {
       if (verdict === undefined) return build.isLost ? [] : [override];
       return verdict.failure ? [{ ...override, failure: verdict.failure }] : [];
     }),

@@ -5,9 +5,9 @@ import { NodeSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/bas
 import { silentLogger } from "../../core/lib/index.ts";
 import type { ModuleState, RunningModuleStore, WantedModule } from "../../modules/index.ts";
 import type { GrpcPeer } from "../ads/index.ts";
-import { usableOf } from "../relay/index.ts";
+import { servingModuleOf } from "../relay/index.ts";
 import type { TryModule } from "./candidate.ts";
-import { type Delivery, deliverFrom } from "./delivery.ts";
+import { createDeliveryForStore, type Delivery } from "./delivery.ts";
 import { readTrialRecord } from "./trial-record.ts";
 
 const proxy = "a/gw";
@@ -67,7 +67,12 @@ describe("modules for Envoys on two processors", () => {
 
   function open(isDown = false): Delivery {
     const clock = { after: () => () => undefined };
-    const delivery = deliverFrom(createStore(isDown), { logger: silentLogger, cacheFolder: "", clock, tryModule });
+    const delivery = createDeliveryForStore(createStore(isDown), {
+      logger: silentLogger,
+      cacheFolder: "",
+      clock,
+      tryModule,
+    });
     opened.push(delivery);
     return delivery;
   }
@@ -99,7 +104,7 @@ describe("modules for Envoys on two processors", () => {
 
   /** Whether the mirror gives the Gateway this build of what serves. */
   async function offers(delivery: Delivery, build: string, architecture: string): Promise<boolean> {
-    const { source } = usableOf(delivery.state("x")) ?? {};
+    const { source } = servingModuleOf(delivery.state("x")) ?? {};
     const folder = source?.kind === "http" ? new URL(".", source.url).pathname : "";
     return (await delivery.serving.findFile(folder + fileOf(build, architecture), {} as GrpcPeer)) !== undefined;
   }

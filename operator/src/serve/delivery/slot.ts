@@ -24,31 +24,34 @@ export type AssignmentSlot = {
 };
 
 /** All assignments of a slot: the current one, last good ones whose files Envoys may have, and replaced ones. */
-export function assignmentsOf({ current, lastGood, replaced }: AssignmentSlot): readonly Assignment[] {
-  const files = new Set([current, ...replaced].map(({ wanted }) => wanted.request.sha256));
-  const good = lastGood?.filter(({ wanted }) => files.has(wanted.request.sha256)) ?? [];
+export function assignmentsInSlot({ current, lastGood, replaced }: AssignmentSlot): readonly Assignment[] {
+  const fileHashes = new Set([current, ...replaced].map(({ wanted }) => wanted.request.sha256));
+  const availableLastGood = lastGood?.filter(({ wanted }) => fileHashes.has(wanted.request.sha256)) ?? [];
   return distinctAssignments([
     current,
-    ...good,
+    ...availableLastGood,
     ...replaced.map((assignment) => ({ ...assignment, isWithdrawn: lastGood !== undefined })),
   ]);
 }
 
-export const isOnCanaries = ({ current }: AssignmentSlot): boolean => (current.held?.first.length ?? 0) > 0;
+export const isInCanaryPhase = ({ current }: AssignmentSlot): boolean => (current.held?.first.length ?? 0) > 0;
 
 export const distinctAssignments = (assignments: readonly Assignment[]): readonly Assignment[] =>
   assignments.filter((assignment, at) => assignments.findIndex(({ id }) => id === assignment.id) === at);
 
-export const isSameKind = ({ request: left }: WantedModule, { request: right }: WantedModule): boolean =>
+export const isSameModuleKind = ({ request: left }: WantedModule, { request: right }: WantedModule): boolean =>
   left.kind === right.kind && left.use === right.use;
 
-/** Gives an earlier build the current signature policy, which it must pass too. */
+/** Returns an earlier build with the current signature policy, which it must pass too. */
 export const withSignaturePolicy = (wanted: WantedModule, { signatures }: WantedModule["policy"]): WantedModule => ({
   ...wanted,
   policy: { ...wanted.policy, signatures },
 });
 
-export const settingsId = (file: string, { settings }: WantedModule): string => `${file}+${digestOfParts(settings)}`;
+export const assignmentIdWithSettings = (file: string, { settings }: WantedModule): string =>
+  `${file}+${digestOfParts(settings)}`;
 
-export const fileId = (key: string, { request: { kind, use, url, sha256, failOpen = false } }: WantedModule): string =>
-  digestOfParts(key, kind, use, url, sha256, failOpen);
+export const assignmentIdOfFile = (
+  key: string,
+  { request: { kind, use, url, sha256, failOpen = false } }: WantedModule,
+): string => digestOfParts(key, kind, use, url, sha256, failOpen);

@@ -39,7 +39,7 @@ export type ServedRevision = Revision & {
   readonly processors?: Readonly<Record<string, TrialVerdict>>;
 };
 
-/** Why Envoys do not get the revision that an extension asks for. */
+/** A rollback: why Envoys do not get the revision that an extension asks for. */
 export type Withdrawal = Pick<ModuleFailure, "reason" | "message"> & {
   /**
    * The withdrawal holds for this version of the extension, and ends with its next edit. Empty in a record of
@@ -50,7 +50,9 @@ export type Withdrawal = Pick<ModuleFailure, "reason" | "message"> & {
   readonly revisions: readonly string[];
 };
 
-/** How a trial has ended. Empty if it has passed. */
+/**
+ * How a trial has ended: with a `failure`, or `untried` with the reason why it could not run. Empty if it has passed.
+ */
 export type TrialVerdict = { readonly failure?: ModuleFailure; readonly untried?: string };
 
 /** The state for one extension and GatewayClass, as it is stored for other replicas and for a restart. */
@@ -73,7 +75,7 @@ export function readTrialRecord(value: unknown): TrialRecord {
   return {
     ...(typeof edit === "string" && { edit, isTrying: isTrying === true }),
     ...(typeof uid === "string" && { uid }),
-    served: listOf(served).map(readServed),
+    served: listOf(served).map(readServedRevision),
     withdrawal: readWithdrawal(withdrawal),
     verdicts: readVerdicts(verdicts),
   };
@@ -83,22 +85,22 @@ const readVerdicts = (value: unknown): Readonly<Record<string, TrialVerdict>> =>
   Object.fromEntries(Object.entries(fieldsOf(value)).map(([id, each]) => [id, readVerdict(each)]));
 
 function readVerdict(value: unknown): TrialVerdict {
-  const { failure: stated, untried } = fieldsOf(value);
-  const failure = readFailure(stated);
+  const { failure: rawValue, untried } = fieldsOf(value);
+  const failure = readModuleFailure(rawValue);
   return { ...(failure && { failure }), ...(typeof untried === "string" && { untried }) };
 }
 
-export function readFailure(value: unknown): ModuleFailure | undefined {
-  const { reason: stated, message } = fieldsOf(value);
-  const reason = failureReasons.find((known) => known === stated);
+export function readModuleFailure(value: unknown): ModuleFailure | undefined {
+  const { reason: rawValue, message } = fieldsOf(value);
+  const reason = failureReasons.find((known) => known === rawValue);
   return reason && { reason, message: textOf(message) };
 }
 
-function readServed(value: unknown): ServedRevision {
+function readServedRevision(value: unknown): ServedRevision {
   const { kind, pull, file, url, sha256, use, settings, builtForEnvoy, sinceMs, untried } = fieldsOf(value);
-  const { first, everywhereMs, envoy, processors } = fieldsOf(value);
+  const { first: canaries, everywhereMs, envoy, processors: verdictsByArch } = fieldsOf(value);
   return {
-    ...(first !== undefined && { first: listOf(first).map(textOf) }),
+    ...(canaries !== undefined && { first: listOf(canaries).map(textOf) }),
     ...(typeof everywhereMs === "number" && { everywhereMs }),
     ...(typeof envoy === "string" && { envoy }),
     ...(kind === "wasm" && { kind }),
@@ -111,12 +113,12 @@ function readServed(value: unknown): ServedRevision {
     ...(typeof builtForEnvoy === "string" && { builtForEnvoy }),
     sinceMs: Number(sinceMs) || 0,
     ...(typeof untried === "string" && { untried }),
-    ...(processors !== undefined && { processors: readVerdicts(processors) }),
+    ...(verdictsByArch !== undefined && { processors: readVerdicts(verdictsByArch) }),
   };
 }
 
 export function readWithdrawal(value: unknown): Withdrawal | undefined {
   const { edit, revisions } = fieldsOf(value);
-  const failure = readFailure(value);
+  const failure = readModuleFailure(value);
   return failure && { ...failure, edit: textOf(edit), revisions: listOf(revisions).map(textOf) };
 }

@@ -9,7 +9,7 @@ import { refusingPlugin } from "../../../../test/support/refusing-plugin.ts";
 import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { Sensitive, silentLogger, systemClock } from "../../core/lib/index.ts";
 import { filledSettings, toFilledFields, type WantedModule } from "../../modules/index.ts";
-import { usableOf } from "../relay/index.ts";
+import { servingModuleOf } from "../relay/index.ts";
 import { createDelivery, type Delivery } from "./delivery.ts";
 import type { EnvoyPod } from "./canaries.ts";
 import { readTrialRecord } from "./trial-record.ts";
@@ -79,7 +79,7 @@ describe("the trials of modules", function () {
   /** The reason of the failure, and the configuration that serves. */
   function stateOf(delivery: Delivery, key = "0"): string {
     const state = delivery.state(key);
-    const { config = "none" } = JSON.parse(usableOf(state)?.settings ?? "{}");
+    const { config = "none" } = JSON.parse(servingModuleOf(state)?.settings ?? "{}");
     return `${state?.kind === "failed" ? state.reason : state?.kind} ${config}`;
   }
 
@@ -106,7 +106,7 @@ describe("the trials of modules", function () {
       delivery.want(new Map([["0", { ...wanted(""), settings, values }]]));
       await delivery.settled();
       const state = delivery.state("0");
-      const served = usableOf(state);
+      const served = servingModuleOf(state);
       return served && JSON.parse(filledSettings({ ...served, ...(state?.values && { values: state.values }) })).config;
     }
     const [delivery, restarted] = [open(), open()];
@@ -201,7 +201,7 @@ describe("the trials of modules", function () {
       const [delivery = assert.fail()] = opened;
       assert.partialDeepStrictEqual(delivery.state("0"), { ignoredCrashAt: "b/gw" });
       await use(delivery, "two");
-      assert.equal(usableOf(delivery.state("0"))?.ignoredCrashAt, undefined);
+      assert.equal(servingModuleOf(delivery.state("0"))?.ignoredCrashAt, undefined);
     });
 
     it("go back to what the others run if a changed pod has the revision first", async () => {
@@ -212,7 +212,7 @@ describe("the trials of modules", function () {
         delivery.want(new Map([["0", { ...wanted(config), proxies: ["a/gw", "b/gw"], firstEnvoyMs: 60 * minuteMs }]]));
         await delivery.settled();
       }
-      assert.deepEqual(usableOf(delivery.state("0"))?.first?.envoys, ["b/pod"]);
+      assert.deepEqual(servingModuleOf(delivery.state("0"))?.first?.envoys, ["b/pod"]);
       for (const expected of ["CrashedInTraffic one", "CrashedInTraffic one"]) {
         report(delivery, { runtime: undefined });
         assert.equal(stateOf(delivery), expected);

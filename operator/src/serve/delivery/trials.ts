@@ -1,33 +1,34 @@
 // Rolls out new revisions of Wasm and dynamic modules. It runs trials (test loads in a separate Envoy), watches the
-// canaries (first Envoys), and withdraws a revision that fails or crashes. The leader decides; other replicas follow.
+// canary Envoys (`first` in records), and rolls back (withdraws) a revision that fails or crashes. The leader decides;
+// other replicas follow.
 import { compareText, sleep, systemClock } from "../../core/lib/index.ts";
 import type { ModuleState, ReadyModule, WantedModule } from "../../modules/index.ts";
-import { usableOf } from "../relay/index.ts";
-import { chooseCanaries, type PodsByConfiguration, watchCanaries } from "./canaries.ts";
-import { configuredBuilds, type FileStates, moduleStateOf, type StatusNotes } from "./module-state.ts";
+import { servingModuleOf } from "../relay/index.ts";
+import { chooseCanaries, createCanaryHealthCheck, type PodsByConfiguration } from "./canaries.ts";
+import { buildsWithRouteConfig, type FileStates, moduleStateOf, type StatusNotes } from "./module-state.ts";
 import {
+  canaryDeadlineMs,
   createLifecycle,
-  endOfWait,
+  isDesiredRevisionServed,
   isRecordCurrent,
-  isWantedServed,
-  lastGoodOf,
+  lastGoodModulesOf,
   type LifecycleEvent,
   type ModuleLifecycle,
   needsRetrial,
   nextLifecycle,
-  repeatId,
-  retrialId,
+  retrialVerdictId,
   revisionId,
   revisionOf,
   revisionToBlame,
-  withdrawalEvent,
-  withdrawalOf,
+  rollbackEvent,
+  rollbackOfDesired,
+  timeoutVerdictId,
 } from "./lifecycle.ts";
 import type { Assignments, LastGoodRevisions } from "./assignments.ts";
-import { pairsOf, tryOverrides, untriedPairs, verdictsFor } from "./override-trials.ts";
+import { overridePairsOf, sameVerdictForPairs, tryOverrides, untriedOverridePairs } from "./override-trials.ts";
 import { digestOfParts, type ServedRevision, type TrialRecord, type Withdrawal } from "./trial-record.ts";
 import type { TrialsOptions } from "./trials-options.ts";
-import { type BuildsOf, type LoadBuilds, tryBuilds, verdictBy } from "./try-builds.ts";
+import { type GetRequiredBuilds, type TestLoadBuilds, toOverridesLoader, tryBuilds } from "./try-builds.ts";
 import { type Crash, CrashAttribution, type EnvoyRuntime, isSameRuntime } from "./crash-attribution.ts";
 
 /**
@@ -36,7 +37,7 @@ import { type Crash, CrashAttribution, type EnvoyRuntime, isSameRuntime } from "
  */
 type TrialJob = (signal: AbortSignal) => AsyncIterable<LifecycleEvent>;
 
-type TrialEntry = StatusNotes & {
+type ExtensionRollout = StatusNotes & {
   readonly key: string;
   life: ModuleLifecycle;
   readonly jobs: Map<string, AbortController>;
@@ -44,8 +45,8 @@ type TrialEntry = StatusNotes & {
   followed?: TrialRecord | undefined;
 };
 
-const tickMs = 1_000;
-const watchMs = 2_000;
+const leaderPollMs = 1_000;
+const canaryPollMs = 2_000;
 /**
  * How long a replica waits for the leader's result before it runs a job itself: `trying` if the leader's record shows a
  * trial, and `silent` otherwise.
@@ -61,7 +62,7 @@ const maxOverrideRounds = 3;
 const repeatDelaysMs = [5_000, 20_000, 80_000, 320_000];
 
 const candidateKey = (key: string): string => `candidate ${key}`;
-const isTrying = ({ jobs }: TrialEntry): boolean => jobs.keys().some((id) => !id.startsWith("watch"));
+const hasTrialJob = ({ jobs }: ExtensionRollout): boolean => jobs.keys().some((id) => !id.startsWith("watch"));
 
 /** Feeds events into each module's state machine, and turns its states into jobs and the files that Envoys get. */
 export class Trials {
@@ -71,15 +72,15 @@ export class Trials {
   readonly #fileOf: (sha256: string) => string | undefined;
   readonly #onChange: () => void;
   readonly #nowMs: () => number;
-  #wanted: ReadonlyMap<string, WantedModule> = new Map();
-  readonly #entries = new Map<string, TrialEntry>();
+  #desiredModules: ReadonlyMap<string, WantedModule> = new Map();
+  readonly #entries = new Map<string, ExtensionRollout>();
   /**
    * The keys that have ever had an entry. If such an extension is deleted and created again, it starts without the old
    * one's record.
    */
-  readonly #seen = new Set<string>();
+  readonly #everSeenKeys = new Set<string>();
   #records: ReadonlyMap<string, TrialRecord> = new Map();
-  readonly #byReplica = new Map<string, readonly Withdrawal[]>();
+  readonly #rollbacksByReplica = new Map<string, readonly Withdrawal[]>();
 
   constructor(
     options: TrialsOptions,
@@ -97,9 +98,10 @@ export class Trials {
 
   want(modules: ReadonlyMap<string, WantedModule>): void {
     // If an extension is recreated at once, we may never see its deletion, but its old code must still be removed.
-    const isSame = ([key, { uid }]: readonly [string, WantedModule]) => (this.#wanted.get(key) ?? { uid }).uid === uid;
-    if (!modules.entries().every(isSame)) this.want(new Map(modules.entries().filter(isSame)));
-    this.#wanted = modules;
+    const hasSameUid = ([key, { uid }]: readonly [string, WantedModule]) =>
+      (this.#desiredModules.get(key) ?? { uid }).uid === uid;
+    if (!modules.entries().every(hasSameUid)) this.want(new Map(modules.entries().filter(hasSameUid)));
+    this.#desiredModules = modules;
     for (const [key, { jobs }] of this.#entries) {
       if (modules.has(key)) continue;
       for (const job of jobs.values()) job.abort();
@@ -115,60 +117,59 @@ export class Trials {
         wanted,
         envoy: this.#options.cluster ? digestOfParts(image, variables) : "",
       } as const;
-      this.#step(entry, edit);
-      const record = this.#seen.has(key) ? undefined : this.#inherited(entry);
-      for (const event of record ? [{ kind: "recorded", record } as const, edit] : []) this.#step(entry, event);
+      this.#applyEvent(entry, edit);
+      const record = this.#everSeenKeys.has(key) ? undefined : this.#inheritedRecord(entry);
+      for (const event of record ? [{ kind: "recorded", record } as const, edit] : []) this.#applyEvent(entry, event);
       this.#entries.set(key, entry);
-      this.#seen.add(key);
+      this.#everSeenKeys.add(key);
     }
-    this.#assign();
+    this.#updateAssignments();
   }
 
-  #inherited({ key, life }: TrialEntry): TrialRecord | undefined {
+  #inheritedRecord({ key, life: lifecycle }: ExtensionRollout): TrialRecord | undefined {
     const record = this.#records.get(key);
-    if (record?.uid !== undefined && record.uid !== life.wanted.uid) return undefined;
-    if (record?.withdrawal?.edit === "") return { ...record, withdrawal: { ...record.withdrawal, edit: life.edit } };
-    if (record !== undefined || !this.#assignments.wasServed(key, life.wanted)) return record;
+    if (record?.uid !== undefined && record.uid !== lifecycle.wanted.uid) return undefined;
+    if (record?.withdrawal?.edit === "")
+      return { ...record, withdrawal: { ...record.withdrawal, edit: lifecycle.edit } };
+    if (record !== undefined || !this.#assignments.wasServed(key, lifecycle.wanted)) return record;
     // Earlier releases stored no trial records, only the hashes of what they served. Treat such a module as having
     // passed.
-    const served = { ...revisionOf(life.wanted), sinceMs: 0 };
-    return { served: [served], verdicts: verdictsFor(pairsOf(life, served), {}) };
+    const served = { ...revisionOf(lifecycle.wanted), sinceMs: 0 };
+    return { served: [served], verdicts: sameVerdictForPairs(overridePairsOf(lifecycle, served), {}) };
   }
 
-  #step(entry: TrialEntry, event: LifecycleEvent): void {
+  #applyEvent(entry: ExtensionRollout, event: LifecycleEvent): void {
     const before = entry.life;
     const { withdrawal, wanted, served } = (entry.life = nextLifecycle(before, event, this.#nowMs()));
     const { logger } = this.#options;
     const extension = wanted.request.requester;
     if (served[0]?.first && !before.served[0]?.first)
       logger.info({ extension, envoys: served[0].first }, "the module runs on one Envoy first");
-    const newWithdrawal = withdrawal === before.withdrawal ? undefined : withdrawal;
-    const isAbandoned = before.served[0]?.first && served.length < before.served.length;
-    if (isAbandoned || newWithdrawal?.reason.endsWith("InTraffic")) this.attribution.withdrawn(wanted.proxies ?? []);
-    if (newWithdrawal)
-      logger.warn(
-        { extension, reason: newWithdrawal.reason, problem: newWithdrawal.message },
-        "the module is withdrawn",
-      );
+    const newRollback = withdrawal === before.withdrawal ? undefined : withdrawal;
+    const isCanaryAbandoned = before.served[0]?.first && served.length < before.served.length;
+    if (isCanaryAbandoned || newRollback?.reason.endsWith("InTraffic"))
+      this.attribution.withdrawn(wanted.proxies ?? []);
+    if (newRollback)
+      logger.warn({ extension, reason: newRollback.reason, problem: newRollback.message }, "the module is withdrawn");
   }
 
-  #dispatch(entry: TrialEntry, event: LifecycleEvent): void {
+  #applyAndReassign(entry: ExtensionRollout, event: LifecycleEvent): void {
     const before = entry.life;
-    this.#step(entry, event);
-    if (entry.life !== before) this.#assign();
+    this.#applyEvent(entry, event);
+    if (entry.life !== before) this.#updateAssignments();
   }
 
-  #assign(): void {
-    const assigned = new Map(this.#options.tryModule ? [] : this.#wanted);
+  #updateAssignments(): void {
+    const assigned = new Map(this.#options.tryModule ? [] : this.#desiredModules);
     const lastGood = new Map<string, LastGoodRevisions>();
     for (const [key, entry] of this.#entries) {
-      this.#follow(entry);
-      const { life } = entry;
-      const revisions = lastGoodOf(life);
+      this.#followOtherReplicas(entry);
+      const { life: lifecycle } = entry;
+      const revisions = lastGoodModulesOf(lifecycle);
       if (revisions[0]) assigned.set(key, revisions[0]);
-      lastGood.set(key, { revisions, first: life.served[0]?.first });
-      if (!isWantedServed(life) && !withdrawalOf(life))
-        assigned.set(candidateKey(key), { ...life.wanted, isCandidate: true });
+      lastGood.set(key, { revisions, first: lifecycle.served[0]?.first });
+      if (!isDesiredRevisionServed(lifecycle) && !rollbackOfDesired(lifecycle))
+        assigned.set(candidateKey(key), { ...lifecycle.wanted, isCandidate: true });
     }
     this.#assignments.want(assigned, lastGood);
     this.#onChange();
@@ -178,17 +179,20 @@ export class Trials {
    * Takes over the leader's decision on what serves. Withdrawals count from every replica, since each sees only the
    * crashes of the Envoys that are connected to it.
    */
-  #follow(entry: TrialEntry): void {
+  #followOtherReplicas(entry: ExtensionRollout): void {
     const record = this.#leadersRecord(entry);
-    if (record && record !== entry.followed) this.#step(entry, { kind: "recorded", record });
+    if (record && record !== entry.followed) this.#applyEvent(entry, { kind: "recorded", record });
     entry.followed = record;
-    for (const withdrawal of [this.#records.get(entry.key)?.withdrawal, ...[...this.#byReplica.values()].flat()])
-      if (withdrawal?.edit === entry.life.edit) this.#step(entry, { kind: "heard", withdrawal });
+    for (const withdrawal of [
+      this.#records.get(entry.key)?.withdrawal,
+      ...[...this.#rollbacksByReplica.values()].flat(),
+    ])
+      if (withdrawal?.edit === entry.life.edit) this.#applyEvent(entry, { kind: "heard", withdrawal });
   }
 
-  #leadersRecord({ key, life }: TrialEntry): TrialRecord | undefined {
+  #leadersRecord({ key, life: lifecycle }: ExtensionRollout): TrialRecord | undefined {
     const record = this.#isLeader ? undefined : this.#records.get(key);
-    return record && isRecordCurrent(life, record) ? record : undefined;
+    return record && isRecordCurrent(lifecycle, record) ? record : undefined;
   }
 
   get #isLeader(): boolean {
@@ -198,88 +202,88 @@ export class Trials {
   /** Starts the jobs that are due, and ends the others. */
   sync(): void {
     for (const entry of this.#entries.values()) {
-      const files = this.#filesOf(entry);
-      const builds = [...configuredBuilds(files), usableOf(files.candidate) ?? []].flat();
-      this.#step(entry, { kind: "pruned", builds, recorded: this.#leadersRecord(entry)?.verdicts ?? {} });
-      const due = this.#dueJobs(entry, files);
-      for (const [id, job] of entry.jobs) if (!due.has(id) && entry.jobs.delete(id)) job.abort();
-      for (const [id, job] of due) if (!entry.jobs.has(id)) void this.#run(entry, id, job);
+      const files = this.#fileStatesOf(entry);
+      const builds = [...buildsWithRouteConfig(files), servingModuleOf(files.candidate) ?? []].flat();
+      this.#applyEvent(entry, { kind: "pruned", builds, recorded: this.#leadersRecord(entry)?.verdicts ?? {} });
+      const dueJobs = this.#dueJobs(entry, files);
+      for (const [id, job] of entry.jobs) if (!dueJobs.has(id) && entry.jobs.delete(id)) job.abort();
+      for (const [id, job] of dueJobs) if (!entry.jobs.has(id)) void this.#runJob(entry, id, job);
     }
   }
 
-  async #run(entry: TrialEntry, id: string, job: TrialJob): Promise<void> {
+  async #runJob(entry: ExtensionRollout, id: string, job: TrialJob): Promise<void> {
     const controller = new AbortController();
     const { signal } = controller;
     entry.jobs.set(id, controller);
-    const dueMs = id.startsWith("watch") ? endOfWait(entry.life) : this.#nowMs();
+    const dueMs = id.startsWith("watch") ? canaryDeadlineMs(entry.life) : this.#nowMs();
     const waitsForLeader = () =>
       !this.#isLeader &&
       this.#nowMs() < dueMs + leaderTimeoutMs[this.#leadersRecord(entry)?.isTrying ? "trying" : "silent"];
     const events = job(signal)[Symbol.asyncIterator]();
     // The loop begins with an `await`, so that the job cannot call back into `sync`, which is still running.
     for (await Promise.resolve(); !signal.aborted; ) {
-      const next = await (waitsForLeader() ? this.#sleep(tickMs, signal) : events.next());
+      const next = await (waitsForLeader() ? this.#sleep(leaderPollMs, signal) : events.next());
       if (signal.aborted || next?.done) break;
-      if (next) this.#dispatch(entry, next.value);
+      if (next) this.#applyAndReassign(entry, next.value);
     }
     if (!signal.aborted) entry.jobs.delete(id);
     this.#onChange();
   }
 
-  #dueJobs(entry: TrialEntry, files: FileStates): ReadonlyMap<string, TrialJob> {
-    const { life } = entry;
-    const due = new Map<string, TrialJob>();
-    const add = (
+  #dueJobs(entry: ExtensionRollout, files: FileStates): ReadonlyMap<string, TrialJob> {
+    const { life: lifecycle } = entry;
+    const dueJobs = new Map<string, TrialJob>();
+    const addTrialJob = (
       id: string,
       key: string,
       build: ReadyModule,
-      trial: (load: LoadBuilds, signal: AbortSignal) => AsyncIterable<LifecycleEvent>,
+      trial: (load: TestLoadBuilds, signal: AbortSignal) => AsyncIterable<LifecycleEvent>,
     ) => {
       const buildsOf = () => this.#assignments.buildsBeside(key, build.sha256);
       if (this.#fileOf(build.sha256))
-        due.set(id, (signal) => trial(this.#loader(entry, build, buildsOf, signal), signal));
+        dueJobs.set(id, (signal) => trial(this.#createTestLoader(entry, build, buildsOf, signal), signal));
     };
-    const [candidate, candidateJob] = [candidateKey(entry.key), `candidate ${life.edit} ${life.envoy}`];
+    const [candidate, candidateJob] = [candidateKey(entry.key), `candidate ${lifecycle.edit} ${lifecycle.envoy}`];
     // A trial begins when the builds for all architectures have arrived, so that none serves unless all pass.
     if (
       files.candidate?.kind === "ready" &&
       (entry.jobs.has(candidateJob) || !this.#assignments.isFetching(candidate))
     ) {
-      const build = { ...files.candidate, settings: revisionOf(life.wanted).settings };
-      add(candidateJob, candidate, build, (load, signal) => this.#tryCandidate(entry, build, load, signal));
+      const build = { ...files.candidate, settings: revisionOf(lifecycle.wanted).settings };
+      addTrialJob(candidateJob, candidate, build, (load, signal) => this.#tryCandidate(entry, build, load, signal));
     }
-    for (const build of configuredBuilds(files))
-      if (untriedPairs(life, build).length > 0)
-        add(`overrides ${build.sha256}`, entry.key, build, (load) =>
-          tryOverrides(untriedPairs(entry.life, build), verdictBy(load)),
+    for (const build of buildsWithRouteConfig(files))
+      if (untriedOverridePairs(lifecycle, build).length > 0)
+        addTrialJob(`overrides ${build.sha256}`, entry.key, build, (load) =>
+          tryOverrides(untriedOverridePairs(entry.life, build), toOverridesLoader(load)),
         );
-    const serving = usableOf(files.serving);
-    if (serving && needsRetrial(life) && life.verdicts[retrialId(life)] === undefined)
-      add(`retrial ${retrialId(life)}`, entry.key, serving, async function* (load) {
+    const serving = servingModuleOf(files.serving);
+    if (serving && needsRetrial(lifecycle) && lifecycle.verdicts[retrialVerdictId(lifecycle)] === undefined)
+      addTrialJob(`retrial ${retrialVerdictId(lifecycle)}`, entry.key, serving, async function* (load) {
         yield { kind: "retried", verdict: (await load()).verdict };
       });
     for (const { wanted, ...build } of this.#assignments.untriedBuilds(entry.key)) {
       const revision = revisionOf(wanted);
-      const loader = (signal: AbortSignal) => this.#loader(entry, revision, () => [build], signal);
+      const loader = (signal: AbortSignal) => this.#createTestLoader(entry, revision, () => [build], signal);
       if (this.#fileOf(build.module.sha256))
-        due.set(`port ${revisionId(revision)} ${build.architecture}`, async function* (signal) {
+        dueJobs.set(`port ${revisionId(revision)} ${build.architecture}`, async function* (signal) {
           yield { kind: "ported", revision, processors: (await loader(signal)()).processors };
         });
     }
-    const [latest] = life.served;
+    const [latest] = lifecycle.served;
     if (latest?.first)
-      due.set(`watch ${digestOfParts(revisionId(latest), latest.first)}`, (signal) =>
-        this.#watch(entry, latest, signal),
+      dueJobs.set(`watch ${digestOfParts(revisionId(latest), latest.first)}`, (signal) =>
+        this.#watchCanaryPhase(entry, latest, signal),
       );
-    return due;
+    return dueJobs;
   }
 
-  #loader(
-    entry: TrialEntry,
+  #createTestLoader(
+    entry: ExtensionRollout,
     { settings }: Pick<ReadyModule, "settings">,
-    buildsOf: BuildsOf,
+    buildsOf: GetRequiredBuilds,
     signal: AbortSignal,
-  ): LoadBuilds {
+  ): TestLoadBuilds {
     const onWait = (what: string): void => {
       if ((entry.awaits ?? "") === what) return;
       entry.awaits = what;
@@ -290,9 +294,9 @@ export class Trials {
   }
 
   async *#tryCandidate(
-    entry: TrialEntry,
+    entry: ExtensionRollout,
     build: ReadyModule,
-    load: LoadBuilds,
+    load: TestLoadBuilds,
     signal: AbortSignal,
   ): AsyncIterable<LifecycleEvent> {
     let result = await load();
@@ -301,35 +305,40 @@ export class Trials {
       if (reason !== "TimedOut" || signal.aborted) break;
       const message = `${cause}; the trial is repeated after ${delayMs / 1000} s, or at once by an edit`;
       this.#options.logger.warn({ extension: entry.life.wanted.request.requester }, message);
-      yield { kind: "judged", verdicts: { [repeatId(entry.life)]: { failure: { reason, message } } } };
+      yield { kind: "judged", verdicts: { [timeoutVerdictId(entry.life)]: { failure: { reason, message } } } };
       await this.#sleep(delayMs, signal);
       result = await load(undefined, index + 1);
     }
     // Overrides can arrive during a trial.
     for (let round = 0; round < maxOverrideRounds && !result.verdict.failure && build.acceptsRouteConfig; round++)
-      yield* tryOverrides(untriedPairs(entry.life, build), verdictBy(load));
-    const isStuck = this.#lacking(entry).length > 0;
-    yield { kind: "tried", ...result, file: build.sha256, first: this.#chooseFirst(entry.life), isStuck };
+      yield* tryOverrides(untriedOverridePairs(entry.life, build), toOverridesLoader(load));
+    const isStuck = this.#proxiesLackingLatest(entry).length > 0;
+    yield { kind: "tried", ...result, file: build.sha256, first: this.#chooseCanaries(entry.life), isStuck };
   }
 
-  async *#watch(entry: TrialEntry, latest: ServedRevision, signal: AbortSignal): AsyncIterable<LifecycleEvent> {
-    const { first = [] } = latest;
-    const observe = watchCanaries(first);
-    const hasFirst = (proxy: string) => this.#options.cluster?.podsOf(proxy).some(({ envoy }) => first.includes(envoy));
-    for (; !signal.aborted; await this.#sleep(watchMs, signal)) {
-      const seen = await observe(this.#fleetOf(entry.life), this.#nowMs());
-      if (seen.kind === "failed") yield withdrawalEvent(latest, seen.failure);
-      if (seen.kind === "gone") yield { kind: "moved", first: this.#chooseFirst(entry.life) };
-      // If a first Envoy could not load this revision by the end of the wait, the revision has not proved itself, and
-      // is withdrawn.
-      const { failure } = this.#lacking(entry).find(({ proxy }) => hasFirst(proxy)) ?? {};
-      if (failure && this.#nowMs() >= endOfWait(entry.life)) yield withdrawalEvent(latest, failure);
-      if (seen.kind === "well" && !failure) yield { kind: "watched" };
+  async *#watchCanaryPhase(
+    entry: ExtensionRollout,
+    latest: ServedRevision,
+    signal: AbortSignal,
+  ): AsyncIterable<LifecycleEvent> {
+    const { first: canaries = [] } = latest;
+    const checkCanaries = createCanaryHealthCheck(canaries);
+    const hasCanary = (proxy: string) =>
+      this.#options.cluster?.podsOf(proxy).some(({ envoy }) => canaries.includes(envoy));
+    for (; !signal.aborted; await this.#sleep(canaryPollMs, signal)) {
+      const canaryHealth = await checkCanaries(this.#podsOf(entry.life), this.#nowMs());
+      if (canaryHealth.kind === "failed") yield rollbackEvent(latest, canaryHealth.failure);
+      if (canaryHealth.kind === "gone") yield { kind: "moved", first: this.#chooseCanaries(entry.life) };
+      // If a canary could not load this revision by the end of the canary phase, the revision has not proved itself,
+      // and is rolled back.
+      const { failure } = this.#proxiesLackingLatest(entry).find(({ proxy }) => hasCanary(proxy)) ?? {};
+      if (failure && this.#nowMs() >= canaryDeadlineMs(entry.life)) yield rollbackEvent(latest, failure);
+      if (canaryHealth.kind === "well" && !failure) yield { kind: "watched" };
     }
   }
 
   /** The configurations in which some Envoy cannot get or load the latest revision. */
-  #lacking({ key }: TrialEntry) {
+  #proxiesLackingLatest({ key }: ExtensionRollout) {
     return this.#assignments.state(key)?.proxies?.filter(({ failure }) => failure?.keepsPrevious !== undefined) ?? [];
   }
 
@@ -337,65 +346,72 @@ export class Trials {
     await sleep(delayMs, signal, this.#options.clock ?? systemClock);
   }
 
-  #fleetOf({ wanted: { proxies = [] } }: ModuleLifecycle): PodsByConfiguration {
+  #podsOf({ wanted: { proxies = [] } }: ModuleLifecycle): PodsByConfiguration {
     return proxies.map((proxy) => this.#options.cluster?.podsOf(proxy) ?? []);
   }
 
-  #chooseFirst(life: ModuleLifecycle): readonly string[] {
-    return chooseCanaries(this.#fleetOf(life), this.#runtimeOf(life.wanted));
+  #chooseCanaries(lifecycle: ModuleLifecycle): readonly string[] {
+    return chooseCanaries(this.#podsOf(lifecycle), this.#runtimeOf(lifecycle.wanted));
   }
 
   #runtimeOf({ envoy }: WantedModule): EnvoyRuntime {
     return { image: envoy?.image ?? this.#options.cluster?.defaultImage ?? "", env: envoy?.env ?? {} };
   }
 
-  #filesOf({ key }: TrialEntry): FileStates {
+  #fileStatesOf({ key }: ExtensionRollout): FileStates {
     const untried = this.#assignments.untriedBuilds(key).map(({ architecture }) => architecture);
     return { serving: this.#assignments.state(key), candidate: this.#assignments.state(candidateKey(key)), untried };
   }
 
-  /** Withdraws the revision that this Envoy got last, if that was recent. A crash may be reported many times. */
+  /** Rolls back the revision that this Envoy got last, if that was recent. A crash may be reported many times. */
   crashed(crash: Crash): void {
     const { proxy, atMs, pod } = crash;
     const [blamed] = [...this.#entries.values()]
       .flatMap((entry) => {
         const { proxies = [] } = entry.life.wanted;
-        const own = proxies.includes(proxy)
+        const suspectRevision = proxies.includes(proxy)
           ? revisionToBlame(entry.life, pod?.envoy ?? "", atMs, crash.mayBeHang)
           : undefined;
-        return own ? [{ ...own, entry, proxies, runtime: this.#runtimeOf(entry.life.wanted) }] : [];
+        return suspectRevision
+          ? [{ ...suspectRevision, entry, proxies, runtime: this.#runtimeOf(entry.life.wanted) }]
+          : [];
       })
       .toSorted((left, right) => right.sinceMs - left.sinceMs);
-    const counts = this.attribution.countsAgainst(crash, blamed);
+    const isBlamed = this.attribution.countsAgainst(crash, blamed);
     if (blamed === undefined) return;
     const { entry } = blamed;
     const message = `an Envoy of ${proxy} ${blamed.kind === "wasm" ? "hung, and was ended" : "crashed"} ${Math.ceil((atMs - blamed.sinceMs) / 1000)} s after it arrived: ${crash.message}`;
-    if (counts) return this.#dispatch(entry, withdrawalEvent(blamed, { reason: "CrashedInTraffic", message }));
-    const isChanged = pod !== undefined && pod.runtime === undefined && blamed.proxies.length > 1;
-    if (!isChanged || blamed.first || entry.ignoredCrash?.sinceMs === blamed.sinceMs) return;
+    if (isBlamed) return this.#applyAndReassign(entry, rollbackEvent(blamed, { reason: "CrashedInTraffic", message }));
+    const isPodModified = pod !== undefined && pod.runtime === undefined && blamed.proxies.length > 1;
+    if (!isPodModified || blamed.first || entry.ignoredCrash?.sinceMs === blamed.sinceMs) return;
     entry.ignoredCrash = { proxy, sinceMs: blamed.sinceMs };
     this.#onChange();
   }
 
   keys(): readonly string[] {
-    return [...this.#wanted.keys()];
+    return [...this.#desiredModules.keys()];
   }
 
   state(key: string): ModuleState | undefined {
     const entry = this.#entries.get(key);
-    return entry ? moduleStateOf(entry.life, this.#filesOf(entry), entry) : this.#assignments.state(key);
+    return entry ? moduleStateOf(entry.life, this.#fileStatesOf(entry), entry) : this.#assignments.state(key);
   }
 
   /** Whether some module awaits the result of a trial. One that has timed out has a result, though it is repeated. */
   get isTrying(): boolean {
-    return this.#entries.values().some((entry) => isTrying(entry) && !entry.life.verdicts[repeatId(entry.life)]);
+    return this.#entries
+      .values()
+      .some((entry) => hasTrialJob(entry) && !entry.life.verdicts[timeoutVerdictId(entry.life)]);
   }
 
-  /** The configurations that must not get the image and environment of their class yet, because a module has not passed a trial there. */
+  /**
+   * Returns the configurations that must not get the image and environment of their class yet, because a module has not
+   * passed a trial there.
+   */
   heldBack(): readonly { readonly proxy: string; readonly isHeld: (runtime: EnvoyRuntime) => boolean }[] {
-    return this.lives().flatMap((life) => {
-      const isHeld = (runtime: EnvoyRuntime) => isSameRuntime(this.#runtimeOf(life.wanted), runtime);
-      return needsRetrial(life) ? (life.wanted.proxies ?? []).map((proxy) => ({ proxy, isHeld })) : [];
+    return this.lives().flatMap((lifecycle) => {
+      const isHeld = (runtime: EnvoyRuntime) => isSameRuntime(this.#runtimeOf(lifecycle.wanted), runtime);
+      return needsRetrial(lifecycle) ? (lifecycle.wanted.proxies ?? []).map((proxy) => ({ proxy, isHeld })) : [];
     });
   }
 
@@ -404,7 +420,7 @@ export class Trials {
       this.#entries.values().map((entry) => {
         const { edit, served, withdrawal, verdicts } = entry.life;
         const { uid } = entry.life.wanted;
-        return [entry.key, { edit, ...(uid && { uid }), served, withdrawal, verdicts, isTrying: isTrying(entry) }];
+        return [entry.key, { edit, ...(uid && { uid }), served, withdrawal, verdicts, isTrying: hasTrialJob(entry) }];
       }),
     );
   }
@@ -412,7 +428,7 @@ export class Trials {
   /** Takes the `records` of an earlier operator before the first `want`, and later those of the leader. */
   restore(records: ReadonlyMap<string, TrialRecord>): void {
     this.#records = records;
-    if (this.#entries.size > 0) this.#assign();
+    if (this.#entries.size > 0) this.#updateAssignments();
   }
 
   withdrawals(): readonly (Withdrawal & { readonly requester: string })[] {
@@ -422,14 +438,14 @@ export class Trials {
   }
 
   lives(): readonly ModuleLifecycle[] {
-    return [...this.#entries.values()].map(({ life }) => life);
+    return [...this.#entries.values()].map(({ life: lifecycle }) => lifecycle);
   }
 
   /** Replaces the `withdrawals` of another replica. */
   adopt(replica: string, withdrawals: readonly Withdrawal[]): void {
-    if (withdrawals.length === 0) return void this.#byReplica.delete(replica);
-    this.#byReplica.set(replica, withdrawals);
-    this.#assign();
+    if (withdrawals.length === 0) return void this.#rollbacksByReplica.delete(replica);
+    this.#rollbacksByReplica.set(replica, withdrawals);
+    this.#updateAssignments();
   }
 
   close(): void {

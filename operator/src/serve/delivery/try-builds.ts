@@ -7,25 +7,25 @@ import type { TrialVerdicts } from "./override-trials.ts";
 import type { TrialVerdict } from "./trial-record.ts";
 
 /** The builds that Envoys need now. More can arrive during a trial. */
-export type BuildsOf = () => readonly BuildForArchitecture[];
+export type GetRequiredBuilds = () => readonly BuildForArchitecture[];
 
 /** `verdict` is the worst of the verdicts in `processors`. */
 type BuildVerdicts = { readonly verdict: TrialVerdict; readonly processors: TrialVerdicts };
 
 /** Tries the builds of one revision, with these overrides or with none. `repeats` counts the trials that have timed out. */
-export type LoadBuilds = (overrides?: readonly RouteSettings[], repeats?: number) => Promise<BuildVerdicts>;
+export type TestLoadBuilds = (overrides?: readonly RouteSettings[], repeats?: number) => Promise<BuildVerdicts>;
 
-export const verdictBy =
-  (load: LoadBuilds) =>
+export const toOverridesLoader =
+  (load: TestLoadBuilds) =>
   async (overrides: readonly RouteSettings[]): Promise<TrialVerdict> =>
     (await load(overrides)).verdict;
 
-type BuildTrial = {
+type BuildTrialOptions = {
   readonly tryModule?: TryModule;
   readonly logger: Logger;
   readonly fileOf: (sha256: string) => string | undefined;
   readonly settings: string | undefined;
-  readonly buildsOf: BuildsOf;
+  readonly buildsOf: GetRequiredBuilds;
   readonly repeats: number | undefined;
   readonly signal: AbortSignal;
   readonly onWait: (what: string) => void;
@@ -35,12 +35,12 @@ type BuildTrial = {
 export async function tryBuilds(
   wanted: WantedModule,
   overrides: readonly RouteSettings[] | undefined,
-  { tryModule, logger, fileOf, settings = "{}", buildsOf, repeats, signal, onWait }: BuildTrial,
+  { tryModule, logger, fileOf, settings = "{}", buildsOf: getBuilds, repeats, signal, onWait }: BuildTrialOptions,
 ): Promise<BuildVerdicts> {
   const processors: Record<string, TrialVerdict> = {};
   if (tryModule === undefined) return { verdict: {}, processors };
-  const next = () => buildsOf().find(({ architecture }) => processors[architecture] === undefined);
-  for (let build = next(); build && !signal.aborted; build = next()) {
+  const nextUntriedBuild = () => getBuilds().find(({ architecture }) => processors[architecture] === undefined);
+  for (let build = nextUntriedBuild(); build && !signal.aborted; build = nextUntriedBuild()) {
     const { architecture, module } = build;
     const path = fileOf(module.sha256);
     const candidate = {
@@ -54,7 +54,8 @@ export async function tryBuilds(
       : Promise.reject(new Error("its file is no longer in the cache"));
     const outcome = await trialVerdictOf(trial, candidate);
     onWait("");
-    const verdict = architecture === classArchitectureOf(wanted) ? outcome : withArchitecture(architecture, outcome);
+    const verdict =
+      architecture === classArchitectureOf(wanted) ? outcome : prefixWithArchitecture(architecture, outcome);
     processors[architecture] = verdict;
     if (verdict.failure) return { verdict, processors };
     const fields = { extension: wanted.request.requester, problem: verdict.untried };
@@ -63,7 +64,7 @@ export async function tryBuilds(
   return { verdict: Object.values(processors).find(({ untried }) => untried !== undefined) ?? {}, processors };
 }
 
-const withArchitecture = (architecture: string, { failure, untried }: TrialVerdict): TrialVerdict => ({
+const prefixWithArchitecture = (architecture: string, { failure, untried }: TrialVerdict): TrialVerdict => ({
   ...(failure && { failure: { ...failure, message: `on ${architecture}, ${failure.message}` } }),
   ...(untried !== undefined && { untried: `on ${architecture}, ${untried}` }),
 });

@@ -3,7 +3,7 @@ import { constants } from "node:os";
 import { rejectionMessage } from "../../core/lib/index.ts";
 
 /** The signals that a process gets for its own faults. Envoy's watchdog also sends SIGABRT if a thread hangs. */
-const faults = ["SIGSEGV", "SIGABRT", "SIGBUS", "SIGILL", "SIGFPE", "SIGTRAP"] as const;
+const faultSignals = ["SIGSEGV", "SIGABRT", "SIGBUS", "SIGILL", "SIGFPE", "SIGTRAP"] as const;
 /** The exit code of Go's runtime after a panic. */
 const panicCode = 2;
 
@@ -15,8 +15,8 @@ export const exitCodeOf = (code: number | null, signal: NodeJS.Signals | null): 
 export const hasHung = (log = ""): boolean => log.includes("Watchdog AbortAction");
 
 /** How Envoy crashed, quoting its log if that says why. Undefined if it ended in another way, or was killed. */
-export function crashOf(exitCode: number, log = ""): string | undefined {
-  const how = exitCode === panicCode ? "exit code 2" : faults.find((each) => exitCodeOf(null, each) === exitCode);
+export function describeCrash(exitCode: number, log = ""): string | undefined {
+  const how = exitCode === panicCode ? "exit code 2" : faultSignals.find((each) => exitCodeOf(null, each) === exitCode);
   const [cause] = /^(?:panic|fatal error): .*|\bpanicked at .*\n.*|\bCaught [A-Z].*/m.exec(log) ?? [];
   const [, hook] = /#\d+: (envoy_dynamic_module_on_\w+)/.exec(log) ?? [];
   const details = hasHung(log) ? "a thread hung" : (cause ?? how);
@@ -24,6 +24,6 @@ export function crashOf(exitCode: number, log = ""): string | undefined {
 }
 
 /** Whether Go's runtime has panicked because a module passed Envoy a Go pointer, as modules of Envoy's Go SDK do. */
-export const isCgoCheck = (log: string): boolean => /\bcgo\b.*Go pointer/.test(log);
+export const isCgoCheckPanic = (log: string): boolean => /\bcgo\b.*Go pointer/.test(log);
 
 export const godebugSetting = "spec.proxy.env: {GODEBUG: cgocheck=0} in the MeshConfig";

@@ -36,9 +36,9 @@ export type ResolveEnvoyOptions = {
  */
 export async function resolveEnvoy(options: ResolveEnvoyOptions = {}): Promise<EnvoyResolution> {
   const env = options.env ?? process.env;
-  if (options.path !== undefined) return chosen(resolve(options.path), "option", "--envoy");
+  if (options.path !== undefined) return resolveExplicitEnvoy(resolve(options.path), "option", "--envoy");
   const fromEnv = env["GATEWRIGHT_ENVOY"];
-  if (fromEnv) return chosen(resolve(fromEnv), "environment", "GATEWRIGHT_ENVOY");
+  if (fromEnv) return resolveExplicitEnvoy(resolve(fromEnv), "environment", "GATEWRIGHT_ENVOY");
 
   let skipped = "";
   const onPath = findOnPath("envoy", env);
@@ -72,7 +72,11 @@ export async function resolveSupportedEnvoy(options: ResolveEnvoyOptions = {}): 
   return { kind: "unavailable", message: `The Envoy named by ${name} ${tooOldMessage(envoy.version)}. ${advice}` };
 }
 
-async function chosen(path: string, origin: "option" | "environment", name: string): Promise<EnvoyResolution> {
+async function resolveExplicitEnvoy(
+  path: string,
+  origin: "option" | "environment",
+  name: string,
+): Promise<EnvoyResolution> {
   const probe = await probeVersion(path);
   if (probe.kind === "failed")
     return { kind: "unavailable", message: `The Envoy named by ${name} cannot be used: ${probe.message}.` };
@@ -99,12 +103,15 @@ export function probeVersion(path: string, timeoutMs = versionTimeoutMs): Promis
       // A timeout. Node also sets `killed` for a program that prints too much, but that error has a string as its code.
       if (error?.killed === true && typeof error.code !== "string")
         return done({ kind: "failed", message: `${path} --version timed out after ${timeoutMs / 1000} s` });
-      done({ kind: "failed", message: error === null ? `${path} is not Envoy` : explain(path, error, stderr) });
+      done({
+        kind: "failed",
+        message: error === null ? `${path} is not Envoy` : explainExecError(path, error, stderr),
+      });
     });
   });
 }
 
-function explain(path: string, error: ExecFileException, stderr: string): string {
+function explainExecError(path: string, error: ExecFileException, stderr: string): string {
   switch (error.code) {
     case "ENOENT":
       // ENOENT also means that the binary's dynamic loader is missing, as on systems without glibc.

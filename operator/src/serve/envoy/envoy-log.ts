@@ -6,7 +6,7 @@ import type { Logger } from "../../core/lib/index.ts";
 export const logFormatFlags = ["--log-format", "[%l][%n] %v", "--log-format-escaped"] as const;
 
 // Messages that appear at every start or stop and do not help, or that we log ourselves without the resource's text.
-const expected = [
+const ignorableMessages = [
   "There is no configured limit to the number of allowed active downstream connections",
   "caught ENVOY_SIGTERM",
   "gRPC config for type.googleapis.com/",
@@ -45,11 +45,11 @@ const tailLength = 32_768;
  * Once Envoy has caught a fatal signal, only its backtrace passes. Envoy follows that with a dump of the request in
  * flight, which has the query, the cookies and the credentials. No option switches the dump off.
  */
-export function forwardLog(stream: Readable, logger: Logger, isWhole = false): () => string {
+export function forwardLog(stream: Readable, logger: Logger, keepsLongMessages = false): () => string {
   let tail = "";
   let hasCrashed = false;
   createInterface({ input: stream }).on("line", (line) => {
-    const [, level = "", component = "", words = ""] = /^\[(\w+)\]\[([\w-]+)\] (.*)$/.exec(line) ?? [
+    const [, level = "", component = "", text = ""] = /^\[(\w+)\]\[([\w-]+)\] (.*)$/.exec(line) ?? [
       "",
       "error",
       "",
@@ -59,10 +59,10 @@ export function forwardLog(stream: Readable, logger: Logger, isWhole = false): (
     hasCrashed ||= line.includes("[critical][backtrace] Caught ");
     tail = `${tail}${line}\n`.slice(-tailLength);
     // Envoy's errors may contain a whole resource.
-    const message = words.length > maxChars && !isWhole ? `${words.slice(0, maxChars)}…` : words;
+    const message = text.length > maxChars && !keepsLongMessages ? `${text.slice(0, maxChars)}…` : text;
     if (message === "") return;
     const fields = component === "" ? {} : { component };
-    const isExpected = expected.some((phrase) => message.includes(phrase));
+    const isExpected = ignorableMessages.some((phrase) => message.includes(phrase));
     if (isExpected || !/^(warning|warn|error|critical)$/.test(level)) logger.debug(fields, `envoy: ${message}`);
     else if (level.startsWith("warn")) logger.warn(fields, `envoy: ${message}`);
     else logger.error(fields, `envoy: ${message}`);

@@ -5,7 +5,7 @@ import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { backoffDelay, type Logger, messageOf, sleep } from "../../core/lib/index.ts";
 import { activeRequests, type AdminAddress, beginDrain, isEnvoyReady } from "./admin.ts";
-import { crashOf, exitCodeOf, hasHung } from "./crash.ts";
+import { describeCrash, exitCodeOf, hasHung } from "./crash.ts";
 import { forwardLog, logFormatFlags } from "./envoy-log.ts";
 import { type Outputs, withOutputs } from "./outputs.ts";
 import type { Watchdog } from "./watchdog.ts";
@@ -56,7 +56,7 @@ const drainPollMs = 50;
 /** How long Envoy may take to exit after SIGTERM. */
 const exitTimeoutMs = 3_000;
 /** After running this long, the next exit counts as the first failure again. */
-const healthyMs = 30_000;
+const backoffResetMs = 30_000;
 
 export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
   const { binary, folder, logger, guard: watchdog, onState } = options;
@@ -86,7 +86,7 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
       const end = problem ?? (await withOutputs(folder, options, runOnce).catch(messageOf));
       if (stopping.signal.aborted) return;
       restarts++;
-      failures = performance.now() - startedMs > healthyMs ? 1 : failures + 1;
+      failures = performance.now() - startedMs > backoffResetMs ? 1 : failures + 1;
       const delayMs = backoffDelay(failures - 1, delays);
       logger.error({ restartInMs: delayMs }, `Envoy exited unexpectedly (${end}); restarting it`);
       onState({ kind: "pending", message: `Envoy exited unexpectedly (${end}) and is being restarted` });
@@ -109,18 +109,22 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
     const ended = new AbortController();
     const node = { metadata: { TMPDIR: folder, lastCrash } };
     // A separate session, so that Ctrl-C in the terminal reaches only us and we can drain Envoy first.
-    const running = spawn(binary, [...flags(options, bootstrapPath), "--config-yaml", JSON.stringify({ node })], {
-      detached: true,
-      // Envoy writes downloaded modules to TMPDIR, which `node.metadata` reports to the operator. Give it a private
-      // folder, because the system's is open to other users.
-      env: { ...process.env, TMPDIR: folder },
-      stdio,
-    });
+    const running = spawn(
+      binary,
+      [...envoyArguments(options, bootstrapPath), "--config-yaml", JSON.stringify({ node })],
+      {
+        detached: true,
+        // Envoy writes downloaded modules to TMPDIR, which `node.metadata` reports to the operator. Give it a private
+        // folder, because the system's is open to other users.
+        env: { ...process.env, TMPDIR: folder },
+        stdio,
+      },
+    );
     child = running;
     if (running.pid !== undefined) watchdog.add(running.pid);
     const readLog = running.stderr ? forwardLog(running.stderr, logger, options.logsCode) : undefined;
     running.once("close", (code, signal) => {
-      const message = crashOf(exitCodeOf(code, signal), readLog?.());
+      const message = describeCrash(exitCodeOf(code, signal), readLog?.());
       if (message !== undefined) lastCrash = { atMs: Date.now(), message, mayBeHang: hasHung(readLog?.()) };
     });
     void announceReady(ended.signal);
@@ -145,7 +149,7 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
       if (await isEnvoyReady(admin)) {
         if (ended.aborted || stopping.signal.aborted) return;
         isServing = true;
-        socketHandle = holdSocket(adminPath);
+        socketHandle = pinSocketPath(adminPath);
         logger.info({ envoyPid: child?.pid, ms: Math.round(performance.now() - startedMs) }, "Envoy is ready");
         return onState({ kind: "ready" });
       }
@@ -189,7 +193,10 @@ export function startEnvoyProcess(options: EnvoyProcessOptions): EnvoyProcess {
   };
 }
 
-function* flags({ concurrency, verbose, logsCode }: EnvoyProcessOptions, bootstrapPath: string): Generator<string> {
+function* envoyArguments(
+  { concurrency, verbose, logsCode }: EnvoyProcessOptions,
+  bootstrapPath: string,
+): Generator<string> {
   yield* ["--config-path", bootstrapPath];
   // Hot restart uses shared memory, for which each Envoy on a host would need its own `--base-id`.
   yield "--disable-hot-restart";
@@ -206,13 +213,13 @@ function* flags({ concurrency, verbose, logsCode }: EnvoyProcessOptions, bootstr
 type HeldSocket = { readonly path: string; readonly release: () => void };
 
 /** Linux's `O_PATH`, which Node does not export. */
-const pathOnly = 0o10000000;
+const oPathFlag = 0o10000000;
 
 /** Gives a Unix socket a path that still connects after its file was deleted. Undefined on other systems than Linux, or if the file is gone. */
-function holdSocket(path: string): HeldSocket | undefined {
+function pinSocketPath(path: string): HeldSocket | undefined {
   if (process.platform !== "linux") return undefined;
   try {
-    const fd = openSync(path, pathOnly);
+    const fd = openSync(path, oPathFlag);
     return { path: `/proc/self/fd/${fd}`, release: () => closeSync(fd) };
   } catch {
     return undefined;

@@ -3,15 +3,15 @@ export { type EnvoyResolution, resolveEnvoy, type ResolveEnvoyOptions, resolveSu
 export { envoyVersion } from "./envoy-pin.ts";
 export { type EnvoyProcess, type EnvoyProcessOptions, type EnvoyState, startEnvoyProcess } from "./envoy-process.ts";
 export { byLine, type OnLines, outputPaths, type Outputs } from "./outputs.ts";
-export { crashOf, godebugSetting, isCgoCheck } from "./crash.ts";
+export { describeCrash, godebugSetting, isCgoCheckPanic } from "./crash.ts";
 export {
-  timedOut,
+  type ModuleUnderTest,
+  parseTrialFailure,
   trialArguments,
   trialBootstrap,
   type TrialFailure,
-  trialFailure,
-  timeoutOf,
-  type TriedModule,
+  trialTimeoutFailure,
+  trialTimeoutFor,
   tryModule,
 } from "./try-module.ts";
 export { createWatchdog, type Watchdog } from "./watchdog.ts";

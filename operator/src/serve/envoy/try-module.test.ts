@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { envoyBinary } from "../../../../test/support/envoy.ts";
 import { buildModule } from "../../../../test/support/native-module.ts";
 import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
-import { trialFailure, type TrialOptions, tryModule } from "./try-module.ts";
+import { parseTrialFailure, type TrialOptions, tryModule } from "./try-module.ts";
 
 describe("tryModule()", function () {
   this.timeout(60_000);
@@ -46,6 +46,6 @@ describe("tryModule()", function () {
       ],
       [3, "", "exit code 3"],
     ] as const)
-      assert.equal(trialFailure(code, log)?.message, `Envoy crashed while loading it: ${words}`);
+      assert.equal(parseTrialFailure(code, log)?.message, `Envoy crashed while loading it: ${words}`);
   });
 });

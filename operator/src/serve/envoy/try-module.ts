@@ -5,11 +5,11 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Clock, missingLibraryMessage, rejectionMessage, systemClock } from "../../core/lib/index.ts";
-import { crashOf, exitCodeOf, godebugSetting, isCgoCheck } from "./crash.ts";
+import { describeCrash, exitCodeOf, godebugSetting, isCgoCheckPanic } from "./crash.ts";
 import type { Watchdog } from "./watchdog.ts";
 
 /** A dynamic module or a wasm plugin with its settings. */
-export type TriedModule = { readonly path: string; readonly use: "http" | "network"; readonly repeats?: number } & (
+export type ModuleUnderTest = { readonly path: string; readonly use: "http" | "network"; readonly repeats?: number } & (
   | NativeToTry
   | WasmToTry
 );
@@ -46,7 +46,7 @@ const trialTimeoutMs = 20_000;
  * The time limit of a trial. It is longer for a plugin, which Envoy compiles first, at about two seconds of CPU time
  * for each MB. It doubles with each of the `repeats`, since the machine may be busy.
  */
-export function timeoutOf(module: TriedModule): number {
+export function trialTimeoutFor(module: ModuleUnderTest): number {
   const megabytes = "plugin" in module ? Math.floor(statSync(module.path).size / 2 ** 20) : 0;
   return Math.min(trialTimeoutMs * (1 + megabytes) * 2 ** (module.repeats ?? 0), 180_000);
 }
@@ -56,20 +56,20 @@ const maxLogLength = 65_536;
 /** Resolves with undefined if the module loads. Rejects if Envoy cannot run. */
 export async function tryModule(
   envoy: string,
-  module: TriedModule,
+  module: ModuleUnderTest,
   options: TrialOptions = {},
 ): Promise<TrialFailure | undefined> {
   const folder = await mkdtemp(join(tmpdir(), "gatewright-trial-"));
   try {
     const file = join(folder, "envoy.json");
     await writeFile(file, trialBootstrap(module));
-    return await run(envoy, file, { timeoutMs: timeoutOf(module), ...options });
+    return await runValidation(envoy, file, { timeoutMs: trialTimeoutFor(module), ...options });
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 }
 
-function run(envoy: string, file: string, options: TrialOptions): Promise<TrialFailure | undefined> {
+function runValidation(envoy: string, file: string, options: TrialOptions): Promise<TrialFailure | undefined> {
   const { env = process.env, timeoutMs = trialTimeoutMs, clock = systemClock, signal, watchdog } = options;
   const child = spawn(envoy, trialArguments(file), {
     env,
@@ -82,8 +82,8 @@ function run(envoy: string, file: string, options: TrialOptions): Promise<TrialF
   let log = "";
   child.stderr.setEncoding("utf8").on("data", (text: string) => (log = (log + text).slice(-maxLogLength)));
   const { promise, resolve, reject } = Promise.withResolvers<TrialFailure | undefined>();
-  const cancel = clock.after(timeoutMs, () => resolve(timedOut(timeoutMs)));
-  child.on("error", reject).on("close", (code, ended) => resolve(trialFailure(exitCodeOf(code, ended), log)));
+  const cancel = clock.after(timeoutMs, () => resolve(trialTimeoutFailure(timeoutMs)));
+  child.on("error", reject).on("close", (code, ended) => resolve(parseTrialFailure(exitCodeOf(code, ended), log)));
   return promise.finally(() => {
     cancel();
     child.kill("SIGKILL");
@@ -99,17 +99,17 @@ export const trialArguments = (bootstrapPath: string): readonly string[] =>
     "--log-format": "%v",
   }).flat();
 
-const filter = (type: string, fields: object = {}) => ({
+const typedFilter = (type: string, fields: object = {}) => ({
   name: type,
   typedConfig: { "@type": `type.googleapis.com/envoy.extensions.filters.${type}`, ...fields },
 });
 
-function pluginParts({ path, use, plugin }: TriedModule & WasmToTry) {
+function wasmFilterAndRoutes({ path, use, plugin }: ModuleUnderTest & WasmToTry) {
   const config = { ...plugin, vmConfig: { ...plugin.vmConfig, code: { local: { filename: path } } } };
-  return { own: filter(`${use}.wasm.v3.Wasm`, { config }), routes: [] };
+  return { own: typedFilter(`${use}.wasm.v3.Wasm`, { config }), routes: [] };
 }
 
-function nativeParts(tried: TriedModule & NativeToTry) {
+function nativeFilterAndRoutes(tried: ModuleUnderTest & NativeToTry) {
   const { path, use, doNotClose, loadGlobally, overrides = [] } = tried;
   const settings = ({ filterName = tried.filterName, config }: (typeof overrides)[number]) => ({
     dynamicModuleConfig: { module: { local: { filename: path } }, doNotClose, loadGlobally },
@@ -117,37 +117,40 @@ function nativeParts(tried: TriedModule & NativeToTry) {
     filterConfig: { "@type": "type.googleapis.com/google.protobuf.StringValue", value: config },
   });
   const routes = overrides.map((override) => {
-    const { name, typedConfig } = filter("http.dynamic_modules.v3.DynamicModuleFilterPerRoute", settings(override));
+    const { name, typedConfig } = typedFilter(
+      "http.dynamic_modules.v3.DynamicModuleFilterPerRoute",
+      settings(override),
+    );
     return { match: { prefix: "/" }, directResponse: { status: 200 }, typedPerFilterConfig: { [name]: typedConfig } };
   });
   const type = use === "http" ? "DynamicModuleFilter" : "DynamicModuleNetworkFilter";
-  return { own: filter(`${use}.dynamic_modules.v3.${type}`, settings(tried)), routes };
+  return { own: typedFilter(`${use}.dynamic_modules.v3.${type}`, settings(tried)), routes };
 }
 
-export function trialBootstrap(tried: TriedModule): string {
-  const { own, routes } = "plugin" in tried ? pluginParts(tried) : nativeParts(tried);
-  const [network, http] = tried.use === "http" ? [[], [own]] : [[own], []];
-  const manager = filter("network.http_connection_manager.v3.HttpConnectionManager", {
+export function trialBootstrap(tried: ModuleUnderTest): string {
+  const { own: moduleFilter, routes } = "plugin" in tried ? wasmFilterAndRoutes(tried) : nativeFilterAndRoutes(tried);
+  const [network, http] = tried.use === "http" ? [[], [moduleFilter]] : [[moduleFilter], []];
+  const manager = typedFilter("network.http_connection_manager.v3.HttpConnectionManager", {
     statPrefix: "trial",
     routeConfig: { virtualHosts: [{ name: "trial", domains: ["*"], routes }] },
-    httpFilters: [...http, filter("http.router.v3.Router")],
+    httpFilters: [...http, typedFilter("http.router.v3.Router")],
   });
   const listener = { address: { pipe: { path: "/trial" } }, filterChains: [{ filters: [...network, manager] }] };
   return JSON.stringify({ staticResources: { listeners: [listener] } });
 }
 
-export const timedOut = (timeoutMs = trialTimeoutMs): TrialFailure => ({
+export const trialTimeoutFailure = (timeoutMs = trialTimeoutMs): TrialFailure => ({
   reason: "TimedOut",
   message: `Envoy was still loading it after ${timeoutMs / 1000} s`,
 });
 
 /** Turns the exit code and log of a trial's Envoy into a failure. Undefined if the module has loaded. */
-export function trialFailure(exitCode: number, log: string): TrialFailure | undefined {
+export function parseTrialFailure(exitCode: number, log: string): TrialFailure | undefined {
   if (exitCode === 0) return undefined;
   const [, error] = /^error initializing configuration '.*?': (.*)/m.exec(log) ?? [];
   if (error === undefined) {
-    const crash = crashOf(exitCode, log) ?? `exit code ${exitCode}`;
-    const remedy = isCgoCheck(log)
+    const crash = describeCrash(exitCode, log) ?? `exit code ${exitCode}`;
+    const remedy = isCgoCheckPanic(log)
       ? `; a module of Envoy's Go SDK needs ${godebugSetting}, or that variable for standalone mode`
       : "";
     return { reason: "Crashed", message: `Envoy crashed while loading it: ${crash}${remedy}` };

@@ -13,7 +13,7 @@ export async function validateConfig(envoy: string, config: object): Promise<str
   const folder = await mkdtemp(join(tmpdir(), "gatewright-validate-"));
   try {
     const file = join(folder, "envoy.json");
-    await writeFile(file, await withLocalAuthorities(JSON.stringify(config, withoutLogFiles), folder));
+    await writeFile(file, await withLocalCaFile(JSON.stringify(config, withoutLogFiles), folder));
     const args = [
       "--mode",
       "validate",
@@ -29,11 +29,11 @@ export async function validateConfig(envoy: string, config: object): Promise<str
     return await new Promise((resolve) => {
       execFile(envoy, args, { maxBuffer: 2 ** 28, timeout: timeoutMs }, (error, stdout, stderr) => {
         // Envoy prints its verdict before it frees the configuration, and in this mode it can crash while it does so.
-        const [said = ""] = stderr.split(/^Caught \w/m);
+        const [stderrBeforeCrash = ""] = stderr.split(/^Caught \w/m);
         const prefix = `error initializing configuration '${file}': `;
         if (error === null || stdout.includes(`configuration '${file}' OK`)) resolve(undefined);
-        else if (typeof error.code === "number" || said.includes(prefix))
-          resolve(rejectionMessage(said.replace(prefix, "")));
+        else if (typeof error.code === "number" || stderrBeforeCrash.includes(prefix))
+          resolve(rejectionMessage(stderrBeforeCrash.replace(prefix, "")));
         else resolve(`Envoy ended with ${error.signal ?? error.code}`);
       });
     });
@@ -49,7 +49,7 @@ const withoutLogFiles = (_: string, value: unknown): unknown =>
 const fileLog = "type.googleapis.com/envoy.extensions.access_loggers.file.v3.FileAccessLog";
 
 /** A configuration names the file of CAs in Envoy's images, which this machine may lack. */
-async function withLocalAuthorities(json: string, folder: string): Promise<string> {
+async function withLocalCaFile(json: string, folder: string): Promise<string> {
   if (existsSync(defaultCaFile) || !json.includes(defaultCaFile)) return json;
   const file = join(folder, "authorities.pem");
   await writeFile(file, systemCaBundle());

@@ -1,7 +1,7 @@
 // Traces Envoy's NACKs to the listeners, clusters and Kubernetes objects that caused them. Such an object goes into
 // quarantine: translation leaves it out until it changes. A round is one pass of the reconcile loop.
 import { parseQuarantineKey } from "../../gatewayapi/index.ts";
-import { type ConfigurationKey, configurationTraits, useKey } from "../../core/ir/index.ts";
+import { type ConfigurationKey, configurationTraits, resourceUseKey } from "../../core/ir/index.ts";
 import {
   type Clock,
   type Graph,
@@ -11,14 +11,14 @@ import {
   type XdsAck,
 } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
-import { searchChains } from "./chain-search.ts";
-import { createDryRuns, type DrySearch } from "./dry-runs.ts";
+import { findRejectedChains } from "./chain-search.ts";
+import { createDryRuns, type DryRunSearch } from "./dry-runs.ts";
 import { createListenerAckHandler } from "./listener-acks.ts";
 import type { Publisher } from "./publisher.ts";
 import { createQuarantine } from "./quarantine.ts";
 import type { SharedRejection } from "./rejections.ts";
 import { createSecretAckHandler } from "./secret-acks.ts";
-import { contextsOfListener, type SearchContext, searchSecrets } from "./secret-search.ts";
+import { quarantineBadSecrets, type SearchContext, tlsContextsOfListener } from "./secret-search.ts";
 import type { ReconcilerSources } from "./sources.ts";
 import { type SentResource, suspectsOf } from "./suspects.ts";
 import type { ReconcilerTables } from "./tables.ts";
@@ -52,7 +52,7 @@ export function createAckHandler(
 ): AckHandler {
   const rejected = rejections.own;
   const isCurrent = ({ proxy, type, name, version }: SentResource) => publishedVersion(proxy, type, name) === version;
-  const unexplained = createUnexplainedRejections(ir, {
+  const unexplainedNacks = createUnexplainedRejections(ir, {
     rejected: rejected.listeners,
     isCurrent,
     contentOf: contentOfSuspect,
@@ -62,7 +62,7 @@ export function createAckHandler(
     {
       suspectsOf: (sent) => suspectsOf(ir, xds, sent),
       isCurrent,
-      onUnexplained: unexplained.add,
+      onUnexplained: unexplainedNacks.add,
       publish: (proxy, change) => publisher?.publish(proxy, [change]),
       contentOf: contentOfSuspect,
       isRejectedElsewhere: rejections.isRejectedElsewhere,
@@ -72,7 +72,7 @@ export function createAckHandler(
 
   const retry: Publisher["retry"] = (proxy, type, name) => publisher?.retry(proxy, type, name);
   const dryRuns = createDryRuns((proxy, changes) => publisher?.publish(proxy, changes), isPublished);
-  const contextOf = (proxy: ConfigurationKey): SearchContext => ({
+  const searchContextOf = (proxy: ConfigurationKey): SearchContext => ({
     ir,
     xds,
     translation,
@@ -83,52 +83,55 @@ export function createAckHandler(
   });
   const secretAcks = createSecretAckHandler({
     dryRuns,
-    contextOf,
+    contextOf: searchContextOf,
     retry,
     clock,
     onUnexplained: (listener, error) => listenerAcks.reportUnexplained(listener, error),
   });
 
-  function* searchListener(key: string, onNone: () => void): DrySearch {
+  function* findBadPartOfListener(key: string, onNothingFound: () => void): DryRunSearch {
     const listener = ir.listeners.get(key);
     if (listener === undefined) return;
-    const context = contextOf(listener.proxy);
-    if (yield* searchSecrets(contextsOfListener(listener), context)) return;
-    if ((yield* searchChains(listener, listener.filterChains, context)).kind !== "found") onNone();
+    const context = searchContextOf(listener.proxy);
+    if (yield* quarantineBadSecrets(tlsContextsOfListener(listener), context)) return;
+    if ((yield* findRejectedChains(listener, listener.filterChains, context)).kind !== "found") onNothingFound();
   }
 
-  const listenersByName = graph.index("listeners by name", ir.listeners, ({ proxy, name }) => [useKey(proxy, name)]);
+  const listenersByName = graph.index("listeners by name", ir.listeners, ({ proxy, name }) => [
+    resourceUseKey(proxy, name),
+  ]);
   const listenerAcks = createListenerAckHandler({
     rejected: rejected.listeners,
     quarantine: rejected.objects,
     find: (proxy, name) => {
-      const [key] = listenersByName.get(useKey(proxy, name)) ?? [];
+      const [key] = listenersByName.get(resourceUseKey(proxy, name)) ?? [];
       const listener = key === undefined ? undefined : ir.listeners.get(key);
       return key === undefined || listener === undefined ? undefined : { key, listener };
     },
     contentOf: contentOfSuspect,
     retry,
-    search: ({ proxy, name, quic }, onNone) => {
-      // Clients do without QUIC, and no team has a filter chain of its own in a listener of the mesh.
+    search: ({ proxy, name, quic }, onNothingFound) => {
+      // Skip the search for a QUIC listener, since clients fall back to TCP, and for a listener of the mesh, in which
+      // no team has a filter chain of its own.
       if (quic !== undefined || configurationTraits(proxy).parentKind !== "Gateway") return;
-      const [key = ""] = listenersByName.get(useKey(proxy, name)) ?? [];
-      dryRuns.add(proxy, key, searchListener(key, onNone));
+      const [key = ""] = listenersByName.get(resourceUseKey(proxy, name)) ?? [];
+      dryRuns.add(proxy, key, findBadPartOfListener(key, onNothingFound));
     },
     clock,
   });
 
   /** Whether an object overrides a module's configuration, which Envoy may accept with another build of the module. */
-  function isOverride(object: string): boolean {
+  function isModuleOverride(object: string): boolean {
     const { kind, key } = parseQuarantineKey(object);
     if (kind !== "HTTPFilter") return kind === "EnvoyFilter";
     return store.objects.HTTPFilter.get(key)?.spec.moduleOverride !== undefined;
   }
 
   /** Whether the key names a listener. Its filter chain also has settings of its class, and extensions. */
-  const isListener = (object: string) => ["Gateway", "ListenerSet"].includes(parseQuarantineKey(object).kind);
+  const isListenerOwner = (object: string) => ["Gateway", "ListenerSet"].includes(parseQuarantineKey(object).kind);
 
   /** Whether the key names an HTTPFilter or a listener whose spec has the name of this Secret or ConfigMap. */
-  function mayRead(object: string, source: string): boolean {
+  function mayReferToSource(object: string, source: string): boolean {
     const { kind, key } = parseQuarantineKey(object);
     if (kind !== "HTTPFilter" && kind !== "Gateway" && kind !== "ListenerSet") return false;
     const text = JSON.stringify(store.objects[kind].get(key)?.spec ?? {});
@@ -137,29 +140,29 @@ export function createAckHandler(
     return text.includes(`"name":"${name}"`) || (kind !== "HTTPFilter" && text.includes(`/${name}`));
   }
 
-  const isOverLimit = (object: string) => isScriptOverLimit(rejected.objects.get(object)?.message ?? "");
+  const hitScriptLimit = (object: string) => isScriptOverLimit(rejected.objects.get(object)?.message ?? "");
 
   function publishedVersion(proxy: ConfigurationKey, type: ResourceType, name: string): string | undefined {
-    return xds[type].get(useKey(proxy, name))?.version;
+    return xds[type].get(resourceUseKey(proxy, name))?.version;
   }
 
   function handlerOf(type: ResourceType): (ack: XdsAck) => boolean {
     if (type === "listener") return listenerAcks.handle;
-    if (type === "cluster" || type === "endpoint") return (ack) => handleClusters(type, ack);
-    return type === "secret" ? secretAcks.handle : handleOthers;
+    if (type === "cluster" || type === "endpoint") return (ack) => handleClusterAck(type, ack);
+    return type === "secret" ? secretAcks.handle : handleByQuarantine;
   }
 
-  function handleOthers(ack: XdsAck): boolean {
+  function handleByQuarantine(ack: XdsAck): boolean {
     const { kind, proxy, type, resources } = ack;
-    if (kind === "accepted") for (const resource of resources) unexplained.accepted({ proxy, type, ...resource });
-    return [quarantine.handle(ack), unexplained.sync()].includes(true);
+    if (kind === "accepted") for (const resource of resources) unexplainedNacks.accepted({ proxy, type, ...resource });
+    return [quarantine.handle(ack), unexplainedNacks.sync()].includes(true);
   }
 
   /**
    * Records Envoy's ACK or NACK for clusters or their endpoints. Clusters of the same name are equal in all
    * configurations, so it applies to all of those, until a later one replaces it.
    */
-  function handleClusters(type: "cluster" | "endpoint", { kind, proxy, resources, message }: XdsAck): boolean {
+  function handleClusterAck(type: "cluster" | "endpoint", { kind, proxy, resources, message }: XdsAck): boolean {
     let changed = false;
     for (const { name, version } of resources) {
       const errorText = kind === "refused" ? message : undefined;
@@ -183,21 +186,23 @@ export function createAckHandler(
     },
     published: () => {
       dryRuns.published();
-      return [quarantine.published(), unexplained.sync()].includes(true);
+      return [quarantine.published(), unexplainedNacks.sync()].includes(true);
     },
     retryModules: (extensions) => {
       quarantine.forget(extensions.map((key) => `TrafficExtension ${key}`));
-      quarantine.release(isOverride);
+      quarantine.release(isModuleOverride);
     },
     refusals: () =>
       rejections.ofOwn((name, { proxy, content, type = "cluster" }) => content === publishedVersion(proxy, type, name)),
     forget: (changes) => {
       quarantine.forget(changes.map(({ kind, key }) => `${kind} ${key}`));
       // A class may have raised the limits at which a script failed to load.
-      if (changes.some(({ kind }) => kind === "MeshConfig" || kind === "GatewayClass")) quarantine.release(isOverLimit);
-      if (changes.some(({ kind }) => kind === "MeshConfig")) quarantine.release(isListener);
-      const values = changes.filter(({ kind }) => kind === "Secret" || kind === "ConfigMap");
-      if (values.length > 0) quarantine.release((object) => values.some(({ key }) => mayRead(object, key)));
+      if (changes.some(({ kind }) => kind === "MeshConfig" || kind === "GatewayClass"))
+        quarantine.release(hitScriptLimit);
+      if (changes.some(({ kind }) => kind === "MeshConfig")) quarantine.release(isListenerOwner);
+      const secretsAndConfigMaps = changes.filter(({ kind }) => kind === "Secret" || kind === "ConfigMap");
+      if (secretsAndConfigMaps.length > 0)
+        quarantine.release((object) => secretsAndConfigMaps.some(({ key }) => mayReferToSource(object, key)));
     },
     close: () => {
       listenerAcks.close();

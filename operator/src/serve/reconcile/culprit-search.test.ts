@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { afterAttempt, createCulpritSearch, nextStep } from "./culprit-search.ts";
+import { createCulpritSearch, nextCulpritSearchStep, recordSearchAttempt } from "./culprit-search.ts";
 
 /** Plays an Envoy whose error for a set of suspects is `errorOf`. */
 function play(suspects: readonly string[], errorOf: (kept: readonly string[]) => string | undefined) {
   let search = createCulpritSearch(suspects, errorOf(suspects) ?? "");
   for (let attempts = 0; ; attempts++) {
-    const step = nextStep(search);
+    const step = nextCulpritSearchStep(search);
     if (step.kind !== "attempt") return { step, attempts };
-    search = afterAttempt(search, errorOf(step.kept));
+    search = recordSearchAttempt(search, errorOf(step.kept));
   }
 }
 

@@ -25,16 +25,18 @@ export const createCulpritSearch = (suspects: readonly string[], error: string):
   error,
 });
 
-const middleOf = ({ passing, failing }: CulpritSearch): number => Math.floor((passing + failing) / 2);
+const middleOf = ({ passing: passingCount, failing: failingCount }: CulpritSearch): number =>
+  Math.floor((passingCount + failingCount) / 2);
 
-export function nextStep(search: CulpritSearch): SearchStep {
-  const { suspects, passing, failing, error } = search;
+export function nextCulpritSearchStep(search: CulpritSearch): SearchStep {
+  const { suspects, passing: passingCount, failing: failingCount, error } = search;
   const middle = middleOf(search);
-  if (middle > passing) return { kind: "attempt", kept: suspects.slice(0, middle), leftOut: suspects.slice(middle) };
-  const culprit = suspects[failing - 1];
+  if (middle > passingCount)
+    return { kind: "attempt", kept: suspects.slice(0, middle), leftOut: suspects.slice(middle) };
+  const culprit = suspects[failingCount - 1];
   return culprit === undefined ? { kind: "none", error } : { kind: "found", culprit, error };
 }
 
-/** The search after the attempt of `nextStep`. `error` is undefined if the attempt has passed. */
-export const afterAttempt = (search: CulpritSearch, error: string | undefined): CulpritSearch =>
+/** The search after the attempt of `nextCulpritSearchStep`. `error` is undefined if the attempt has passed. */
+export const recordSearchAttempt = (search: CulpritSearch, error: string | undefined): CulpritSearch =>
   error === undefined ? { ...search, passing: middleOf(search) } : { ...search, failing: middleOf(search), error };

@@ -13,28 +13,34 @@
 // not the whole table. Only delta xDS has VHDS.
 import { misdirectedRoute, type Placement } from "../../gatewayapi/index.ts";
 import {
-  capturedRouteTable,
+  capturedRouteTableKey,
   configurationTraits,
-  discoveryOf,
+  discoveryModeOf,
   gatewayOf,
   type Ir,
-  isOfEarlierChain,
+  isLegacyRouteTableName,
   parseCapturedRouteTable,
   parsePartName,
+  parseResourceUseKey,
   parseRouteTableKey,
-  parseUseKey,
   parseVirtualHostKey,
+  resourceUseKey,
   routeTableKeyOf,
-  useKey,
   type VirtualHost,
   virtualHostName,
 } from "../../core/ir/index.ts";
 import type { Graph, ResourceType, Table, XdsResource } from "../../core/lib/index.ts";
-import { asInPart, buildDrainingTable, buildRouteTable, buildVirtualHost, type XdsTables } from "../../xds/index.ts";
+import {
+  buildDrainingTable,
+  buildRouteTable,
+  buildVirtualHost,
+  prepareHostForPart,
+  type XdsTables,
+} from "../../xds/index.ts";
 import type { RemovedTable } from "./removed-tables.ts";
 import { createPartSuccessors, type Successor, successorOf } from "./table-successors.ts";
 
-/** The resources of removed route tables, by `useKey(proxy, resource name)`. */
+/** The resources of removed route tables, by `resourceUseKey(proxy, resource name)`. */
 export type DrainingTables = { readonly [type in ResourceType]?: Table<XdsResource> };
 
 type DrainingSources = {
@@ -44,31 +50,34 @@ type DrainingSources = {
   readonly removed: Table<RemovedTable>;
 };
 
-const proxyOf = (name: string) => parseRouteTableKey(name).proxy;
+const proxyOfTable = (name: string) => parseRouteTableKey(name).proxy;
 
 /**
  * A copy of a host, under the name of a removed table. If the host is gone, its requests get 421, which tells clients
  * to use another connection. So do requests on the filter chains of release 0.1.0, which would ignore the guards of
  * today's routes.
  */
-const copyOf = (
+const copyHostForDraining = (
   original: VirtualHost | undefined,
   { proxy, routeTable, host }: Pick<VirtualHost, "proxy" | "routeTable" | "host">,
   name = routeTable,
 ): VirtualHost => ({
-  ...(original === undefined || isOfEarlierChain(name) ? { routes: [misdirectedRoute(proxy)] } : original),
+  ...(original === undefined || isLegacyRouteTableName(name) ? { routes: [misdirectedRoute(proxy)] } : original),
   proxy,
   routeTable,
   host,
 });
 
-/** If these tables kept their last content, they would lack new guards, and name clusters that are gone. */
+/**
+ * Returns the xDS resources of the removed route tables, rebuilt from their successors. If these tables kept their last
+ * content, they would lack new guards, and name clusters that are gone.
+ */
 export function createDrainingTables(graph: Graph, { ir, xds, placements, removed }: DrainingSources): DrainingTables {
   const successorOfPart = createPartSuccessors(graph, ir, removed);
   const successors = graph.map("successors of route tables", {
     from: removed,
     compute: (table, name) =>
-      placements.get(gatewayOf(proxyOf(name))) &&
+      placements.get(gatewayOf(proxyOfTable(name))) &&
       (parsePartName(name) ? successorOfPart(name) : successorOf(name, table, ir)),
   });
   const hostNames = graph.index("draining host names", successors, ({ hosts }, table) =>
@@ -78,10 +87,10 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
     keysOf: [hostNames],
     compute: (name) => {
       const { routeTable, host } = parseVirtualHostKey(name);
-      const proxy = proxyOf(name);
+      const proxy = proxyOfTable(name);
       const key = successors.get(routeTable)?.hosts.get(host);
       const original = key === undefined ? undefined : ir.virtualHosts.get(key);
-      return copyOf(original, { proxy, routeTable, host });
+      return copyHostForDraining(original, { proxy, routeTable, host });
     },
   });
   const builtHosts = graph.map("draining host builds", {
@@ -94,54 +103,56 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
     const successor = successors.get(name);
     if (successor === undefined) return undefined;
     if (parsePartName(name)) return assemblePart(name, successor);
-    const inline = discoveryOf(name) === "vhds" ? [] : [...successor.hosts.keys()];
-    const encoded = inline.flatMap((host) => builtHosts.get(virtualHostName(name, host)) ?? []);
-    return assemble(name, successor.table ?? name, encoded);
+    const inlineHosts = discoveryModeOf(name) === "vhds" ? [] : [...successor.hosts.keys()];
+    const encoded = inlineHosts.flatMap((host) => builtHosts.get(virtualHostName(name, host)) ?? []);
+    return assembleTable(name, successor.table ?? name, encoded);
   }
 
   function assemblePart(name: string, successor: Successor) {
     const own = [...successor.hosts.keys()].flatMap((domain) => {
       const key = virtualHostName(name, domain);
       const [host, encoded] = [hosts.get(key), builtHosts.get(key)];
-      return host && encoded ? asInPart(host, encoded) : [];
+      return host && encoded ? prepareHostForPart(host, encoded) : [];
     });
-    const limits = [...successor.hosts.values()].flatMap((key) => (key === undefined ? [] : xds.limitsOfHost(key)));
-    return xds.assemblePart({ name }, successor.table ?? name, own, limits);
+    const rateLimits = [...successor.hosts.values()].flatMap((key) => (key === undefined ? [] : xds.limitsOfHost(key)));
+    return xds.assemblePart({ name }, successor.table ?? name, own, rateLimits);
   }
 
-  function assemble(name: string, table: string, encoded: Parameters<typeof buildRouteTable>[1]) {
-    const limits = isOfEarlierChain(name) ? [] : xds.limitsIn(table);
-    return buildRouteTable({ name, discovery: discoveryOf(name) }, encoded, limits, xds.modulesIn(table));
+  function assembleTable(name: string, table: string, encoded: Parameters<typeof buildRouteTable>[1]) {
+    const rateLimits = isLegacyRouteTableName(name) ? [] : xds.limitsIn(table);
+    return buildRouteTable({ name, discovery: discoveryModeOf(name) }, encoded, rateLimits, xds.modulesIn(table));
   }
 
   /**
    * Builds a removed route table of the mesh. If it held the consumer routes of a client namespace, those clients fall
    * back to the routes of the Service's own namespace.
    */
-  function buildForNodes(name: string) {
+  function buildForMesh(name: string) {
     const own = routeTableKeyOf(name);
-    const table = [own, capturedRouteTable(parseCapturedRouteTable(own))].find((key) => ir.routeTables.get(key));
+    const table = [own, capturedRouteTableKey(parseCapturedRouteTable(own))].find((key) => ir.routeTables.get(key));
     if (table === undefined) return buildDrainingTable(name, undefined);
     const copies = [...(ir.virtualHostsOf.get(table) ?? [])]
       .toSorted()
       .flatMap((key) => ir.virtualHosts.get(key) ?? []);
-    return assemble(
+    return assembleTable(
       name,
       table,
-      copies.flatMap((host) => buildVirtualHost(copyOf(host, host, name), name).encoded ?? []),
+      copies.flatMap((host) => buildVirtualHost(copyHostForDraining(host, host, name), name).encoded ?? []),
     );
   }
 
-  const tableUses = graph.index("draining route uses", removed, (_, name) => [useKey(proxyOf(name), name)]);
+  const tableUses = graph.index("draining route uses", removed, (_, name) => [
+    resourceUseKey(proxyOfTable(name), name),
+  ]);
   const hostUses = graph.index("draining virtualHost uses", hosts, ({ proxy, routeTable }, name) =>
-    discoveryOf(routeTable) === "vhds" ? [useKey(proxy, name)] : [],
+    discoveryModeOf(routeTable) === "vhds" ? [resourceUseKey(proxy, name)] : [],
   );
   return {
     route: graph.join<XdsResource>("draining route", {
       keysOf: [tableUses],
       compute: (key) => {
-        const { proxy, name } = parseUseKey(key);
-        const table = configurationTraits(proxy).parentKind === "Service" ? buildForNodes(name) : buildForGateway(name);
+        const { proxy, name } = parseResourceUseKey(key);
+        const table = configurationTraits(proxy).parentKind === "Service" ? buildForMesh(name) : buildForGateway(name);
         // The version changes too, because the publisher notices `isDraining` only with a new version.
         return table && { ...table, name, version: `${table.version}-draining`, isDraining: true };
       },
@@ -150,7 +161,7 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
     virtualHost: graph.join<XdsResource>("draining virtualHost", {
       keysOf: [hostUses],
       compute: (key) => {
-        const { name } = parseUseKey(key);
+        const { name } = parseResourceUseKey(key);
         const host = builtHosts.get(name);
         return host && { ...host, name };
       },

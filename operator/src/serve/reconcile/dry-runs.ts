@@ -1,5 +1,5 @@
-// Runs the searches for the cause of a NACK. A dry run is a test listener or cluster that ends in a deliberate error,
-// the mark. Envoy never serves it, and a NACK that names the mark shows that the rest is valid.
+// Runs the searches for the cause of a NACK. A dry run is a test listener or cluster that ends in a deliberate error
+// with a random marker. Envoy never serves it, and a NACK that names the marker shows that the rest is valid.
 import { randomBytes } from "node:crypto";
 import type { ConfigurationKey } from "../../core/ir/index.ts";
 import { errorOfListener, splitInHalves, type XdsAck, type XdsResource } from "../../core/lib/index.ts";
@@ -8,15 +8,15 @@ import type { Publisher } from "./publisher.ts";
 
 export type DryRunRequest = {
   readonly type: "listener" | "cluster";
-  readonly build: (mark: string) => Omit<XdsResource, "name">;
+  readonly build: (marker: string) => Omit<XdsResource, "name">;
 };
 
 /** A search yields dry runs, and gets Envoy's error for each, or undefined if it has passed. It runs between rounds. */
-export type DrySearch<Result = void> = Generator<DryRunRequest, Result, string | undefined>;
+export type DryRunSearch<Result = void> = Generator<DryRunRequest, Result, string | undefined>;
 
 export type DryRuns = {
   /** Queues a search behind those of its configuration. It replaces a waiting one of the same name. */
-  readonly add: (proxy: ConfigurationKey, name: string, search: DrySearch) => void;
+  readonly add: (proxy: ConfigurationKey, name: string, search: DryRunSearch) => void;
   /** Continues a search with the NACK of its dry run. Returns false if the ACK or NACK is about something else. */
   readonly handle: (ack: XdsAck) => boolean;
   /** Call it after each publication. It ends the searches of configurations that have been removed. */
@@ -24,8 +24,8 @@ export type DryRuns = {
 };
 
 type SearchQueue = {
-  readonly waiting: Map<string, DrySearch>;
-  running?: DrySearch | undefined;
+  readonly waiting: Map<string, DryRunSearch>;
+  running?: DryRunSearch | undefined;
   sent?: { readonly type: DryRunRequest["type"]; readonly version: string; readonly mark: string };
 };
 
@@ -37,14 +37,14 @@ export function createDryRuns(
   const queues = new Map<ConfigurationKey, SearchQueue>();
 
   function advance(proxy: ConfigurationKey, queue: SearchQueue, error?: string): void {
-    const next = nextOf(queue, error);
+    const next = nextDryRun(queue, error);
     if (queue.sent !== undefined && queue.sent.type !== next?.type)
       publish(proxy, [{ type: queue.sent.type, name: dryRunName, resource: undefined }]);
     if (next === undefined) return void queues.delete(proxy);
-    // No user's text can imitate the mark, and Envoy is never sent the same content twice.
-    const mark = `${randomBytes(12).toString("hex")}.invalid`;
-    const resource = { ...next.build(mark), name: dryRunName, isSentAlone: true } as const;
-    queue.sent = { type: next.type, version: resource.version, mark };
+    // No user's text can imitate the marker, and Envoy is never sent the same content twice.
+    const marker = `${randomBytes(12).toString("hex")}.invalid`;
+    const resource = { ...next.build(marker), name: dryRunName, isSentAlone: true } as const;
+    queue.sent = { type: next.type, version: resource.version, mark: marker };
     publish(proxy, [{ type: next.type, name: dryRunName, resource }]);
   }
 
@@ -71,7 +71,7 @@ export function createDryRuns(
   };
 }
 
-function nextOf(queue: SearchQueue, error: string | undefined): DryRunRequest | undefined {
+function nextDryRun(queue: SearchQueue, error: string | undefined): DryRunRequest | undefined {
   let step = queue.running?.next(error);
   while (step?.done !== false) {
     const [first] = queue.waiting;
@@ -83,20 +83,20 @@ function nextOf(queue: SearchQueue, error: string | undefined): DryRunRequest | 
   return step.value;
 }
 
-/** Halves `parts` until it has each one that fails on its own, and passes that to `found`. Returns whether any does. */
-export function* findFailing<Part>(
+/** Bisects `parts` to find each one that fails on its own, and passes that to `onFailing`. Returns whether any does. */
+export function* findFailingParts<Part>(
   parts: readonly Part[],
   dryRunOf: (parts: readonly Part[]) => DryRunRequest,
-  found: (part: Part, error: string) => void,
-): DrySearch<boolean> {
+  onFailing: (part: Part, error: string) => void,
+): DryRunSearch<boolean> {
   const [first, second] = parts;
   const error = first === undefined ? undefined : yield dryRunOf(parts);
   if (first === undefined || error === undefined) return false;
   if (second === undefined) {
-    found(first, error);
+    onFailing(first, error);
     return true;
   }
   let hasFound = false;
-  for (const half of splitInHalves(parts)) hasFound = (yield* findFailing(half, dryRunOf, found)) || hasFound;
+  for (const half of splitInHalves(parts)) hasFound = (yield* findFailingParts(half, dryRunOf, onFailing)) || hasFound;
   return hasFound;
 }

@@ -42,23 +42,24 @@ type StepWait = {
   waitedMs: number;
 };
 
-const checkMs = 250;
+const pollIntervalMs = 250;
 /** The least time that a step takes. It lets the Envoys of other replicas catch up, and running requests finish. */
 export const minStepMs = 4_000;
 /** The longest wait for the nodes. It exceeds the minute that a node may need to end a busy connection. */
 export const maxStepMs = 90_000;
 
-const rankOf = (step: EnrolmentStep | undefined): number => (step === undefined ? -1 : enrolmentSteps.indexOf(step));
+const stepIndexOf = (step: EnrolmentStep | undefined): number =>
+  step === undefined ? -1 : enrolmentSteps.indexOf(step);
 
 export function createEnrolmentSteps(
   { store, enrolmentSteps: steps, nodeReports, meshNodes }: ReconcilerSources,
-  { enrolments: { wanted, ports }, ir }: Translation,
+  { enrolments: { wanted: desiredEnrolments, ports }, ir }: Translation,
   { barrier, clock, enqueue }: EnrolmentStepOptions,
 ): EnrolmentSteps {
   if (barrier === undefined) return { sync: () => false, published: () => {}, close: () => {} };
-  const changed = [wanted.watch(), ports.watch()];
+  const watchers = [desiredEnrolments.watch(), ports.watch()];
   const waits = new Map<string, StepWait>();
-  const due = new Set<string>();
+  const dueKeys = new Set<string>();
   let isStarting = true;
   let cancelCheck: (() => void) | undefined;
 
@@ -66,9 +67,12 @@ export function createEnrolmentSteps(
    * The step at which a newly enrolled port begins. While this replica starts, that is `enforced`: the replica cannot
    * tell how far a port has come, and must not let plain text into one that already requires mTLS.
    */
-  function firstStepOf({ service, isImported, problem }: Enrolment, served: () => ReadonlySet<string>): EnrolmentStep {
+  function firstStepOf(
+    { service, isImported, problem }: Enrolment,
+    getBackedServices: () => ReadonlySet<string>,
+  ): EnrolmentStep {
     const canWait = !isStarting && problem === undefined && meshNodes.get(nodesConfiguration)?.kind === "some";
-    return canWait && (isImported || served().has(service)) ? "receiving" : "enforced";
+    return canWait && (isImported || getBackedServices().has(service)) ? "receiving" : "enforced";
   }
 
   /** The Services that have endpoints. Others have no traffic that enrolment could break, and can skip the steps. */
@@ -78,40 +82,44 @@ export function createEnrolmentSteps(
     return new Set(slices.flatMap((slice) => (slice.endpoints?.length ? backendsOfSlice(slice) : [])));
   }
 
-  function update(key: string, served: () => ReadonlySet<string>): void {
-    const [now, last] = [wanted.get(key), steps.get(key) && ports.get(key)];
+  function updateStep(key: string, getBackedServices: () => ReadonlySet<string>): void {
+    const [now, last] = [desiredEnrolments.get(key), steps.get(key) && ports.get(key)];
     const [settings, isLeaving] = [now ?? last, now === undefined];
-    const reached = last?.step ?? (now && firstStepOf(now, served));
+    const currentStep = last?.step ?? (now && firstStepOf(now, getBackedServices));
     const wait = waits.get(key);
     // A port moves on when its wait is over. One that leaves `enforced` moves at once, since allowing plain text again
     // breaks nothing.
-    const moves = (due.has(key) && wait?.isLeaving === isLeaving) || (isLeaving && reached === "enforced");
-    const step = moves ? enrolmentSteps[rankOf(reached) + (isLeaving ? -1 : 1)] : reached;
+    const advances = (dueKeys.has(key) && wait?.isLeaving === isLeaving) || (isLeaving && currentStep === "enforced");
+    const step = advances ? enrolmentSteps[stepIndexOf(currentStep) + (isLeaving ? -1 : 1)] : currentStep;
     steps.set(key, settings && step && { ...settings, step });
     if (step === undefined || step === "enforced") waits.delete(key);
     else if (wait?.step !== step || wait.isLeaving !== isLeaving) waits.set(key, { step, isLeaving, waitedMs: 0 });
   }
 
-  function hasReached(report: NodeReport | undefined, key: string, { step, isLeaving }: StepWait): boolean {
-    const rank = rankOf(report?.steps[key]);
+  function hasNodeReachedStep(report: NodeReport | undefined, key: string, { step, isLeaving }: StepWait): boolean {
+    const rank = stepIndexOf(report?.steps[key]);
     if (report === undefined || report.problem !== undefined) return false;
-    return isLeaving ? rank <= rankOf(step) : rank > rankOf(step) || (rank === rankOf(step) && report.isSettled);
+    return isLeaving
+      ? rank <= stepIndexOf(step)
+      : rank > stepIndexOf(step) || (rank === stepIndexOf(step) && report.isSettled);
   }
 
-  function isOver(key: string, wait: StepWait): boolean {
+  function isWaitOver(key: string, wait: StepWait): boolean {
     if (wait.waitedMs < minStepMs) return false;
     if (wait.waitedMs >= maxStepMs) return true;
     const reports = [...nodeReports.keys()].map((node) => nodeReports.get(node));
-    return wait.isApplied?.() === true && reports.length > 0 && reports.every((each) => hasReached(each, key, wait));
+    return (
+      wait.isApplied?.() === true && reports.length > 0 && reports.every((each) => hasNodeReachedStep(each, key, wait))
+    );
   }
 
   function poll(): void {
     if (waits.size === 0) return;
-    cancelCheck ??= clock.after(checkMs, () => {
+    cancelCheck ??= clock.after(pollIntervalMs, () => {
       cancelCheck = undefined;
       for (const [key, wait] of waits) {
-        wait.waitedMs += checkMs;
-        if (isOver(key, wait)) enqueue(() => waits.get(key) === wait && due.add(key));
+        wait.waitedMs += pollIntervalMs;
+        if (isWaitOver(key, wait)) enqueue(() => waits.get(key) === wait && dueKeys.add(key));
       }
       poll();
     });
@@ -119,18 +127,18 @@ export function createEnrolmentSteps(
 
   return {
     sync: () => {
-      const keys = new Set([...changed.flatMap((each) => [...each.take()]), ...due]);
-      let served: ReadonlySet<string> | undefined;
-      for (const key of keys) update(key, () => (served ??= servicesWithEndpoints()));
-      due.clear();
+      const keys = new Set([...watchers.flatMap((each) => [...each.take()]), ...dueKeys]);
+      let getBackedServices: ReadonlySet<string> | undefined;
+      for (const key of keys) updateStep(key, () => (getBackedServices ??= servicesWithEndpoints()));
+      dueKeys.clear();
       isStarting = false;
       return keys.size > 0;
     },
     published: () => {
-      const fresh = [...waits.values()].filter(({ isApplied }) => isApplied === undefined);
-      if (fresh.length === 0) return;
+      const unpublishedWaits = [...waits.values()].filter(({ isApplied }) => isApplied === undefined);
+      if (unpublishedWaits.length === 0) return;
       const barriers = [nodesConfiguration, ...[...ir.proxies.keys()].map(configurationOf)].map(barrier);
-      for (const wait of fresh) wait.isApplied = () => barriers.every((isPassed) => isPassed());
+      for (const wait of unpublishedWaits) wait.isApplied = () => barriers.every((isPassed) => isPassed());
       poll();
     },
     close: () => cancelCheck?.(),

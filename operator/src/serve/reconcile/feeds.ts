@@ -32,26 +32,26 @@ export type FeedSource<State> = {
 };
 
 export function createFeed<State>(
-  supply: FeedSource<State>,
+  source: FeedSource<State>,
   states: SourceTable<State>,
   enqueue: (action: () => void) => void,
 ): Feed {
-  const edits = supply.inputs.map((table) => table.watch());
+  const inputWatchers = source.inputs.map((table) => table.watch());
   const changedStates = states.watch();
   let hasStoreChanged = false;
   let readStates = (): ReadonlyMap<string, State> => new Map();
   return {
     sync: () => {
-      const isEdited = edits.filter((changes) => changes.take().size > 0).length > 0;
-      if (isEdited) readStates = supply.want();
+      const isEdited = inputWatchers.filter((changes) => changes.take().size > 0).length > 0;
+      if (isEdited) readStates = source.want();
       if (isEdited || hasStoreChanged) {
         hasStoreChanged = false;
-        const now = readStates();
-        for (const key of new Set([...states.keys(), ...now.keys()])) states.set(key, now.get(key));
+        const currentStates = readStates();
+        for (const key of new Set([...states.keys(), ...currentStates.keys()])) states.set(key, currentStates.get(key));
       }
       return changedStates.take();
     },
-    close: supply.onChange(() => enqueue(() => void (hasStoreChanged = true))),
+    close: source.onChange(() => enqueue(() => void (hasStoreChanged = true))),
   };
 }
 
@@ -63,16 +63,18 @@ export function moduleFeedSource(
   store: ModuleStore,
   plans: ExtensionPlans,
 ): FeedSource<ReadonlyMap<string, ModuleState>> {
-  const wantedBy = (key: string) =>
+  const desiredModulesOf = (key: string) =>
     [...(plans.get(key) ?? [])].flatMap(([className, plan]) =>
       plan.kind === "valid" && plan.wanted ? [{ id: `${className} ${key}`, key, className, wanted: plan.wanted }] : [],
     );
-  const statesOf = (own: ReturnType<typeof wantedBy>) =>
-    new Map<string, ModuleState>(own.map(({ id, className }) => [className, store.state(id) ?? { kind: "pending" }]));
+  const statesOf = (modules: ReturnType<typeof desiredModulesOf>) =>
+    new Map<string, ModuleState>(
+      modules.map(({ id, className }) => [className, store.state(id) ?? { kind: "pending" }]),
+    );
   function want() {
-    const all = [...plans.keys()].flatMap(wantedBy);
+    const all = [...plans.keys()].flatMap(desiredModulesOf);
     store.want(new Map(all.map(({ id, wanted }) => [id, wanted])));
-    return () => new Map([...Map.groupBy(all, ({ key }) => key)].map(([key, own]) => [key, statesOf(own)]));
+    return () => new Map([...Map.groupBy(all, ({ key }) => key)].map(([key, modules]) => [key, statesOf(modules)]));
   }
   return { inputs: [plans], want, onChange: (listener) => store.onChange(listener) };
 }

@@ -18,54 +18,58 @@ export type Inbox = {
  * They do not if they would overtake a waiting change of the same Service, slice or pod.
  */
 export function createInbox({ objects }: Store): Inbox {
-  let fast: { readonly action: () => void; readonly subjects: readonly string[]; readonly mayOvertake: boolean }[] = [];
-  let others: (() => void)[] = [];
-  let waiting = new Set<string>();
-  let running = new Set<string>();
+  let fastLane: { readonly action: () => void; readonly subjects: readonly string[]; readonly mayOvertake: boolean }[] =
+    [];
+  let batchedActions: (() => void)[] = [];
+  let waitingSubjects = new Set<string>();
+  let runningSubjects = new Set<string>();
 
   function subjectsOf({ kind, key, object }: Change): readonly string[] {
     if (kind === "Service" || kind === "Pod") return [`${kind} ${key}`];
     if (kind !== "EndpointSlice") return [];
-    return [`EndpointSlice ${key}`, ...serviceOf(object), ...serviceOf(objects.EndpointSlice.get(key))];
+    return [`EndpointSlice ${key}`, ...serviceSubjectOf(object), ...serviceSubjectOf(objects.EndpointSlice.get(key))];
   }
 
   return {
-    add: (action) => void others.push(action),
+    add: (action) => void batchedActions.push(action),
     addChanges: (changes, action) => {
       const subjects = changes.flatMap(subjectsOf);
-      const mayGoFirst =
+      const takesFastLane =
         changes.every(({ kind }) => kind === "EndpointSlice" || kind === "Pod") &&
-        !subjects.some((subject) => waiting.has(subject));
-      if (mayGoFirst) {
-        const mayOvertake = !subjects.some((subject) => running.has(subject));
+        !subjects.some((subject) => waitingSubjects.has(subject));
+      if (takesFastLane) {
+        const mayOvertake = !subjects.some((subject) => runningSubjects.has(subject));
         // Later changes of these subjects must stay behind this one.
-        if (!mayOvertake) for (const subject of subjects) running.add(subject);
-        fast.push({ action, subjects, mayOvertake });
+        if (!mayOvertake) for (const subject of subjects) runningSubjects.add(subject);
+        fastLane.push({ action, subjects, mayOvertake });
         return "fast";
       }
-      others.push(action);
-      for (const subject of subjects) waiting.add(subject);
+      batchedActions.push(action);
+      for (const subject of subjects) waitingSubjects.add(subject);
       return "whole";
     },
     take: (lane) => {
-      const first = fast.map(({ action }) => action);
-      running = new Set([...fast.flatMap(({ subjects }) => subjects), ...(lane === "fast" ? [] : waiting)]);
-      fast = [];
-      if (lane === "fast") return first;
-      const taken = [...first, ...others];
-      others = [];
-      waiting = new Set();
+      const fastActions = fastLane.map(({ action }) => action);
+      runningSubjects = new Set([
+        ...fastLane.flatMap(({ subjects }) => subjects),
+        ...(lane === "fast" ? [] : waitingSubjects),
+      ]);
+      fastLane = [];
+      if (lane === "fast") return fastActions;
+      const taken = [...fastActions, ...batchedActions];
+      batchedActions = [];
+      waitingSubjects = new Set();
       return taken;
     },
     takeOvertaking: () => {
-      const taken = fast.flatMap(({ action, mayOvertake }) => (mayOvertake ? action : []));
-      fast = fast.filter(({ mayOvertake }) => !mayOvertake);
+      const taken = fastLane.flatMap(({ action, mayOvertake }) => (mayOvertake ? action : []));
+      fastLane = fastLane.filter(({ mayOvertake }) => !mayOvertake);
       return taken;
     },
   };
 }
 
-function serviceOf(slice: EndpointSlice | undefined): readonly string[] {
+function serviceSubjectOf(slice: EndpointSlice | undefined): readonly string[] {
   const { namespace = "", labels } = slice?.metadata ?? {};
   const name = labels?.[LabelServiceName];
   return name === undefined ? [] : [`Service ${objectKey(namespace, name)}`];

@@ -1,13 +1,13 @@
 // Remembers the last valid settings of GatewayClasses, XMeshes and Gateways, certificates, and access-control objects
 // (guards), for when the cluster loses or breaks them: docs/adr/0116-a-class-keeps-its-settings.md
 import {
-  keptConfig,
   lastKnownGood,
   type LastKnownGood,
   lastKnownGoodKey,
   type LastKnownGoodName,
-  statedConfigOf,
+  meshConfigWithoutDefaults,
   supersedes,
+  toSavedMeshConfig,
   type Translation,
   withEarlierCertificates,
   withRevision,
@@ -17,16 +17,16 @@ import {
   type Change,
   changeOf,
   findPrunedFields,
-  guardingKinds,
-  keptCauseOf,
+  kindsWithGuardFields,
   prunedFieldsOf,
+  retentionCauseOf,
   type Store,
 } from "../../core/store/index.ts";
 
 export type LastKnownGoodStore = {
   readonly table: Table<LastKnownGood>;
   /** Takes an entry that another replica has saved, unless this one has seen the same version or a later one. */
-  readonly restore: (kept: LastKnownGood) => void;
+  readonly restore: (entry: LastKnownGood) => void;
   /** Returns a function that takes the names of the entries that changed or were restored since its last call. */
   readonly watch: () => () => readonly LastKnownGoodName[];
   /**
@@ -44,15 +44,19 @@ export function createLastKnownGoodStore(graph: Graph): LastKnownGoodStore {
   const watchers: LastKnownGoodName[][] = [];
   let hasStarted = false;
 
-  function restore(kept: LastKnownGood): void {
-    const name = lastKnownGoodKey(kept);
-    for (const changed of watchers) changed.push(kept);
-    const own = table.get(name);
-    if (own !== undefined && (fromOtherReplica.has(name) ? supersedes(own, kept) : !supersedes(kept, own))) return;
+  function restore(entry: LastKnownGood): void {
+    const name = lastKnownGoodKey(entry);
+    for (const changed of watchers) changed.push(entry);
+    const localEntry = table.get(name);
+    if (
+      localEntry !== undefined &&
+      (fromOtherReplica.has(name) ? supersedes(localEntry, entry) : !supersedes(entry, localEntry))
+    )
+      return;
     fromOtherReplica.add(name);
-    table.set(name, withEarlierCertificates(kept, own));
+    table.set(name, withEarlierCertificates(entry, localEntry));
     // In a cluster that is being restored from a backup, settings may arrive before their class or XMesh.
-    if (hasStarted || (kept.kind !== "GatewayClass" && kept.kind !== "XMesh")) restored.push(kept);
+    if (hasStarted || (entry.kind !== "GatewayClass" && entry.kind !== "XMesh")) restored.push(entry);
   }
 
   function follow(store: Store, translation: Translation): () => boolean {
@@ -62,18 +66,18 @@ export function createLastKnownGoodStore(graph: Graph): LastKnownGoodStore {
       watch(xmeshes, ["XMesh"]),
       ...[store.objects.Gateway, gateways, parameters].map((each) => watch(each, ["Gateway"])),
       watch(certificates, ["Secret"]),
-      ...guardingKinds.map((kind) => watch(store.objects[kind], ["Guard", "Spec"], `${kind} `)),
+      ...kindsWithGuardFields.map((kind) => watch(store.objects[kind], ["Guard", "Spec"], `${kind} `)),
     ];
     const tables = { store, translation, memory: table, secondHand: fromOtherReplica };
     return () => {
       hasStarted = true;
       let hasChanged = false;
-      for (const due of [...restored.splice(0), ...watches.flatMap((take) => take())]) {
-        const [name, next] = [lastKnownGoodKey(due), rules[due.kind](due.key, tables)];
+      for (const entryName of [...restored.splice(0), ...watches.flatMap((take) => take())]) {
+        const [name, next] = [lastKnownGoodKey(entryName), desiredEntryByKind[entryName.kind](entryName.key, tables)];
         if (deepEqual(next, table.get(name))) continue;
         table.set(name, next);
         fromOtherReplica.delete(name);
-        for (const changed of watchers) changed.push(due);
+        for (const changed of watchers) changed.push(entryName);
         hasChanged = true;
       }
       return hasChanged;
@@ -112,19 +116,22 @@ type LastKnownGoodSources = {
  * What the table must hold for each kind and key. Mostly that is what translation uses, whether it comes from the
  * cluster or from this table.
  */
-const rules: Readonly<
+const desiredEntryByKind: Readonly<
   Record<LastKnownGood["kind"], (key: string, tables: LastKnownGoodSources) => LastKnownGood | undefined>
 > = {
   GatewayClass: (key, tables) => {
     const view = tables.translation.classes.get(key);
     if (!view?.isInEffect) return undefined;
     const { defaults, isNew } = view;
-    const more = { ...(defaults && { defaults }), ...(isNew && { isNew }) };
-    return withRevision({ kind: "GatewayClass", key, config: keptConfig(statedConfigOf(view)), ...more }, tables);
+    const optionalFields = { ...(defaults && { defaults }), ...(isNew && { isNew }) };
+    return withRevision(
+      { kind: "GatewayClass", key, config: toSavedMeshConfig(meshConfigWithoutDefaults(view)), ...optionalFields },
+      tables,
+    );
   },
   XMesh: (key, tables) => {
     const config = tables.translation.xmeshes.get(key)?.config;
-    return config && withRevision({ kind: "XMesh", key, config: keptConfig(config) }, tables);
+    return config && withRevision({ kind: "XMesh", key, config: toSavedMeshConfig(config) }, tables);
   },
   Gateway: (key, tables) => {
     const { gateways, parameters, ir } = tables.translation;
@@ -132,7 +139,7 @@ const rules: Readonly<
     if (proxy === undefined || stated?.kind === "invalid")
       return gateways.get(key) && lastKnownGood(tables, "Gateway", key);
     const { uid, className } = proxy;
-    const settings = { config: keptConfig(stated?.config), ...(stated?.stated && { stated: stated.stated }) };
+    const settings = { config: toSavedMeshConfig(stated?.config), ...(stated?.stated && { stated: stated.stated }) };
     return withRevision({ kind: "Gateway", key, uid, className, ...settings }, tables);
   },
   Secret: (key, tables) => {
@@ -142,15 +149,15 @@ const rules: Readonly<
   },
   // The source puts a restored guard or spec into the store, which can take some rounds. Its entry waits for that.
   Guard: (key, tables) => {
-    const change = storedAs(key, tables);
-    if (change?.object) return keptCauseOf(change.object) === "CRD" ? { kind: "Guard", key, change } : undefined;
+    const change = findStoredGuard(key, tables);
+    if (change?.object) return retentionCauseOf(change.object) === "CRD" ? { kind: "Guard", key, change } : undefined;
     return tables.secondHand.has(lastKnownGoodKey({ kind: "Guard", key }))
       ? lastKnownGood(tables, "Guard", key)
       : undefined;
   },
   Spec: (key, tables) => {
-    const [change, before] = [storedAs(key, tables), lastKnownGood(tables, "Spec", key)];
-    if (change?.object === undefined || keptCauseOf(change.object) !== undefined) return undefined;
+    const [change, before] = [findStoredGuard(key, tables), lastKnownGood(tables, "Spec", key)];
+    if (change?.object === undefined || retentionCauseOf(change.object) !== undefined) return undefined;
     const { object } = change;
     if (before?.change.object && findPrunedFields(before.change.object, object).length > 0) return before;
     if (object.kind === "Gateway" && tables.translation.gateways.get(change.key) === undefined) return undefined;
@@ -163,8 +170,8 @@ const rules: Readonly<
 };
 
 /** The object with a name such as `HTTPFilter shop/login`. */
-function storedAs(name: string, { store }: LastKnownGoodSources): Change | undefined {
+function findStoredGuard(name: string, { store }: LastKnownGoodSources): Change | undefined {
   const [stated, key = ""] = name.split(" ");
-  const kind = guardingKinds.find((each) => each === stated);
+  const kind = kindsWithGuardFields.find((each) => each === stated);
   return kind && changeOf(store, kind, key);
 }

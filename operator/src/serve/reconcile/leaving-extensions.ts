@@ -27,43 +27,46 @@ export const withoutExtensions = (extensions: ExtensionList, others: ExtensionLi
 const hasSameName = (left: TrafficExtension, right: TrafficExtension): boolean =>
   extensionName(left.origin) === extensionName(right.origin);
 
-const versionOf = (extension: TrafficExtension, extensions: ExtensionList): TrafficExtension | undefined =>
+const findCounterpart = (extension: TrafficExtension, extensions: ExtensionList): TrafficExtension | undefined =>
   extensions.find((each) => each.stage === extension.stage && hasSameName(each, extension));
 
-/** Whether a module treats the routes without an override differently. */
-const changesDefault = ({ code: old }: TrafficExtension, { code: next }: TrafficExtension): boolean =>
+/** Whether a dynamic module's default settings change, which apply to the routes without an override. */
+const changesDefaultConfig = ({ code: old }: TrafficExtension, { code: next }: TrafficExtension): boolean =>
   old.kind === "native" && next.kind === "native" && (old.config !== next.config || old.filterName !== next.filterName);
 
 /**
  * The extensions that a listener runs until its Envoys have applied an edit: the new ones, plus each old one that may
  * be a guard whose replacement is in another resource, and so may arrive later.
  */
-export function withLeavingExtensions(edit: ExtensionEdit): ExtensionList {
+export function extensionsDuringEdit(edit: ExtensionEdit): ExtensionList {
   const { before, isAlone, changesHosts, overridden, isRejected } = edit;
-  const next = isAlone ? edit.next : withEarlierBuilds(edit);
-  const leaving = withoutExtensions(before, next).filter((old) => {
+  const next = isAlone ? edit.next : deferNewModuleBuilds(edit);
+  const outgoing = withoutExtensions(before, next).filter((old) => {
     if (old.code.kind === "allow" || old.code.kind === "pending") return false;
-    const edited = versionOf(old, next);
+    const edited = findCounterpart(old, next);
     if (edited === undefined) return true;
     if (old.stage === "network" || isRejected(old)) return false;
     if (edited.code.kind !== old.code.kind) return true;
-    if (overridden(old) === "throughout") return isGuardExtension(old) && changesHosts && changesDefault(old, edited);
+    if (overridden(old) === "throughout")
+      return isGuardExtension(old) && changesHosts && changesDefaultConfig(old, edited);
     return overridden(old) !== "never" || isGuardExtension(old);
   });
   const added = withoutExtensions(next, before);
   // Envoy applies all changes of one stage at once, so an edit within one stage needs no overlap.
-  const isAtomic = added.every(({ stage }) => stage !== "network" && leaving.every((old) => old.stage === stage));
-  if (leaving.length === 0 || (isAlone && isAtomic)) return next;
+  const isAtomic = added.every(({ stage }) => stage !== "network" && outgoing.every((old) => old.stage === stage));
+  if (outgoing.length === 0 || (isAlone && isAtomic)) return next;
 
   const isReplacedByTable = (old: TrafficExtension) =>
-    overridden(old) === "after" || (overridden(old) === "throughout" && versionOf(old, next)?.code.kind === "native");
+    overridden(old) === "after" ||
+    (overridden(old) === "throughout" && findCounterpart(old, next)?.code.kind === "native");
   return [...httpStages, "network"].flatMap((stage) => {
-    const own = (extensions: ExtensionList) => extensions.filter((each) => each.stage === stage);
-    const merged = [...own(next)];
-    let at = 0;
-    for (const old of own(before))
-      if (leaving.includes(old)) merged.splice(at++, 0, isReplacedByTable(old) ? renamed(old) : old);
-      else at = merged.findIndex((each) => deepEqual(each, old)) + 1 || at;
+    const inStage = (extensions: ExtensionList) => extensions.filter((each) => each.stage === stage);
+    const merged = [...inStage(next)];
+    let insertIndex = 0;
+    for (const old of inStage(before))
+      if (outgoing.includes(old))
+        merged.splice(insertIndex++, 0, isReplacedByTable(old) ? withTemporaryName(old) : old);
+      else insertIndex = merged.findIndex((each) => deepEqual(each, old)) + 1 || insertIndex;
     return merged;
   });
 }
@@ -72,7 +75,7 @@ export function withLeavingExtensions(edit: ExtensionEdit): ExtensionList {
  * Renames a module, so that its default holds for all routes. Under its own name, the new route table would replace it
  * before the virtual hosts with the overrides have arrived.
  */
-const renamed = (extension: TrafficExtension): TrafficExtension =>
+const withTemporaryName = (extension: TrafficExtension): TrafficExtension =>
   extension.code.kind === "native"
     ? { ...extension, origin: { ...extension.origin, name: `${extension.origin.name}~` } }
     : extension;
@@ -82,9 +85,9 @@ const renamed = (extension: TrafficExtension): TrafficExtension =>
  * make the stage wait for the routes, but those other changes must arrive before the routes. A guard's new default is
  * such a change, since the routes may drop an override that it replaces. So it comes first, under another name.
  */
-function withEarlierBuilds({ before, next, changesHosts, overridden }: ExtensionEdit): ExtensionList {
-  const earlierOf = (extension: TrafficExtension) => {
-    const old = versionOf(extension, before);
+function deferNewModuleBuilds({ before, next, changesHosts, overridden }: ExtensionEdit): ExtensionList {
+  const earlierBuildOf = (extension: TrafficExtension) => {
+    const old = findCounterpart(extension, before);
     return extension.code.kind === "native" &&
       old?.code.kind === "native" &&
       old.code.file.sha256 !== extension.code.file.sha256 &&
@@ -92,12 +95,12 @@ function withEarlierBuilds({ before, next, changesHosts, overridden }: Extension
       ? old
       : undefined;
   };
-  const others = withoutExtensions(next, before).filter((each) => earlierOf(each) === undefined);
+  const others = withoutExtensions(next, before).filter((each) => earlierBuildOf(each) === undefined);
   return next.flatMap((each) => {
-    const old = earlierOf(each);
+    const old = earlierBuildOf(each);
     if (old === undefined) return each;
-    if (changesHosts && overridden(old) === "throughout" && isGuardExtension(old) && changesDefault(old, each))
-      return [old, renamed(each)];
+    if (changesHosts && overridden(old) === "throughout" && isGuardExtension(old) && changesDefaultConfig(old, each))
+      return [old, withTemporaryName(each)];
     return others.some(({ stage }) => stage === each.stage) ? old : each;
   });
 }

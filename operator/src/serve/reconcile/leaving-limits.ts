@@ -35,25 +35,25 @@ type LeavingLimitOptions = {
 /** `isApplied` is undefined until the edit is published. */
 type LimitWait = { isApplied?: () => boolean; waitedMs: number; isOver?: true };
 
-const checkMs = 100;
-/** An Envoy that does not acknowledge it holds up the others for so long at most. */
+const pollIntervalMs = 100;
+/** The longest time for which an Envoy that does not ACK the edit can delay the limit's removal for the others. */
 const maxWaitMs = 60_000;
 
-export function keepLeavingLimits(
+export function retainRemovedRateLimits(
   { ir: { chainLimits }, leavingLimits }: { readonly ir: Ir; readonly leavingLimits: SourceTable<ChainLimit> },
   { barrier, isHeld, clock, enqueue }: LeavingLimitOptions,
 ): LeavingLimits {
   if (barrier === undefined || chainLimits === undefined)
     return { sync: () => false, published: () => {}, close: () => {} };
   const changed = chainLimits.watch();
-  const served = new Map<string, ChainLimit>();
+  const servedLimits = new Map<string, ChainLimit>();
   const waits = new Map<string, LimitWait>();
   let cancelCheck: (() => void) | undefined;
 
-  function serve(key: string): void {
+  function applyCurrentLimit(key: string): void {
     const limit = chainLimits?.get(key);
-    if (limit === undefined) served.delete(key);
-    else served.set(key, limit);
+    if (limit === undefined) servedLimits.delete(key);
+    else servedLimits.set(key, limit);
     waits.delete(key);
     leavingLimits.set(key, undefined);
   }
@@ -61,24 +61,25 @@ export function keepLeavingLimits(
   function sync(): boolean {
     const wasWaiting = waits.size > 0;
     for (const key of changed.take()) {
-      const last = served.get(key);
-      if (last === undefined || last.filter.counter === chainLimits?.get(key)?.filter.counter) serve(key);
+      const previousLimit = servedLimits.get(key);
+      if (previousLimit === undefined || previousLimit.filter.counter === chainLimits?.get(key)?.filter.counter)
+        applyCurrentLimit(key);
       else {
-        leavingLimits.set(key, { ...last, isUsed: false });
+        leavingLimits.set(key, { ...previousLimit, isUsed: false });
         waits.set(key, { waitedMs: 0 });
       }
     }
-    for (const [key, { isOver }] of waits) if (isOver) serve(key);
+    for (const [key, { isOver }] of waits) if (isOver) applyCurrentLimit(key);
     return wasWaiting || waits.size > 0;
   }
 
   function poll(): void {
     if (waits.size === 0) return;
-    cancelCheck ??= clock.after(checkMs, () => {
+    cancelCheck ??= clock.after(pollIntervalMs, () => {
       cancelCheck = undefined;
       for (const wait of waits.values()) {
         if (wait.isApplied === undefined) continue;
-        wait.waitedMs += checkMs;
+        wait.waitedMs += pollIntervalMs;
         if (wait.isApplied() || wait.waitedMs >= maxWaitMs) enqueue(() => (wait.isOver = true));
       }
       poll();

@@ -5,13 +5,13 @@ import type { ConfigurationKey, Listener } from "../../core/ir/index.ts";
 import {
   backoffDelay,
   type Clock,
-  isAboutFile,
   isBindFailure,
+  isFileOpenError,
   type SourceTable,
   type XdsAck,
 } from "../../core/lib/index.ts";
 import type { Publisher } from "./publisher.ts";
-import { withoutCulprit } from "./unexplained.ts";
+import { noCulpritMessage } from "./unexplained.ts";
 
 export type ListenerAckOptions = {
   /** Listeners that Envoy rejected, by `listenerKey`. */
@@ -46,39 +46,39 @@ export type ListenerAckHandler = {
 const retryDelays = { firstMs: 1_000, maxMs: 30_000 };
 
 export function createListenerAckHandler(options: ListenerAckOptions): ListenerAckHandler {
-  const { rejected, quarantine, find, contentOf, retry, search, clock } = options;
+  const { rejected, quarantine, find: findListener, contentOf: versionOfObject, retry, search, clock } = options;
   /** Listeners that wait for their port, by `proxy name`. */
-  const waiting = new Map<string, { readonly tries: number; readonly cancel: () => void }>();
+  const bindRetries = new Map<string, { readonly tries: number; readonly cancel: () => void }>();
   /** Names of rejected listeners, by proxy. */
-  const namesByProxy = new Map<ConfigurationKey, Set<string>>();
+  const rejectedNamesByProxy = new Map<ConfigurationKey, Set<string>>();
   /** The versions of the listeners in which a search has found no culprit, by `proxy name`. */
-  const unexplained = new Map<string, string>();
+  const unexplainedVersions = new Map<string, string>();
 
-  const report = (proxy: ConfigurationKey, key: string, message: string) =>
-    rejected.set(key, { message, content: contentOf(ownerQuarantineKey(proxy)) ?? "" });
+  const reportRejection = (proxy: ConfigurationKey, key: string, message: string) =>
+    rejected.set(key, { message, content: versionOfObject(ownerQuarantineKey(proxy)) ?? "" });
 
-  function accept(proxy: ConfigurationKey, name: string): boolean {
+  function handleAck(proxy: ConfigurationKey, name: string): boolean {
     const id = `${proxy} ${name}`;
-    waiting.get(id)?.cancel();
-    waiting.delete(id);
-    unexplained.delete(id);
-    const key = find(proxy, name)?.key;
+    bindRetries.get(id)?.cancel();
+    bindRetries.delete(id);
+    unexplainedVersions.delete(id);
+    const key = findListener(proxy, name)?.key;
     if (key === undefined || rejected.get(key) === undefined) return false;
     rejected.set(key, undefined);
     return true;
   }
 
-  function reject(proxy: ConfigurationKey, { name, version }: XdsAck["resources"][number], error: string): boolean {
-    if (isBindFailure(error)) tryLater(proxy, name);
-    const found = find(proxy, name);
+  function handleNack(proxy: ConfigurationKey, { name, version }: XdsAck["resources"][number], error: string): boolean {
+    if (isBindFailure(error)) scheduleBindRetry(proxy, name);
+    const found = findListener(proxy, name);
     if (found === undefined) return false;
-    namesByProxy.set(proxy, (namesByProxy.get(proxy) ?? new Set<string>()).add(name));
-    const isUnexplained = unexplained.get(`${proxy} ${name}`) === version;
-    report(proxy, found.key, isUnexplained ? withoutCulprit(error) : error);
-    if (quarantineLog(found.listener, error) || isBindFailure(error) || isUnexplained) return true;
+    rejectedNamesByProxy.set(proxy, (rejectedNamesByProxy.get(proxy) ?? new Set<string>()).add(name));
+    const isUnexplained = unexplainedVersions.get(`${proxy} ${name}`) === version;
+    reportRejection(proxy, found.key, isUnexplained ? noCulpritMessage(error) : error);
+    if (quarantineAccessLog(found.listener, error) || isBindFailure(error) || isUnexplained) return true;
     search?.(found.listener, () => {
       // The cause may have passed. If not, Envoy's next NACK brings the result of the search into the status.
-      unexplained.set(`${proxy} ${name}`, version);
+      unexplainedVersions.set(`${proxy} ${name}`, version);
       retry(proxy, "listener", name);
     });
     return true;
@@ -88,21 +88,21 @@ export function createListenerAckHandler(options: ListenerAckOptions): ListenerA
    * Quarantines the MeshConfig whose log file cannot be opened, until it changes. That file would otherwise block all
    * listeners of the class. Returns whether that file is the cause.
    */
-  function quarantineLog({ accessLog }: Listener, message: string): boolean {
-    if (accessLog?.origin === undefined || !isAboutFile(message, accessLog.path)) return false;
+  function quarantineAccessLog({ accessLog }: Listener, message: string): boolean {
+    if (accessLog?.origin === undefined || !isFileOpenError(message, accessLog.path)) return false;
     const { kind, namespace, name } = accessLog.origin;
     const mesh = quarantineKey(kind, namespace, name);
-    const content = contentOf(mesh);
+    const content = versionOfObject(mesh);
     if (content !== undefined) quarantine.set(mesh, { message, content });
     return true;
   }
 
-  function tryLater(proxy: ConfigurationKey, name: string): void {
+  function scheduleBindRetry(proxy: ConfigurationKey, name: string): void {
     const id = `${proxy} ${name}`;
-    const before = waiting.get(id);
+    const before = bindRetries.get(id);
     before?.cancel();
     const tries = before === undefined ? 0 : before.tries + 1;
-    waiting.set(id, {
+    bindRetries.set(id, {
       tries,
       cancel: clock.after(backoffDelay(tries, retryDelays), () => retry(proxy, "listener", name)),
     });
@@ -111,20 +111,20 @@ export function createListenerAckHandler(options: ListenerAckOptions): ListenerA
   return {
     handle: ({ kind, proxy, resources, message }) =>
       resources
-        .map((sent) => (kind === "accepted" ? accept(proxy, sent.name) : reject(proxy, sent, message)))
+        .map((sent) => (kind === "accepted" ? handleAck(proxy, sent.name) : handleNack(proxy, sent, message)))
         .includes(true),
     retryAll: (proxy) => {
-      const names = namesByProxy.get(proxy) ?? [];
-      namesByProxy.delete(proxy);
+      const names = rejectedNamesByProxy.get(proxy) ?? [];
+      rejectedNamesByProxy.delete(proxy);
       for (const name of names) retry(proxy, "listener", name);
     },
     reportUnexplained: ({ proxy, name }, error) => {
-      const key = find(proxy, name)?.key;
-      if (key !== undefined) report(proxy, key, withoutCulprit(error));
+      const key = findListener(proxy, name)?.key;
+      if (key !== undefined) reportRejection(proxy, key, noCulpritMessage(error));
     },
     close: () => {
-      for (const { cancel } of waiting.values()) cancel();
-      waiting.clear();
+      for (const { cancel } of bindRetries.values()) cancel();
+      bindRetries.clear();
     },
   };
 }

@@ -1,6 +1,6 @@
 // Schedules the passes (rounds) of the reconcile loop, one at a time, and batches the changes of a burst.
 import type { Logger } from "../../core/lib/index.ts";
-import { createPace } from "./pace.ts";
+import { createBatchingDelay } from "./pace.ts";
 
 /** A round of the `fast` lane applies only changes of endpoints and pods; a `whole` one applies all changes. */
 export type Lane = "fast" | "whole";
@@ -28,22 +28,22 @@ export function createLoop(
   round: (lane: Lane) => Promise<void>,
   isHurried: () => boolean = () => false,
 ): Loop {
-  const pace = createPace(maxDelayMs);
+  const pace = createBatchingDelay(maxDelayMs);
   let state: "stopped" | "idle" | "waiting" | "running" = "stopped";
-  const due = new Set<Lane>();
-  let last: Lane = "fast";
-  let ended = false;
+  const dueLanes = new Set<Lane>();
+  let lastLane: Lane = "fast";
+  let isShutDown = false;
   let timer: NodeJS.Timeout | undefined;
-  let between: (() => void)[] = [];
+  let deferredActions: (() => void)[] = [];
   let waiters: (() => void)[] = [];
 
   function schedule(): void {
-    if (due.size === 0) return;
-    const isResting = state === "waiting" && timer !== undefined;
-    if (state !== "idle" && !(isResting && due.has("fast"))) return;
+    if (dueLanes.size === 0) return;
+    const isBatching = state === "waiting" && timer !== undefined;
+    if (state !== "idle" && !(isBatching && dueLanes.has("fast"))) return;
     state = "waiting";
     clearTimeout(timer);
-    const delayMs = due.has("fast") ? 0 : pace.delayMs();
+    const delayMs = dueLanes.has("fast") ? 0 : pace.delayMs();
     timer = delayMs === 0 ? undefined : setTimeout(() => void run(), delayMs);
     // Even an idle loop waits one turn of the event loop, to collect the changes of one file or one read from a watch.
     if (timer === undefined) setImmediate(() => void run());
@@ -51,17 +51,17 @@ export function createLoop(
 
   /** Chooses the lane of the next round. The fast lane has priority, but cannot starve the other one. */
   function nextLane(): Lane {
-    const isOverdue = due.has("whole") && last === "fast" && pace.delayMs() === 0;
-    return due.has("fast") && !isOverdue ? "fast" : "whole";
+    const isOverdue = dueLanes.has("whole") && lastLane === "fast" && pace.delayMs() === 0;
+    return dueLanes.has("fast") && !isOverdue ? "fast" : "whole";
   }
 
   async function run(): Promise<void> {
     if (state !== "waiting") return;
     state = "running";
     const lane = nextLane();
-    last = lane;
-    due.delete("fast");
-    if (lane === "whole") due.delete("whole");
+    lastLane = lane;
+    dueLanes.delete("fast");
+    if (lane === "whole") dueLanes.delete("whole");
     const started = performance.now();
     try {
       await round(lane);
@@ -70,16 +70,16 @@ export function createLoop(
       logger.error({ err: error }, "reconciliation failed; this is a bug");
     }
     if (lane === "whole" && !isHurried()) pace.ended(performance.now() - started);
-    state = ended ? "stopped" : "idle";
-    const actions = between;
-    between = [];
+    state = isShutDown ? "stopped" : "idle";
+    const actions = deferredActions;
+    deferredActions = [];
     for (const action of actions) action();
     schedule();
-    release();
+    resolveWaiters();
   }
 
-  function release(): void {
-    if (state !== "stopped" && (state !== "idle" || due.size > 0)) return;
+  function resolveWaiters(): void {
+    if (state !== "stopped" && (state !== "idle" || dueLanes.size > 0)) return;
     const released = waiters;
     waiters = [];
     for (const waiter of released) waiter();
@@ -87,31 +87,31 @@ export function createLoop(
 
   return {
     wake: (lane = "whole") => {
-      due.add(lane);
+      dueLanes.add(lane);
       schedule();
     },
     start: () => {
-      if (state !== "stopped" || ended) return;
+      if (state !== "stopped" || isShutDown) return;
       state = "idle";
       schedule();
     },
     between: (action) => {
-      if (state === "running") between.push(action);
+      if (state === "running") deferredActions.push(action);
       else action();
     },
     settled: () =>
       new Promise((resolve) => {
         waiters.push(resolve);
         // Resolve at once if the loop is idle or has ended. Before `start`, the promise stays pending.
-        if (state === "idle" || ended) release();
+        if (state === "idle" || isShutDown) resolveWaiters();
       }),
     stop: () => {
-      ended = true;
+      isShutDown = true;
       clearTimeout(timer);
       if (state !== "running") state = "stopped";
       return new Promise((resolve) => {
         waiters.push(resolve);
-        release();
+        resolveWaiters();
       });
     },
   };

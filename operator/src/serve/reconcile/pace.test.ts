@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import { createPace } from "./pace.ts";
+import { createBatchingDelay } from "./pace.ts";
 
-describe("createPace()", () => {
+describe("createBatchingDelay()", () => {
   let now = 0;
-  const pace = (maxMs: number) => createPace(maxMs, () => now);
+  const pace = (maxMs: number) => createBatchingDelay(maxMs, () => now);
 
   beforeEach(() => {
     now = 0;

@@ -4,7 +4,7 @@ import {
   configurationOf,
   type GatewayKey,
   nodesConfiguration,
-  parseUseKey,
+  parseResourceUseKey,
 } from "../../core/ir/index.ts";
 import {
   appendAdaptation,
@@ -45,23 +45,25 @@ export function createChangePublisher(
   { publisher, removedTables, isHeld }: ChangePublisherOptions,
 ): ChangePublisher {
   const draining = createDrainingTables(graph, { ir, xds, placements, removed: removedTables });
-  const published = new Map(xdsResourceTypes.map((type) => [type, [xds[type].watch(), draining[type]?.watch()]]));
+  const resourceWatchers = new Map(
+    xdsResourceTypes.map((type) => [type, [xds[type].watch(), draining[type]?.watch()]]),
+  );
   const changedProxies = [ir.proxies.watch(), translation.unclaimed.watch(), translation.waiting.watch()];
   const changedPlacements = placements.watch();
   const locations = createEnvoyLocations(graph, store);
   const changedLocations = locations.watch();
   const changedMesh = translation.mesh.watch();
   const changedNodes = translation.meshNodes.watch();
-  const removed = new Set<ConfigurationKey>();
+  const pendingRemovals = new Set<ConfigurationKey>();
   const publishedProxies = new Set<ConfigurationKey>();
-  const heldBack = new Map<ConfigurationKey, readonly ResourceChange[]>();
+  const heldBackChanges = new Map<ConfigurationKey, readonly ResourceChange[]>();
 
   function publish(): ReturnType<ChangePublisher["publish"]> {
-    const wanted = new Set(changedProxies.flatMap((changed) => [...changed.take()]));
-    const moved = [...changedPlacements.take()];
+    const changedGateways = new Set(changedProxies.flatMap((changed) => [...changed.take()]));
+    const relocatedGateways = [...changedPlacements.take()];
     // With HTTP/3, a new placement may change the Gateway's Service: whether it gets the UDP ports depends on its load
     // balancer.
-    for (const gateway of moved) if (ir.proxies.get(gateway)?.clients?.http3) wanted.add(gateway);
+    for (const gateway of relocatedGateways) if (ir.proxies.get(gateway)?.clients?.http3) changedGateways.add(gateway);
     for (const nodeId of changedLocations.take()) {
       const location = locations.get(nodeId);
       publisher?.adapt?.(nodeId, "location", location === undefined ? [] : [topologyAdaptation(location)]);
@@ -75,7 +77,7 @@ export function createChangePublisher(
         amendments.map((each) => appendAdaptation(nodesConfiguration, each)),
       );
     }
-    return { wanted, proxies: publishChanges([...wanted, ...moved]) };
+    return { wanted: changedGateways, proxies: publishChanges([...changedGateways, ...relocatedGateways]) };
   }
 
   function publishChanges(gateways: readonly GatewayKey[]): readonly ConfigurationKey[] {
@@ -86,26 +88,26 @@ export function createChangePublisher(
       placed.map((gateway) => [configurationOf(gateway), []]),
     );
     if ([...changedMesh.take()].some((key) => translation.mesh.get(key))) byProxy.set(nodesConfiguration, []);
-    for (const [type, changed] of published) {
+    for (const [type, changed] of resourceWatchers) {
       for (const key of new Set(changed.flatMap((each) => [...(each?.take() ?? [])]))) {
-        const { proxy, name } = parseUseKey(key);
+        const { proxy, name } = parseResourceUseKey(key);
         const changes = byProxy.get(proxy) ?? [];
         changes.push({ type, name, resource: xds[type].get(key) ?? draining[type]?.get(key) });
         byProxy.set(proxy, changes);
       }
     }
-    for (const proxy of heldBack.keys()) byProxy.set(proxy, byProxy.get(proxy) ?? []);
+    for (const proxy of heldBackChanges.keys()) byProxy.set(proxy, byProxy.get(proxy) ?? []);
     for (const [proxy, changes] of byProxy) {
-      publisher?.publish(proxy, dueOf(proxy, changes));
+      publisher?.publish(proxy, takePublishableChanges(proxy, changes));
       publishedProxies.add(proxy);
     }
     // Remove configurations last, since a publication for a removed one would create it again.
-    for (const proxy of removed) {
+    for (const proxy of pendingRemovals) {
       publisher?.remove(proxy);
       publishedProxies.delete(proxy);
-      heldBack.delete(proxy);
+      heldBackChanges.delete(proxy);
     }
-    removed.clear();
+    pendingRemovals.clear();
     return [...byProxy.keys()];
   }
 
@@ -113,15 +115,18 @@ export function createChangePublisher(
    * The changes that may be published now. While a module is being fetched, only endpoints may: the edit that added the
    * module may also have added a route that it guards, or removed the guard that it replaces.
    */
-  function dueOf(proxy: ConfigurationKey, changes: readonly ResourceChange[]): readonly ResourceChange[] {
-    const earlier = heldBack.get(proxy);
+  function takePublishableChanges(
+    proxy: ConfigurationKey,
+    changes: readonly ResourceChange[],
+  ): readonly ResourceChange[] {
+    const earlier = heldBackChanges.get(proxy);
     if (earlier === undefined && !isHeld(proxy)) return changes;
     const latest = new Map([...(earlier ?? []), ...changes].map((each) => [`${each.type} ${each.name}`, each]));
     const { due = [], later } = Object.groupBy(latest.values(), ({ type, resource }) =>
       isHeld(proxy) && (type !== "endpoint" || resource === undefined) ? "later" : "due",
     );
-    if (later === undefined) heldBack.delete(proxy);
-    else heldBack.set(proxy, later);
+    if (later === undefined) heldBackChanges.delete(proxy);
+    else heldBackChanges.set(proxy, later);
     return due;
   }
 
@@ -129,8 +134,8 @@ export function createChangePublisher(
     publish,
     isPublished: (proxy) => publishedProxies.has(proxy),
     setRemoved: (proxy, isRemoved) => {
-      if (isRemoved) removed.add(proxy);
-      else removed.delete(proxy);
+      if (isRemoved) pendingRemovals.add(proxy);
+      else pendingRemovals.delete(proxy);
     },
   };
 }

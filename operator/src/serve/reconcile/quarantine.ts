@@ -3,7 +3,12 @@
 // cause, and a dry run is a test copy of the resource without some suspects, which Envoy checks but never serves.
 import { parseQuarantineKey, type RejectedConfig } from "../../gatewayapi/index.ts";
 import type { Logger, ResourceChange, SourceTable, XdsAck } from "../../core/lib/index.ts";
-import { afterAttempt, createCulpritSearch, type CulpritSearch, nextStep } from "./culprit-search.ts";
+import {
+  createCulpritSearch,
+  type CulpritSearch,
+  nextCulpritSearchStep,
+  recordSearchAttempt,
+} from "./culprit-search.ts";
 import type { SentResource, Suspects } from "./suspects.ts";
 
 /** What the quarantine needs to know about the published configuration. */
@@ -55,55 +60,57 @@ export function createQuarantine(table: SourceTable<RejectedConfig>, view: Quara
   /** One search at a time runs in each configuration, since one bad object is often in many resources. */
   const searches = new Map<string, QuarantineSearch>();
   /** The rejected resources that have not been examined yet, by proxy, type and name. */
-  const waiting = new Map<string, RejectedVersion>();
+  const queuedRejections = new Map<string, RejectedVersion>();
   /** The objects that have been left out since the last publication. Resources with them are about to be replaced. */
-  const justLeftOut = new Set<string>();
+  const justQuarantined = new Set<string>();
 
   const isQuarantined = (suspect: string) =>
     table.get(suspect) !== undefined || view.isRejectedElsewhere?.(suspect) === true;
-  const isNew = (suspect: string) => acceptedVersions.get(objectOf(suspect)) !== view.contentOf(suspect);
+  const isNew = (suspect: string) => acceptedVersions.get(objectKeyOfSuspect(suspect)) !== view.contentOf(suspect);
 
   function markAccepted(suspects: readonly string[]): void {
     for (const suspect of suspects) {
-      const content = view.contentOf(suspect);
-      if (content !== undefined && !isQuarantined(suspect)) acceptedVersions.set(objectOf(suspect), content);
+      const objectVersion = view.contentOf(suspect);
+      if (objectVersion !== undefined && !isQuarantined(suspect))
+        acceptedVersions.set(objectKeyOfSuspect(suspect), objectVersion);
     }
   }
 
   function quarantine(culprit: string, proxy: string, message: string): void {
-    const content = view.contentOf(culprit);
-    if (content === undefined) return;
-    table.set(culprit, { message, content });
-    justLeftOut.add(culprit);
+    const objectVersion = view.contentOf(culprit);
+    if (objectVersion === undefined) return;
+    table.set(culprit, { message, content: objectVersion });
+    justQuarantined.add(culprit);
     logger.warn(
       { proxy, object: culprit, envoy: message },
       "Envoy rejects the configuration of this object; it is left out until it changes",
     );
   }
 
-  function begin(rejected: RejectedVersion): void {
+  function startSearch(rejected: RejectedVersion): void {
     const { proxy, error } = rejected;
-    const found = view.suspectsOf(rejected);
-    if (found === undefined) return view.onUnexplained?.(rejected, error);
-    if ([...found.filters, ...found.routes].some((each) => justLeftOut.has(each))) return;
-    const filters = found.filters.filter((each) => !isQuarantined(each));
-    const newObjects = [...found.routes.filter((each) => !isQuarantined(each)), ...filters].filter(isNew);
+    const candidates = view.suspectsOf(rejected);
+    if (candidates === undefined) return view.onUnexplained?.(rejected, error);
+    if ([...candidates.filters, ...candidates.routes].some((each) => justQuarantined.has(each))) return;
+    const filters = candidates.filters.filter((each) => !isQuarantined(each));
+    const newObjects = [...candidates.routes.filter((each) => !isQuarantined(each)), ...filters].filter(isNew);
     // A filter that Envoy has accepted before may be the cause too: code can load once and fail the next time, and a
     // value from a Secret can change. Routes are ordered before the new filters, which cannot be tried without them.
     const suspects = [...filters.filter((each) => !isNew(each)), ...newObjects];
-    const [only] =
+    const [soleSuspect] =
       newObjects.length === 1 ? newObjects : rejected.type === "extension" && suspects.length === 1 ? suspects : [];
-    const culprit = found.namedIn(error) ?? only;
-    if (culprit === undefined) proceed(rejected, createCulpritSearch(suspects, error), found.dryRun);
+    const culprit = candidates.namedIn(error) ?? soleSuspect;
+    if (culprit === undefined) continueSearch(rejected, createCulpritSearch(suspects, error), candidates.dryRun);
     else quarantine(culprit, proxy, error);
   }
 
-  function proceed(rejected: RejectedVersion, search: CulpritSearch, dryRun: Suspects["dryRun"]): void {
+  function continueSearch(rejected: RejectedVersion, search: CulpritSearch, dryRun: Suspects["dryRun"]): void {
     const { proxy, type, name } = rejected;
-    const step = nextStep(search);
+    const step = nextCulpritSearchStep(search);
     searches.delete(proxy);
     if (step.kind === "found") return quarantine(step.culprit, proxy, step.error);
-    const resource = step.kind === "attempt" ? dryRun(new Set(step.leftOut), markOf(rejected, step.kept)) : undefined;
+    const resource =
+      step.kind === "attempt" ? dryRun(new Set(step.leftOut), dryRunMarkerOf(rejected, step.kept)) : undefined;
     if (step.kind === "none" || resource === undefined) {
       view.onUnexplained?.(rejected, search.error);
       const about = { proxy, type, resource: name, envoy: search.error };
@@ -114,29 +121,29 @@ export function createQuarantine(table: SourceTable<RejectedConfig>, view: Quara
   }
 
   /** Starts the searches that are due. Returns whether an object has been left out since the last publication. */
-  function advance(): boolean {
-    for (const [key, rejected] of waiting) {
+  function startQueuedSearches(): boolean {
+    for (const [key, rejected] of queuedRejections) {
       if (searches.has(rejected.proxy)) continue;
-      waiting.delete(key);
-      begin(rejected);
+      queuedRejections.delete(key);
+      startSearch(rejected);
     }
-    return justLeftOut.size > 0;
+    return justQuarantined.size > 0;
   }
 
   function onAckOrNack(sent: SentResource, error: string | undefined): void {
     const running = searches.get(sent.proxy);
     if (running?.attempt.version === sent.version) {
       const { rejected, search, dryRun, attempt } = running;
-      const hasPassed = error === undefined || error.includes(markOf(rejected, attempt.kept));
+      const hasPassed = error === undefined || error.includes(dryRunMarkerOf(rejected, attempt.kept));
       if (hasPassed) markAccepted(attempt.kept);
-      proceed(rejected, afterAttempt(search, hasPassed ? undefined : error), dryRun);
+      continueSearch(rejected, recordSearchAttempt(search, hasPassed ? undefined : error), dryRun);
     } else if (error === undefined) {
-      const found = view.suspectsOf(sent);
-      if (found !== undefined) markAccepted([...found.filters, ...found.routes]);
+      const candidates = view.suspectsOf(sent);
+      if (candidates !== undefined) markAccepted([...candidates.filters, ...candidates.routes]);
     } else if (view.isCurrent(sent)) {
       // The rejected version has been published again, and has replaced the dry run.
       if (running !== undefined && resourceKey(running.rejected) === resourceKey(sent)) searches.delete(sent.proxy);
-      waiting.set(resourceKey(sent), { ...sent, error });
+      queuedRejections.set(resourceKey(sent), { ...sent, error });
     }
   }
 
@@ -145,26 +152,27 @@ export function createQuarantine(table: SourceTable<RejectedConfig>, view: Quara
       if (type !== "route" && type !== "virtualHost" && type !== "extension") return false;
       for (const resource of resources)
         onAckOrNack({ proxy, type, ...resource }, kind === "refused" ? message : undefined);
-      return advance();
+      return startQueuedSearches();
     },
     published: () => {
-      justLeftOut.clear();
+      justQuarantined.clear();
       for (const [proxy, { rejected }] of searches) if (!view.isCurrent(rejected)) searches.delete(proxy);
-      return advance();
+      return startQueuedSearches();
     },
     forget: (changed) => {
       const objects = new Set(changed);
       for (const object of objects) acceptedVersions.delete(object);
       const outdated = [...table.keys()].filter(
-        (suspect) => objects.has(objectOf(suspect)) && table.get(suspect)?.content !== view.contentOf(suspect),
+        (suspect) =>
+          objects.has(objectKeyOfSuspect(suspect)) && table.get(suspect)?.content !== view.contentOf(suspect),
       );
       for (const suspect of outdated) table.set(suspect, undefined);
       return outdated.length > 0;
     },
     accuse: (suspect, proxy) => {
-      const content = view.contentOf(suspect);
+      const objectVersion = view.contentOf(suspect);
       return (error) => {
-        if (view.contentOf(suspect) === content) quarantine(suspect, proxy, error);
+        if (view.contentOf(suspect) === objectVersion) quarantine(suspect, proxy, error);
       };
     },
     release: (isSelected) => {
@@ -180,10 +188,10 @@ const resourceKey = ({ proxy, type, name }: SentResource): string => `${proxy} $
  * version is a hash of everything that users have written. Each attempt has its own marker, since Envoy would not be
  * sent the same content twice in a row, and so would not respond.
  */
-const markOf = ({ version }: SentResource, kept: readonly string[]): string =>
+const dryRunMarkerOf = ({ version }: SentResource, kept: readonly string[]): string =>
   `dry-run-${kept.length}-${Buffer.from(version).toString("hex")}.invalid`;
 
-function objectOf(suspect: string): string {
+function objectKeyOfSuspect(suspect: string): string {
   const { kind, key } = parseQuarantineKey(suspect);
   return `${kind} ${key}`;
 }

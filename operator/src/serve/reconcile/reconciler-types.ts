@@ -38,7 +38,7 @@ export type ReconcilerOptions = {
    * fail open or closed.
    */
   readonly modules?: ModuleStore & { readonly databases?: DatabaseStore };
-  /** Fetches the keys of identity providers. Without it, providers get stand-in keys that verify no token. */
+  /** Fetches the keys of identity providers. Without it, providers get stub keys that verify no token. */
   readonly providers?: Omit<ProviderStore, "fetchKeys">;
   /** Without it, no status says that Envoy has stopped a script. */
   readonly readStatistics?: ReadStatistics;

@@ -6,7 +6,7 @@ import { createEnrolmentSteps } from "./enrolment-steps.ts";
 import { createFeed, databaseFeedSource, providerFeedSource } from "./feeds.ts";
 import { createInbox } from "./inbox.ts";
 import { createLoop, type Lane } from "./loop.ts";
-import { createOvertaking } from "./overtaking.ts";
+import { createEndpointFastPath } from "./overtaking.ts";
 import { type ChangePublisher, createChangePublisher } from "./publications.ts";
 import type { Reconciler, ReconcilerOptions } from "./reconciler-types.ts";
 import { createRemovedTables } from "./removed-tables.ts";
@@ -16,10 +16,10 @@ import { createSetters } from "./setters.ts";
 import { createModuleFeed } from "./slow-modules.ts";
 import { createSources } from "./sources.ts";
 import { createCrashFeed } from "./crashed-plugins.ts";
-import { createStopFeed } from "./stopped-scripts.ts";
+import { createLuaViolationFeed } from "./stopped-scripts.ts";
 import { createTables } from "./tables.ts";
 import { createTranslationTime } from "./time.ts";
-import { keepLeavingLimits } from "./leaving-limits.ts";
+import { retainRemovedRateLimits } from "./leaving-limits.ts";
 import { followUnservedRules } from "./unserved-rules.ts";
 
 /** How long a round may block the event loop before streams and watches get a turn. */
@@ -44,9 +44,9 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   const { store, rejections } = sources;
   const { translation, ir, xds } = tables;
   const syncLastKnownGood = sources.memory.follow(store, translation);
-  const noteRunning = followRunningExtensions(ir.listeners, sources.runningExtensions);
-  const moveTime = time.follow(translation.deadlines);
-  const noteUnserved = followUnservedRules(graph, xds.problems, sources.unservedRules);
+  const syncRunningExtensions = followRunningExtensions(ir.listeners, sources.runningExtensions);
+  const advanceTime = time.follow(translation.deadlines);
+  const syncUnservedRules = followUnservedRules(graph, xds.problems, sources.unservedRules);
   const transitions = createTransitions(graph, tables, {
     barrier: publisher?.barrier,
     isPublished: (proxy) => publications.isPublished(proxy),
@@ -58,7 +58,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     clock,
     enqueue,
   });
-  const leavingLimits = keepLeavingLimits(tables, {
+  const leavingLimits = retainRemovedRateLimits(tables, {
     barrier: publisher?.barrier,
     isHeld: transitions.isHeld,
     clock,
@@ -77,7 +77,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     createFeed(databaseFeedSource(databases, translation.databaseOrders), sources.databases, enqueue);
   const statisticsFeeds = options.readStatistics
     ? [
-        createStopFeed(ir, sources.stoppedScripts, options.readStatistics, { clock, enqueue }),
+        createLuaViolationFeed(ir, sources.stoppedScripts, options.readStatistics, { clock, enqueue }),
         createCrashFeed(ir, sources.crashedPlugins, options.readStatistics, { clock, enqueue }),
       ]
     : [];
@@ -98,7 +98,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     isHeld: transitions.isHeld,
   });
   const inbox = createInbox(store);
-  const overtaking = createOvertaking(inbox, tables, publisher, publications.isPublished);
+  const overtaking = createEndpointFastPath(inbox, tables, publisher, publications.isPublished);
   const loop = createLoop(options.maxDelayMs ?? 100, logger, runRound, () => isStarting);
 
   const changedStatuses = translation.statuses.watch();
@@ -116,7 +116,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   const settle = () => graph.settleInSlices(sliceMs, { defers: isStarting, onPause: overtaking.onPause });
 
   /** Updates the sources that follow from results of translation. */
-  async function feedBack(): Promise<void> {
+  async function syncFeedbackSources(): Promise<void> {
     while (syncLastKnownGood()) await settle();
     if (enrolmentSteps.sync()) await settle();
     for (const feed of [providerFeed, databaseFeed]) if (feed?.sync().size) await settle();
@@ -128,10 +128,10 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     if (transitions.sync()) await settle();
     if (leavingLimits.sync()) await settle();
     if (removedTables.sync()) await settle();
-    while (moveTime()) await settle();
-    if (noteUnserved()) await settle();
+    while (advanceTime()) await settle();
+    if (syncUnservedRules()) await settle();
     for (const feed of statisticsFeeds) feed.sync();
-    noteRunning();
+    syncRunningExtensions();
   }
 
   async function runRound(lane: Lane): Promise<void> {
@@ -142,8 +142,8 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     for (const action of inbox.take(sequence === 0 ? "whole" : lane)) action();
     await settle();
     if (!isComplete) return;
-    await feedBack();
-    const { wanted, proxies } = publications.publish();
+    await syncFeedbackSources();
+    const { wanted: changedGateways, proxies } = publications.publish();
     transitions.published();
     leavingLimits.published();
     enrolmentSteps.published();
@@ -153,7 +153,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       sequence,
       durationMs: performance.now() - started,
       proxies,
-      wanted,
+      wanted: changedGateways,
       statuses: changedStatuses.take(),
       ...(isStarting && { lacksStatuses: true }),
       problems: changedProblems.take(),
@@ -162,13 +162,13 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     if (acks.published()) loop.wake();
   }
 
-  const stopAcks = publisher?.onVerdict((ack) =>
+  const unsubscribeAcks = publisher?.onVerdict((ack) =>
     loop.between(() => {
       if (acks.handle(ack)) loop.wake();
       transitions.answered(ack.proxy, ack.kind === "refused");
     }),
   );
-  const stopFallbacks = publisher?.onFallback?.(({ proxy, error }) => {
+  const unsubscribeFallbacks = publisher?.onFallback?.(({ proxy, error }) => {
     const rejection = error === undefined ? undefined : { message: error, content: "" };
     enqueue(() => rejections.own.listeners.set(preferredListenersKey(proxy), rejection));
   });
@@ -215,8 +215,8 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     computations: graph.computations,
     inspectTables: graph.inspect,
     close: async () => {
-      stopAcks?.();
-      stopFallbacks?.();
+      unsubscribeAcks?.();
+      unsubscribeFallbacks?.();
       for (const feed of [moduleFeed, providerFeed, databaseFeed, ...statisticsFeeds]) feed?.close();
       transitions.close();
       leavingLimits.close();

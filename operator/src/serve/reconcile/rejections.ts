@@ -41,10 +41,10 @@ export type RejectionTables = {
   readonly inherit: (replica: string) => void;
 };
 
-/** `contentOf` returns the current version of an object by `quarantineKey`; undefined if it was deleted. */
+/** `versionOfObject` returns the current version of an object by `quarantineKey`; undefined if it was deleted. */
 export function createRejectionTables(
   graph: Graph,
-  contentOf: (object: string) => string | undefined,
+  versionOfObject: (object: string) => string | undefined,
 ): RejectionTables {
   const own = {
     listeners: graph.source<RejectedConfig>("rejectedListeners"),
@@ -60,7 +60,7 @@ export function createRejectionTables(
   const disconnected = graph.source<true>("proxies without Envoys");
   const byReplica = new Map<string, readonly SharedRejection[]>();
 
-  const isForCurrentVersion = (object: string, { content }: RejectedConfig) => content === contentOf(object);
+  const isForCurrentVersion = (object: string, { content }: RejectedConfig) => content === versionOfObject(object);
   const isConnected = (proxy: ConfigurationKey) => disconnected.get(proxy) === undefined;
 
   function adopt(replica: string, rejections: readonly SharedRejection[] | undefined): void {
@@ -88,16 +88,17 @@ export function createRejectionTables(
   }
 
   /**
-   * The rejection of a listener applies to one version of the object that owns it. The rejection of its preferred form
-   * has its cause in an Envoy, so that one applies until it is retracted.
+   * The rejection of a listener applies to one version of the object that owns it. The rejection of its preferred
+   * variant has its cause in an Envoy, so that one applies until it is retracted.
    */
-  function holdsForListener(key: string, rejection: RejectedConfig): boolean {
+  function appliesToListener(key: string, rejection: RejectedConfig): boolean {
     const { proxy } = parseListenerKey(key);
     return key === preferredListenersKey(proxy) || isForCurrentVersion(ownerQuarantineKey(proxy), rejection);
   }
 
-  const ownListener = (key: string) => (isConnected(parseListenerKey(key).proxy) ? own.listeners.get(key) : undefined);
-  const ownCluster = (name: string) => {
+  const localListenerRejection = (key: string) =>
+    isConnected(parseListenerKey(key).proxy) ? own.listeners.get(key) : undefined;
+  const localClusterRejection = (name: string) => {
     const rejection = own.clusters.get(name);
     return rejection && isConnected(rejection.proxy) ? rejection : undefined;
   };
@@ -106,11 +107,11 @@ export function createRejectionTables(
    * The first of these rejections that is for the object's current version. Another replica may still report one for an
    * older version.
    */
-  const firstCurrent = (
+  const firstCurrentRejection = (
     object: string,
-    mine: RejectedConfig | undefined,
-    others: readonly RejectedConfig[] | undefined,
-  ) => [mine ?? [], others ?? []].flat().find((rejection) => isForCurrentVersion(object, rejection));
+    local: RejectedConfig | undefined,
+    remote: readonly RejectedConfig[] | undefined,
+  ) => [local ?? [], remote ?? []].flat().find((rejection) => isForCurrentVersion(object, rejection));
 
   return {
     own,
@@ -118,33 +119,33 @@ export function createRejectionTables(
       listeners: graph.join<RejectedConfig>("rejected listeners of all", {
         keysOf: [own.listeners, fromReplicas.listener],
         compute: (key) =>
-          [ownListener(key) ?? [], fromReplicas.listener.get(key) ?? []]
+          [localListenerRejection(key) ?? [], fromReplicas.listener.get(key) ?? []]
             .flat()
-            .find((each) => holdsForListener(key, each)),
+            .find((each) => appliesToListener(key, each)),
       }),
       objects: graph.join<RejectedConfig>("rejected objects of all", {
         keysOf: [own.objects, fromReplicas.object],
-        compute: (key) => firstCurrent(key, own.objects.get(key), fromReplicas.object.get(key)),
+        compute: (key) => firstCurrentRejection(key, own.objects.get(key), fromReplicas.object.get(key)),
       }),
       // The version is not checked here: the replica that reported the rejection retracts it when the cluster changes.
       clusters: graph.join<string>("rejected clusters of all", {
         keysOf: [own.clusters, fromReplicas.cluster],
-        compute: (name) => (ownCluster(name) ?? fromReplicas.cluster.get(name)?.[0])?.message,
+        compute: (name) => (localClusterRejection(name) ?? fromReplicas.cluster.get(name)?.[0])?.message,
       }),
     },
     isRejectedElsewhere: (object) =>
       fromReplicas.object.get(object)?.some((rejection) => isForCurrentVersion(object, rejection)) === true,
     ofOwn: (isCurrent) => [
-      ...entriesOf("listener", own.listeners.keys(), (key) => {
-        const rejection = ownListener(key);
-        return rejection && holdsForListener(key, rejection) ? rejection : undefined;
+      ...toSharedRejections("listener", own.listeners.keys(), (key) => {
+        const rejection = localListenerRejection(key);
+        return rejection && appliesToListener(key, rejection) ? rejection : undefined;
       }),
-      ...entriesOf("object", own.objects.keys(), (key) => {
+      ...toSharedRejections("object", own.objects.keys(), (key) => {
         const rejection = own.objects.get(key);
         return rejection && isForCurrentVersion(key, rejection) ? rejection : undefined;
       }),
-      ...entriesOf("cluster", own.clusters.keys(), (name) => {
-        const rejection = ownCluster(name);
+      ...toSharedRejections("cluster", own.clusters.keys(), (name) => {
+        const rejection = localClusterRejection(name);
         return rejection && isCurrent(name, rejection) ? rejection : undefined;
       }),
     ],
@@ -154,7 +155,7 @@ export function createRejectionTables(
   };
 }
 
-function entriesOf(
+function toSharedRejections(
   of: SharedRejection["of"],
   keys: Iterable<string>,
   rejectionOf: (key: string) => RejectedConfig | undefined,

@@ -5,10 +5,10 @@ import {
   type Ir,
   type Listener,
   listenerKey,
+  parseResourceUseKey,
   parseRouteTableKey,
-  parseUseKey,
+  resourceUseKey,
   routeTableKeyOf,
-  useKey,
 } from "../../core/ir/index.ts";
 import type { Clock, Graph, Table, TableSubscriptions } from "../../core/lib/index.ts";
 import type { XdsTables } from "../../xds/index.ts";
@@ -31,7 +31,7 @@ type RemovedTableOptions = {
 };
 
 /** How often we check whether a removed table still has subscribers. This leaves an Envoy time to reconnect. */
-const checkMs = 60_000;
+const subscriberCheckMs = 60_000;
 
 export function createRemovedTables(
   graph: Graph,
@@ -46,18 +46,18 @@ export function createRemovedTables(
   const listeners = new Map<string, Listener>();
   const timers = new Map<string, () => void>();
 
-  function keep(proxy: ConfigurationKey, name: string, chain: FilterChain | undefined): void {
-    const check = () => {
+  function retainTable(proxy: ConfigurationKey, name: string, chain: FilterChain | undefined): void {
+    const checkSubscribers = () => {
       if (timers.get(name) !== cancel) return;
-      if (subscriptions?.has(proxy, name)) keep(proxy, name, chain);
-      else forget(name);
+      if (subscriptions?.has(proxy, name)) retainTable(proxy, name, chain);
+      else releaseTable(name);
     };
-    const cancel = clock.after(checkMs, () => enqueue(check));
+    const cancel = clock.after(subscriberCheckMs, () => enqueue(checkSubscribers));
     timers.set(name, cancel);
     table.set(name, table.get(name) ?? { chain });
   }
 
-  function forget(name: string): void {
+  function releaseTable(name: string): void {
     timers.get(name)?.();
     timers.delete(name);
     table.set(name, undefined);
@@ -76,10 +76,10 @@ export function createRemovedTables(
   function sync(): boolean {
     const replaced = takeReplacedListeners();
     const keys = [...changedTables.take()].filter(
-      (key) => (xds.route.get(key) === undefined) !== timers.has(parseUseKey(key).name),
+      (key) => (xds.route.get(key) === undefined) !== timers.has(parseResourceUseKey(key).name),
     );
     if (keys.length === 0) return false;
-    const names = keys.map(parseUseKey);
+    const names = keys.map(parseResourceUseKey);
     // Also look at listeners that have not changed: a table gets a new name when it switches to or from VHDS, while its
     // listener in the IR stays the same.
     const current = new Set(names.flatMap(({ name }) => listeners.get(listenerKeyOfTable(name)) ?? []));
@@ -89,17 +89,18 @@ export function createRemovedTables(
       ),
     );
     for (const { proxy, name } of names) {
-      if (timers.has(name)) forget(name);
-      else keep(proxy, name, chains.get(routeTableKeyOf(name)));
+      if (timers.has(name)) releaseTable(name);
+      else retainTable(proxy, name, chains.get(routeTableKeyOf(name)));
     }
     return true;
   }
 
-  const stop = subscriptions.onUnknown(({ proxy, name }) =>
+  const unsubscribe = subscriptions.onUnknown(({ proxy, name }) =>
     enqueue(() => {
       // A client must not get the routes of another configuration by naming its table.
       if (parseRouteTableKey(name).proxy !== proxy) return;
-      if (!timers.has(name) && xds.route.get(useKey(proxy, name)) === undefined) keep(proxy, name, undefined);
+      if (!timers.has(name) && xds.route.get(resourceUseKey(proxy, name)) === undefined)
+        retainTable(proxy, name, undefined);
     }),
   );
 
@@ -107,7 +108,7 @@ export function createRemovedTables(
     table,
     sync,
     close: () => {
-      stop();
+      unsubscribe();
       for (const cancel of timers.values()) cancel();
     },
   };

@@ -5,10 +5,10 @@ import { type ConfigurationKey, filtersOfHost, type Ir, type Listener } from "..
 import { backoffDelay, type Clock, type Table, type XdsAck } from "../../core/lib/index.ts";
 import { filterSecretsOf } from "../../filters/index.ts";
 import { credentialsOfCollectors } from "../../xds/index.ts";
-import { searchChains } from "./chain-search.ts";
-import type { DryRuns, DrySearch } from "./dry-runs.ts";
+import { findRejectedChains } from "./chain-search.ts";
+import type { DryRuns, DryRunSearch } from "./dry-runs.ts";
 import type { Publisher } from "./publisher.ts";
-import { contextsWith, type SearchContext, searchSecrets } from "./secret-search.ts";
+import { quarantineBadSecrets, type SearchContext, tlsContextsUsingSecrets } from "./secret-search.ts";
 
 type SecretAckOptions = {
   readonly dryRuns: DryRuns;
@@ -41,19 +41,19 @@ export function createSecretAckHandler({
   /** The secrets of rejected responses that no search has taken yet. */
   const nackedNames = new Map<ConfigurationKey, Set<string>>();
   /** The number of searches since a secret was last accepted. */
-  const tries = new Map<ConfigurationKey, number>();
+  const searchCounts = new Map<ConfigurationKey, number>();
   const timers = new Set<() => void>();
 
-  function* search(proxy: ConfigurationKey): DrySearch {
+  function* search(proxy: ConfigurationKey): DryRunSearch {
     const names = nackedNames.get(proxy) ?? new Set<string>();
     nackedNames.delete(proxy);
     const context = contextOf(proxy);
-    const contexts = contextsWith(context.ir, proxy, names);
-    if (!(yield* searchSecrets(contexts, context))) {
+    const contexts = tlsContextsUsingSecrets(context.ir, proxy, names);
+    if (!(yield* quarantineBadSecrets(contexts, context))) {
       // Each secret is valid, but not with the other settings of its chain.
       const chains = contexts.flatMap((each) => ("listener" in each && !each.listener.quic ? [each] : []));
       for (const [listener, inProxy] of Map.groupBy(chains, (each) => each.listener)) {
-        const result = yield* searchChains(
+        const result = yield* findRejectedChains(
           listener,
           inProxy.map(({ chain }) => chain),
           context,
@@ -61,8 +61,8 @@ export function createSecretAckHandler({
         if (result.kind === "unexplained") onUnexplained(listener, result.error);
       }
     }
-    const count = tries.get(proxy) ?? 0;
-    tries.set(proxy, count + 1);
+    const count = searchCounts.get(proxy) ?? 0;
+    searchCounts.set(proxy, count + 1);
     const cancel = clock.after(backoffDelay(count, retryDelays), () => {
       timers.delete(cancel);
       for (const name of names) retry(proxy, "secret", name);
@@ -70,11 +70,12 @@ export function createSecretAckHandler({
     timers.add(cancel);
   }
 
-  function reject({ proxy, resources, message }: XdsAck): void {
+  function handleNack({ proxy, resources, message }: XdsAck): void {
     const [only, other] = resources;
     const { ir, accuse: quarantinerOf } = contextOf(proxy);
     // A filter's password shares no context with other secrets, so it is the cause if it was rejected on its own.
-    const filter = only && !other && !ir.secrets.get(only.name) ? filterWith(ir, proxy, only.name) : undefined;
+    const filter =
+      only && !other && !ir.secrets.get(only.name) ? findFilterUsingSecret(ir, proxy, only.name) : undefined;
     if (filter !== undefined) return quarantinerOf(filter)(message);
     const names = nackedNames.get(proxy) ?? new Set<string>();
     for (const { name } of resources) names.add(name);
@@ -84,8 +85,8 @@ export function createSecretAckHandler({
 
   return {
     handle: (ack) => {
-      if (ack.kind === "refused") reject(ack);
-      else tries.delete(ack.proxy);
+      if (ack.kind === "refused") handleNack(ack);
+      else searchCounts.delete(ack.proxy);
       return ack.kind === "refused";
     },
     close: () => {
@@ -95,7 +96,11 @@ export function createSecretAckHandler({
 }
 
 /** The `quarantineKey` of the HTTPFilter that has this secret, for a route or for a collector of telemetry. */
-function filterWith({ virtualHosts, listeners }: Ir, proxy: ConfigurationKey, secret: string): string | undefined {
+function findFilterUsingSecret(
+  { virtualHosts, listeners }: Ir,
+  proxy: ConfigurationKey,
+  secret: string,
+): string | undefined {
   const inProxy = <User extends Pick<Listener, "proxy">>(users: Table<User>): readonly User[] =>
     [...users.keys()].flatMap((key) => users.get(key) ?? []).filter((user) => user.proxy === proxy);
   const filters = [

@@ -6,13 +6,13 @@ import {
   type FilterChain,
   type Ir,
   type Listener,
-  parseUseKey,
+  parseResourceUseKey,
   type TlsCertificate,
 } from "../../core/ir/index.ts";
 import { parsePem } from "../../core/lib/index.ts";
 import { isStoredKind, type Store } from "../../core/store/index.ts";
-import { buildDryCluster, buildDryListener, type SecretMaterial, trustBundleName } from "../../xds/index.ts";
-import { type DryRunRequest, type DrySearch, findFailing } from "./dry-runs.ts";
+import { buildDryRunCluster, buildDryRunListener, type SecretMaterial, trustBundleName } from "../../xds/index.ts";
+import { type DryRunRequest, type DryRunSearch, findFailingParts } from "./dry-runs.ts";
 import type { ReconcilerTables } from "./tables.ts";
 
 /** Returns a function that quarantines the object with this key, unless it has changed since this call. */
@@ -32,7 +32,7 @@ export type TlsContext = { readonly certificates: readonly string[]; readonly bu
   | { readonly namespace: string }
 );
 
-export const contextsOfListener = (listener: Listener): readonly TlsContext[] =>
+export const tlsContextsOfListener = (listener: Listener): readonly TlsContext[] =>
   listener.filterChains.flatMap((chain) =>
     chain.tls
       ? [{ listener, chain, certificates: chain.tls.certificates, bundle: chain.tls.clients?.authorities }]
@@ -43,12 +43,16 @@ export const contextsOfListener = (listener: Listener): readonly TlsContext[] =>
  * The TLS contexts that have one of these secrets. Envoy builds a context when it has all its secrets, and then rejects
  * whichever came last.
  */
-export function contextsWith(ir: Ir, proxy: ConfigurationKey, secrets: ReadonlySet<string>): readonly TlsContext[] {
+export function tlsContextsUsingSecrets(
+  ir: Ir,
+  proxy: ConfigurationKey,
+  secrets: ReadonlySet<string>,
+): readonly TlsContext[] {
   const listenerTls = [...ir.listeners.keys()].flatMap((key) => {
     const listener = ir.listeners.get(key);
-    return listener?.proxy === proxy ? contextsOfListener(listener) : [];
+    return listener?.proxy === proxy ? tlsContextsOfListener(listener) : [];
   });
-  const backendTls = [...ir.clusterUses.keys()].map(parseUseKey).flatMap((use): TlsContext[] => {
+  const backendTls = [...ir.clusterUses.keys()].map(parseResourceUseKey).flatMap((use): TlsContext[] => {
     const cluster = use.proxy === proxy ? ir.clusters.get(use.name) : undefined;
     if (cluster?.tls === undefined) return [];
     const { clientCertificate = [], authorities } = cluster.tls;
@@ -64,44 +68,46 @@ export function contextsWith(ir: Ir, proxy: ConfigurationKey, secrets: ReadonlyS
 const clusterDryRun = (parts: readonly { readonly material: SecretMaterial }[]): DryRunRequest => ({
   type: "cluster",
   build: (mark) =>
-    buildDryCluster(
+    buildDryRunCluster(
       parts.map(({ material }) => material),
       mark,
     ),
 });
 
 /** Tries each certificate, and each object with CAs, on its own. Returns whether Envoy rejects any. */
-export function* searchSecrets(contexts: readonly TlsContext[], context: SearchContext): DrySearch<boolean> {
+export function* quarantineBadSecrets(contexts: readonly TlsContext[], context: SearchContext): DryRunSearch<boolean> {
   const { ir, accuse: quarantinerOf } = context;
-  const certificatesOf = (some: readonly TlsContext[]): ReadonlySet<TlsCertificate> =>
-    new Set(some.flatMap(({ certificates }) => certificates.flatMap((name) => ir.secrets.get(name) ?? [])));
-  const forAnyUse = (material: TlsCertificate) => ({
+  const certificatesOf = (tlsContexts: readonly TlsContext[]): ReadonlySet<TlsCertificate> =>
+    new Set(tlsContexts.flatMap(({ certificates }) => certificates.flatMap((name) => ir.secrets.get(name) ?? [])));
+  const toCandidate = (material: TlsCertificate) => ({
     material,
     hold: quarantinerOf(certQuarantineKey(material, "any")),
   });
-  const backendTls = [...certificatesOf(contexts.filter((each) => "namespace" in each))].map(forAnyUse);
+  const backendTls = [...certificatesOf(contexts.filter((each) => "namespace" in each))].map(toCandidate);
   const quicCertificates = certificatesOf(contexts.filter((each) => "listener" in each && each.listener.quic));
   const listenerTls = [...certificatesOf(contexts.filter((each) => "listener" in each))].map((certificate) => ({
     certificate,
     isForQuic: quicCertificates.has(certificate),
   }));
-  const others = [...backendTls, ...caCandidatesOf(contexts, context)];
+  const clusterCandidates = [...backendTls, ...caCandidatesOf(contexts, context)];
 
   const failed: { readonly certificate: TlsCertificate; readonly error: string }[] = [];
-  yield* findFailing(
+  yield* findFailingParts(
     listenerTls,
-    (parts) => ({ type: "listener", build: (mark) => buildDryListener(parts, mark) }),
+    (parts) => ({ type: "listener", build: (mark) => buildDryRunListener(parts, mark) }),
     ({ certificate }, error) => failed.push({ certificate, error }),
   );
   for (const { certificate, error } of failed) {
     const use = (yield clusterDryRun([{ material: certificate }])) === undefined ? "listener" : "any";
     quarantinerOf(certQuarantineKey(certificate, use))(error);
   }
-  return (yield* findFailing(others, clusterDryRun, ({ hold }, error) => hold(error))) || failed.length > 0;
+  return (
+    (yield* findFailingParts(clusterCandidates, clusterDryRun, ({ hold }, error) => hold(error))) || failed.length > 0
+  );
 }
 
 /** The base64 of a PEM block, however its lines are broken. */
-const payloadOf = (block: string) => block.replaceAll(/-----[A-Z\d ]+-----|\s|\\[rn]/g, "");
+const pemPayloadOf = (block: string) => block.replaceAll(/-----[A-Z\d ]+-----|\s|\\[rn]/g, "");
 
 /** The CA certificates that the contexts' bundles have from each object, with `hold`, which quarantines it. */
 function caCandidatesOf(
@@ -116,11 +122,11 @@ function caCandidatesOf(
   const objects = [...(translation.authorityDates?.keys() ?? [])].flatMap((authority) => {
     const [, kind = "", key = ""] = /(\w+) (.*)/.exec(authority) ?? [];
     const text = isStoredKind(kind) ? tlsTextOf(store.objects[kind].get(key)) : undefined;
-    return text === undefined ? [] : [{ kind, key, payloads: parsePem(text).map((block) => payloadOf(block.text)) }];
+    return text === undefined ? [] : [{ kind, key, payloads: parsePem(text).map((block) => pemPayloadOf(block.text)) }];
   });
   return [...byNamespace].flatMap(([namespace, users]) => {
     const blocks = [...new Set(users.map(({ bundle = "" }) => bundle))].flatMap((bundle) => parsePem(bundle));
-    const byPayload = new Map(blocks.map(({ text }) => [payloadOf(text), text]));
+    const byPayload = new Map(blocks.map(({ text }) => [pemPayloadOf(text), text]));
     return objects.flatMap(({ kind, key, payloads }) => {
       const isReachable = namespace === undefined || !key.includes("/") || key.startsWith(`${namespace}/`);
       const material = isReachable ? payloads.flatMap((each) => byPayload.get(each) ?? []).join("\n") : "";

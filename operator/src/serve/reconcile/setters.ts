@@ -42,7 +42,7 @@ export function createSetters(
   publications: ChangePublisher,
   enqueue: (action: () => void) => void,
 ): Setters {
-  const restore = (kept: LastKnownGood) => enqueue(() => memory.restore(kept));
+  const restore = (entry: LastKnownGood) => enqueue(() => memory.restore(entry));
   return {
     invalidate: (names) =>
       enqueue(() => {
@@ -56,11 +56,11 @@ export function createSetters(
         publications.setRemoved(proxy, placement === undefined);
         if (placement === undefined) rejections.attend(proxy, true);
       }),
-    serve: (now) =>
+    serve: (unavailableNow) =>
       enqueue(() => {
-        const known = new Map<string, Unavailability>(now);
+        const known = new Map<string, Unavailability>(unavailableNow);
         for (const what of unavailable.keys()) unavailable.set(what, known.get(what));
-        for (const [kind, state] of now) unavailable.set(kind, state);
+        for (const [kind, state] of unavailableNow) unavailable.set(kind, state);
       }),
     // The Envoys of a deleted Gateway disconnect after its placement is gone. Treat them as connected, the default, so
     // that no entry is left behind.
@@ -75,7 +75,7 @@ export function createSetters(
           nodeReports.set(node, reports.get(node));
       }),
     report: (gateway, state) => enqueue(() => proxyStates.set(gateway, state)),
-    adopt: (replica, theirs) => enqueue(() => rejections.adopt(replica, theirs)),
+    adopt: (replica, replicaRejections) => enqueue(() => rejections.adopt(replica, replicaRejections)),
     inherit: (replica) => enqueue(() => rejections.inherit(replica)),
     memory: { get: memory.table.get, watch: memory.watch, restore },
     recall: ({ kind, name }, config) => restore({ kind, key: name, config }),

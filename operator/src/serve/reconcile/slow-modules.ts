@@ -6,8 +6,8 @@ import { createFeed, type Feed, moduleFeedSource } from "./feeds.ts";
 
 /** How long a module's download may hold back a new listener, and the other changes of its configuration. */
 const downloadWaitMs = 2_000;
-/** The same for its trial, a test load in a separate Envoy. That is longer, since the trial's pod has to start. */
-const trialWaitMs = 14_000;
+/** The same for its test load in a separate Envoy. That is longer, since that Envoy's pod has to start. */
+const testLoadWaitMs = 14_000;
 /**
  * How long the modules of one namespace may hold back other changes in total, however many extensions it creates
  * meanwhile. This matters because the Envoys of the mesh serve all namespaces.
@@ -34,40 +34,41 @@ export function createModuleFeed(
    * The namespaces whose modules hold back other changes. Once a namespace's time `isOver`, those changes are published
    * without waiting for it.
    */
-  const namespaces = new Map<string, { readonly cancel: () => void; readonly isOver: boolean }>();
+  const namespaceWaits = new Map<string, { readonly cancel: () => void; readonly isOver: boolean }>();
 
-  function follow(key: string): void {
+  function updateTimer(key: string): void {
     if ([...(states.get(key)?.values() ?? [])].every(({ kind }) => kind !== "pending")) {
       timers.get(key)?.();
       timers.delete(key);
       slow.set(key, undefined);
     } else if (!timers.has(key)) {
-      wait(key, downloadWaitMs);
+      waitForModule(key, downloadWaitMs);
       const namespace = namespaceOf(key);
-      if (!namespaces.has(namespace)) waitForNamespace(namespace, 0);
-      if (namespaces.get(namespace)?.isOver) slow.set(key, true);
+      if (!namespaceWaits.has(namespace)) waitForNamespace(namespace, 0);
+      if (namespaceWaits.get(namespace)?.isOver) slow.set(key, true);
     }
   }
 
   function waitForNamespace(namespace: string, waitedMs: number): void {
-    const awaited = () => [...timers.keys()].filter((key) => namespaceOf(key) === namespace && !slow.get(key));
+    const awaitedExtensions = () =>
+      [...timers.keys()].filter((key) => namespaceOf(key) === namespace && !slow.get(key));
     const isOver = waitedMs >= namespaceWaitMs;
-    if (isOver) for (const key of awaited()) slow.set(key, true);
+    if (isOver) for (const key of awaitedExtensions()) slow.set(key, true);
     const cancel = clock.after(downloadWaitMs, () =>
       enqueue(() => {
-        if (awaited().length === 0) namespaces.delete(namespace);
+        if (awaitedExtensions().length === 0) namespaceWaits.delete(namespace);
         else waitForNamespace(namespace, waitedMs + downloadWaitMs);
       }),
     );
-    namespaces.set(namespace, { cancel, isOver });
+    namespaceWaits.set(namespace, { cancel, isOver });
   }
 
-  function wait(key: string, totalMs: number): void {
+  function waitForModule(key: string, totalMs: number): void {
     const cancel = clock.after(downloadWaitMs, () =>
       enqueue(() => {
         if (timers.get(key) !== cancel) return;
         const isOnTrial = [...(states.get(key)?.values() ?? [])].some((state) => "isOnTrial" in state);
-        if (isOnTrial && totalMs < trialWaitMs) wait(key, totalMs + downloadWaitMs);
+        if (isOnTrial && totalMs < testLoadWaitMs) waitForModule(key, totalMs + downloadWaitMs);
         else slow.set(key, true);
       }),
     );
@@ -77,13 +78,13 @@ export function createModuleFeed(
   return {
     sync: () => {
       const changed = feed.sync();
-      for (const key of changed) follow(key);
+      for (const key of changed) updateTimer(key);
       return changed;
     },
     close: () => {
       feed.close();
       for (const cancel of timers.values()) cancel();
-      for (const { cancel } of namespaces.values()) cancel();
+      for (const { cancel } of namespaceWaits.values()) cancel();
     },
   };
 }

@@ -1,7 +1,7 @@
 import {
   contentVersionOf,
   type EnrolledPort,
-  extensionContent,
+  extensionVersionId,
   type MeshNodes,
   parseQuarantineKey,
   type Placement,
@@ -9,7 +9,7 @@ import {
   type Unavailability,
   type UnservedRule,
 } from "../../gatewayapi/index.ts";
-import type { NodeReport, ProviderState, ScriptStop, TrafficExtension } from "../../core/ir/index.ts";
+import type { NodeReport, ProviderState, ScriptLimitViolation, TrafficExtension } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Sensitive } from "../../core/lib/index.ts";
 import type { DatabaseState, ModuleState } from "../../modules/index.ts";
 import { createStore, isStoredKind } from "../../core/store/index.ts";
@@ -27,7 +27,7 @@ export function createSources(graph: Graph) {
   function contentOfSuspect(suspect: string): string | undefined {
     const { kind, key } = parseQuarantineKey(suspect);
     const object = isStoredKind(kind) ? store.objects[kind].get(key) : undefined;
-    if (object?.kind === "TrafficExtension") return extensionContent(object, modules, store);
+    if (object?.kind === "TrafficExtension") return extensionVersionId(object, modules, store);
     return object && contentVersionOf(object);
   }
 
@@ -42,7 +42,7 @@ export function createSources(graph: Graph) {
     proxyStates: graph.source<ProxyState>("proxyStates", deepEqual),
     providers: graph.source<ProviderState>("providerStates", deepEqual),
     databases: graph.source<DatabaseState>("databaseStates", deepEqual),
-    stoppedScripts: graph.source<readonly ScriptStop[]>("stoppedScripts", deepEqual),
+    stoppedScripts: graph.source<readonly ScriptLimitViolation[]>("stoppedScripts", deepEqual),
     crashedPlugins: graph.source<readonly string[]>("crashedPlugins", deepEqual),
     slowModules: graph.source<true>("slowModules"),
     unappliedExtensions: graph.source<true>("unappliedExtensions"),

@@ -5,17 +5,17 @@ import {
   type Ir,
   type Origin,
   parsePartName,
+  resourceUseKey,
   routeTableKeyOf,
   scriptNameOf,
-  useKey,
   type VirtualHost,
   virtualHostKeyOf,
 } from "../../core/ir/index.ts";
 import { failedScriptOf, type XdsAck, type XdsResource } from "../../core/lib/index.ts";
 import {
-  buildDryHost,
-  buildDryStage,
-  buildDryTable,
+  buildDryRunHost,
+  buildDryRunStage,
+  buildDryRunTable,
   type DryRun,
   filtersOfRoute,
   type XdsTables,
@@ -44,9 +44,9 @@ type SuspectContent = {
 /** Undefined if another version of the resource has been published since. */
 export function suspectsOf(ir: Ir, xds: XdsTables, sent: SentResource): Suspects | undefined {
   const { proxy, type, name, version } = sent;
-  const published = xds[type].get(useKey(proxy, name));
+  const published = xds[type].get(resourceUseKey(proxy, name));
   if (published?.version !== version) return undefined;
-  const content = type === "extension" ? stageContent(xds, sent) : routeContent(ir, xds, sent);
+  const content = type === "extension" ? ecdsSuspectContent(xds, sent) : routeSuspectContent(ir, xds, sent);
   if (content === undefined) return undefined;
   const suspectKeyOf = (origin: Origin) => {
     const key = quarantineKey(origin.kind, origin.namespace, origin.name);
@@ -70,21 +70,25 @@ export function suspectsOf(ir: Ir, xds: XdsTables, sent: SentResource): Suspects
   };
 }
 
-function stageContent(xds: XdsTables, { proxy, name }: SentResource): SuspectContent | undefined {
-  const group = xds.extensionGroups.get(useKey(proxy, name));
+function ecdsSuspectContent(xds: XdsTables, { proxy, name }: SentResource): SuspectContent | undefined {
+  const group = xds.extensionGroups.get(resourceUseKey(proxy, name));
   if (group === undefined) return undefined;
   const filters = group.extensions.flatMap(({ origin, code }) =>
     code.kind === "lua" || "file" in code ? [origin] : [],
   );
-  return { filters, routes: [], build: (run) => buildDryStage(name, group, run) };
+  return { filters, routes: [], build: (run) => buildDryRunStage(name, group, run) };
 }
 
-function routeContent(ir: Ir, xds: XdsTables, { type, name }: SentResource): SuspectContent | undefined {
+function routeSuspectContent(ir: Ir, xds: XdsTables, { type, name }: SentResource): SuspectContent | undefined {
   if (type === "virtualHost") {
     const host = ir.virtualHosts.get(virtualHostKeyOf(name));
     const table = host && ir.routeTables.get(host.routeTable);
     if (host === undefined || table === undefined) return undefined;
-    return { filters: filtersOf(host), routes: routesOf(host), build: (run) => buildDryHost(name, host, table, run) };
+    return {
+      filters: filterOriginsOf(host),
+      routes: routeOriginsOf(host),
+      build: (run) => buildDryRunHost(name, host, table, run),
+    };
   }
   const key = routeTableKeyOf(name);
   const table = ir.routeTables.get(key);
@@ -95,16 +99,16 @@ function routeContent(ir: Ir, xds: XdsTables, { type, name }: SentResource): Sus
   const hosts = [...keys].flatMap((each) => ir.virtualHosts.get(each) ?? []);
   const limits = isPart ? [...keys].flatMap(xds.limitsOfHost) : xds.limitsIn(key);
   return {
-    filters: [...hosts.flatMap(filtersOf), ...limits.map(({ origin }) => origin)],
-    routes: hosts.flatMap(routesOf),
-    build: (run) => buildDryTable(name, { hosts, limits, modules: xds.modulesIn(key) }, table, run),
+    filters: [...hosts.flatMap(filterOriginsOf), ...limits.map(({ origin }) => origin)],
+    routes: hosts.flatMap(routeOriginsOf),
+    build: (run) => buildDryRunTable(name, { hosts, limits, modules: xds.modulesIn(key) }, table, run),
   };
 }
 
 /** The HTTPFilters of a virtual host's routes, of their backends and of its listener, and the routes' overrides. */
-const filtersOf = ({ routes, filters = [] }: VirtualHost): readonly Origin[] =>
+const filterOriginsOf = ({ routes, filters = [] }: VirtualHost): readonly Origin[] =>
   [...routes.flatMap(filtersOfRoute), ...filters, ...routes.flatMap(({ overrides = [] }) => overrides)].flatMap(
     ({ origin }) => origin ?? [],
   );
 
-const routesOf = ({ routes }: VirtualHost): readonly Origin[] => routes.map(({ origin }) => origin);
+const routeOriginsOf = ({ routes }: VirtualHost): readonly Origin[] => routes.map(({ origin }) => origin);

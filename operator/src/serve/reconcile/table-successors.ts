@@ -1,6 +1,7 @@
 // Chooses the current route table (the successor) whose hosts serve the draining connections of a removed one.
 import { anyHost, coversHostname, widerHostnames } from "../../gatewayapi/index.ts";
 import {
+  allHostsPartKey,
   type FilterChain,
   type Ir,
   isInEveryPart,
@@ -10,7 +11,6 @@ import {
   partKeyOf,
   routeTableKeyOf,
   virtualHostKey,
-  wholeKey,
 } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
 import { listenerKeyOfTable, type RemovedTable } from "./removed-tables.ts";
@@ -25,30 +25,31 @@ export type Successor = {
   readonly hosts: ReadonlyMap<string, string | undefined>;
 };
 
-const misdirectsAll: Successor = { table: undefined, hosts: new Map([[anyHost, undefined]]) };
+const always421Successor: Successor = { table: undefined, hosts: new Map([[anyHost, undefined]]) };
 
 export function successorOf(name: string, { chain }: RemovedTable, ir: Ir): Successor {
   const key = routeTableKeyOf(name);
-  if (ir.routeTables.get(key) !== undefined) return { table: key, hosts: new Map(hostsOf(key, ir)) };
+  if (ir.routeTables.get(key) !== undefined) return { table: key, hosts: new Map(hostKeysOfTable(key, ir)) };
   const listener = ir.listeners.get(listenerKeyOfTable(name));
-  if (chain?.tls === undefined || listener === undefined) return misdirectsAll;
+  if (chain?.tls === undefined || listener === undefined) return always421Successor;
   const serverName = serverNameOf(chain);
   const candidates = [serverName, ...widerHostnames(serverName)];
-  const [next] = candidates.flatMap((each) => chainsByName(listener).get(each) ?? []);
-  if (next?.http === undefined || next.tls === undefined) return misdirectsAll;
+  const [successorChain] = candidates.flatMap((each) => chainsByServerName(listener).get(each) ?? []);
+  if (successorChain?.http === undefined || successorChain.tls === undefined) return always421Successor;
   // Open connections have passed only the old listener's check of client certificates, so a listener with a different
   // check cannot serve them.
-  if (next.tls.clients !== undefined && !deepEqual(next.tls.clients, chain.tls.clients)) return misdirectsAll;
-  const table = next.http.routeTable;
-  if (serverNameOf(next) === serverName) return { table, hosts: new Map(hostsOf(table, ir)) };
+  if (successorChain.tls.clients !== undefined && !deepEqual(successorChain.tls.clients, chain.tls.clients))
+    return always421Successor;
+  const table = successorChain.http.routeTable;
+  if (serverNameOf(successorChain) === serverName) return { table, hosts: new Map(hostKeysOfTable(table, ir)) };
   // The connections' listener is gone, and one with a wider hostname serves them now. Copy only the hosts that their
   // server name covers, since one wildcard may replace thousands of listeners.
-  const all = ir.virtualHostsOf.get(table);
-  const closest = candidates.map((each) => virtualHostKey(table, each)).find((each) => all?.has(each));
+  const hostKeys = ir.virtualHostsOf.get(table);
+  const closest = candidates.map((each) => virtualHostKey(table, each)).find((each) => hostKeys?.has(each));
   const coveredHosts = serverName.startsWith("*")
-    ? hostsOf(table, ir).filter(([host]) => coversHostname(serverName, host))
+    ? hostKeysOfTable(table, ir).filter(([host]) => coversHostname(serverName, host))
     : [];
-  return { table, hosts: new Map([...misdirectsAll.hosts, [serverName, closest], ...coveredHosts]) };
+  return { table, hosts: new Map([...always421Successor.hosts, [serverName, closest], ...coveredHosts]) };
 }
 
 /** The successor of a removed part of a split table, by its name. All parts of a table share one search. */
@@ -65,20 +66,24 @@ export function createPartSuccessors(graph: Graph, ir: Ir, removed: Table<Remove
   });
   return (name: string): Successor => {
     const { table, hosts = [], byKey } = grouped.get(routeTableKeyOf(name)) ?? {};
-    const own = parsePartName(name)?.key ?? "";
-    return { table, hosts: new Map(own === wholeKey ? hosts : [anyHost, own].flatMap((key) => byKey?.get(key) ?? [])) };
+    const partKey = parsePartName(name)?.key ?? "";
+    return {
+      table,
+      hosts: new Map(partKey === allHostsPartKey ? hosts : [anyHost, partKey].flatMap((key) => byKey?.get(key) ?? [])),
+    };
   };
 }
 
-const hostsOf = (table: string, ir: Ir) =>
+const hostKeysOfTable = (table: string, ir: Ir) =>
   [...(ir.virtualHostsOf.get(table) ?? [])].toSorted().map((key) => [parseVirtualHostKey(key).host, key] as const);
 
 const serverNameOf = ({ serverNames: [name = anyHost] }: FilterChain): string => name;
 
-const indexes = new WeakMap<Listener, ReadonlyMap<string, FilterChain>>();
+const chainIndexCache = new WeakMap<Listener, ReadonlyMap<string, FilterChain>>();
 
-function chainsByName(listener: Listener): ReadonlyMap<string, FilterChain> {
-  const index = indexes.get(listener) ?? new Map(listener.filterChains.map((chain) => [serverNameOf(chain), chain]));
-  indexes.set(listener, index);
+function chainsByServerName(listener: Listener): ReadonlyMap<string, FilterChain> {
+  const index =
+    chainIndexCache.get(listener) ?? new Map(listener.filterChains.map((chain) => [serverNameOf(chain), chain]));
+  chainIndexCache.set(listener, index);
   return index;
 }

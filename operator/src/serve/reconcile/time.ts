@@ -1,4 +1,4 @@
-import { type Clock, type Graph, isDue, type Table, tickMs } from "../../core/lib/index.ts";
+import { type Clock, type Graph, isRenewalDue, type Table, tickMs } from "../../core/lib/index.ts";
 
 /**
  * The time as translation sees it. It moves only at a deadline, when some result changes, or when the clock is set
@@ -17,15 +17,15 @@ export type TranslationTime = {
 export function createTranslationTime(graph: Graph, clock: Clock, wake: () => void): TranslationTime {
   const table = graph.source<number>("clock");
   /** No result changes during this period. */
-  const period = { fromMs: Date.now(), untilMs: Infinity };
-  table.set("now", period.fromMs);
+  const stablePeriod = { fromMs: Date.now(), untilMs: Infinity };
+  table.set("now", stablePeriod.fromMs);
   let cancel: (() => void) | undefined;
-  wait();
+  scheduleWakeUp();
 
-  function wait(): void {
+  function scheduleWakeUp(): void {
     cancel?.();
-    cancel = clock.after(Math.min(period.untilMs - Date.now(), tickMs), () =>
-      isDue(period, Date.now()) ? wake() : wait(),
+    cancel = clock.after(Math.min(stablePeriod.untilMs - Date.now(), tickMs), () =>
+      isRenewalDue(stablePeriod, Date.now()) ? wake() : scheduleWakeUp(),
     );
   }
 
@@ -33,19 +33,19 @@ export function createTranslationTime(graph: Graph, clock: Clock, wake: () => vo
     table,
     follow: (deadlines) => {
       const changed = deadlines.watch();
-      let hasMoved = false;
+      let hasAdvanced = false;
       return () => {
         const keys = changed.take();
-        for (const key of hasMoved ? deadlines.keys() : keys)
-          period.untilMs = Math.min(period.untilMs, deadlines.get(key) ?? Infinity);
+        for (const key of hasAdvanced ? deadlines.keys() : keys)
+          stablePeriod.untilMs = Math.min(stablePeriod.untilMs, deadlines.get(key) ?? Infinity);
         const nowMs = Date.now();
-        hasMoved = isDue(period, nowMs);
-        if (hasMoved) {
+        hasAdvanced = isRenewalDue(stablePeriod, nowMs);
+        if (hasAdvanced) {
           table.set("now", nowMs);
-          Object.assign(period, { fromMs: nowMs, untilMs: Infinity });
+          Object.assign(stablePeriod, { fromMs: nowMs, untilMs: Infinity });
         }
-        wait();
-        return hasMoved;
+        scheduleWakeUp();
+        return hasAdvanced;
       };
     },
     close: () => cancel?.(),

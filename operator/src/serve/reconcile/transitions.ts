@@ -8,14 +8,14 @@ import {
   type Ir,
   type Listener,
   listenerKey,
-  parseUseKey,
+  parseResourceUseKey,
+  resourceUseKey,
   type TrafficExtension,
-  useKey,
 } from "../../core/ir/index.ts";
 import { type Clock, deepEqual, type Graph, type SourceTable, type Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import type { XdsTables } from "../../xds/index.ts";
-import { withLeavingExtensions, withoutExtensions } from "./leaving-extensions.ts";
+import { extensionsDuringEdit, withoutExtensions } from "./leaving-extensions.ts";
 import type { Publisher } from "./publisher.ts";
 
 type Extensions = readonly TrafficExtension[];
@@ -35,7 +35,7 @@ type RouteChanges = {
   readonly concern: (proxy: ConfigurationKey) => boolean;
   /** The configurations whose virtual hosts have changed. */
   readonly ofHosts: () => ReadonlySet<ConfigurationKey>;
-  /** The extensions that have got their first override or lost their last, by `useKey`. */
+  /** The extensions that have got their first override or lost their last, by `resourceUseKey`. */
   readonly overridden: ReadonlySet<string>;
 };
 
@@ -62,7 +62,7 @@ type TransitionOptions = {
 };
 
 /** How often we check whether all Envoys have applied an edit. The xDS server reports only the first ACK. */
-const checkMs = 100;
+const pollIntervalMs = 100;
 /**
  * How often a transition is checked before it ends anyway, so that an Envoy that does not acknowledge it holds up the
  * others for a minute at most.
@@ -100,14 +100,14 @@ export function createTransitions(
     return { sync: () => false, isHeld: () => false, published: () => {}, answered: () => {}, close: () => {} };
   const changedListeners = ir.listeners.watch();
   const [changedTables, changedHosts] = [xds.route.watch(), xds.virtualHost.watch()];
-  const overriding = graph.index("hosts by overridden extension", ir.virtualHosts, ({ proxy, modules = [] }) =>
-    modules.map(({ extension }) => useKey(proxy, extension)),
+  const hostsByOverride = graph.index("hosts by overridden extension", ir.virtualHosts, ({ proxy, modules = [] }) =>
+    modules.map(({ extension }) => resourceUseKey(proxy, extension)),
   );
-  const overridden = graph.join("overridden extensions", { keysOf: [overriding], compute: () => true });
+  const overridden = graph.join("overridden extensions", { keysOf: [hostsByOverride], compute: () => true });
   const changedOverridden = overridden.watch();
   /** The listeners as of the last round. This map and the next two are keyed by listener key. */
   const lastListeners = new Map<string, Listener>();
-  const running = new Map<string, Transition>();
+  const activeByListener = new Map<string, Transition>();
   const finished = new Map<string, Transition>();
   let pausedProxies = new Set<ConfigurationKey>();
   /**
@@ -119,43 +119,43 @@ export function createTransitions(
   let heldHosts = new Set<ConfigurationKey>();
   let cancelCheck: (() => void) | undefined;
 
-  function begin(key: string, last: Extensions, listener: Listener, changes: RouteChanges): void {
+  function beginTransition(key: string, last: Extensions, listener: Listener, changes: RouteChanges): void {
     const { proxy, extensions: next = [], awaits } = listener;
     const before = overlapping.get(key) ?? last;
-    const extensions = withLeavingExtensions({
+    const extensions = extensionsDuringEdit({
       before,
       next,
       isAlone:
         !changes.concern(proxy) && awaits === undefined && !pausedProxies.has(proxy) && barrier?.(proxy)() === true,
       changesHosts: changes.ofHosts().has(proxy),
       overridden: ({ origin }) => {
-        const use = useKey(proxy, extensionName(origin));
+        const use = resourceUseKey(proxy, extensionName(origin));
         if (changes.overridden.has(use)) return overridden.get(use) ? "after" : "before";
         return overridden.get(use) ? "throughout" : "never";
       },
       isRejected: (extension) => isRejected(extensionKeyOf(extension), proxy),
     });
     overlapping.set(key, deepEqual(extensions, next) ? undefined : extensions);
-    const coming = new Set([
-      ...(running.get(key)?.coming ?? []),
+    const incomingKeys = new Set([
+      ...(activeByListener.get(key)?.coming ?? []),
       ...withoutExtensions(next, before).map(extensionKeyOf),
     ]);
-    running.set(key, { proxy, coming, isApplied: undefined, checks: 0 });
+    activeByListener.set(key, { proxy, coming: incomingKeys, isApplied: undefined, checks: 0 });
   }
 
-  function finish(key: string, transition: Transition, changes: RouteChanges): void {
+  function finishTransition(key: string, transition: Transition, changes: RouteChanges): void {
     const listener = lastListeners.get(key);
     const { extensions: next = [], awaits } = listener ?? {};
     if (listener && withoutExtensions(next, overlapping.get(key) ?? next).length > 0)
-      begin(key, next, listener, changes);
-    else if (awaits === undefined) end(key);
-    else running.set(key, { ...transition, coming: new Set() });
+      beginTransition(key, next, listener, changes);
+    else if (awaits === undefined) endTransition(key);
+    else activeByListener.set(key, { ...transition, coming: new Set() });
   }
 
   function takeRouteChanges(): RouteChanges {
     const proxiesOf = (keys: Iterable<string>, earlier: Iterable<ConfigurationKey> = []) => {
       let proxies: ReadonlySet<ConfigurationKey> | undefined;
-      return () => (proxies ??= new Set([...earlier, ...[...keys].map((key) => parseUseKey(key).proxy)]));
+      return () => (proxies ??= new Set([...earlier, ...[...keys].map((key) => parseResourceUseKey(key).proxy)]));
     };
     const [tableProxies, ofHosts] = [proxiesOf(changedTables.take()), proxiesOf(changedHosts.take(), heldHosts)];
     return {
@@ -165,19 +165,19 @@ export function createTransitions(
     };
   }
 
-  function end(key: string): void {
-    running.delete(key);
+  function endTransition(key: string): void {
+    activeByListener.delete(key);
     overlapping.set(key, undefined);
   }
 
   function sync(): boolean {
-    const wasRunning = running.size > 0;
+    const wasRunning = activeByListener.size > 0;
     const changes = takeRouteChanges();
     for (const key of changedListeners.take()) {
       const [last, listener] = [lastListeners.get(key), ir.listeners.get(key)];
       if (listener === undefined) {
         lastListeners.delete(key);
-        end(key);
+        endTransition(key);
         continue;
       }
       lastListeners.set(key, listener);
@@ -186,18 +186,24 @@ export function createTransitions(
       const isEdit = last
         ? last.awaits !== listener.awaits || !deepEqual(last.extensions, listener.extensions)
         : listener.awaits === "briefly" && isPublished(listener.proxy);
-      if (isEdit) begin(key, last?.extensions ?? [], listener, changes);
+      if (isEdit) beginTransition(key, last?.extensions ?? [], listener, changes);
     }
-    for (const [key, transition] of finished) if (running.get(key) === transition) finish(key, transition, changes);
+    for (const [key, transition] of finished)
+      if (activeByListener.get(key) === transition) finishTransition(key, transition, changes);
     finished.clear();
-    if (!wasRunning && running.size === 0) return false;
+    if (!wasRunning && activeByListener.size === 0) return false;
     pausedProxies = new Set(
-      [...running].flatMap(([key, { proxy }]) => (lastListeners.get(key)?.awaits === "briefly" ? [proxy] : [])),
+      [...activeByListener].flatMap(([key, { proxy }]) =>
+        lastListeners.get(key)?.awaits === "briefly" ? [proxy] : [],
+      ),
     );
-    heldOverridden = new Set(changes.overridden.values().filter((use) => pausedProxies.has(parseUseKey(use).proxy)));
+    heldOverridden = new Set(
+      changes.overridden.values().filter((use) => pausedProxies.has(parseResourceUseKey(use).proxy)),
+    );
     heldHosts = new Set(pausedProxies.values().filter((proxy) => changes.ofHosts().has(proxy)));
-    const coming = new Set(running.values().flatMap((transition) => transition.coming));
-    for (const key of coming.union(new Set(unapplied.keys()))) unapplied.set(key, coming.has(key) || undefined);
+    const incomingKeys = new Set(activeByListener.values().flatMap((transition) => transition.coming));
+    for (const key of incomingKeys.union(new Set(unapplied.keys())))
+      unapplied.set(key, incomingKeys.has(key) || undefined);
     return true;
   }
 
@@ -205,20 +211,20 @@ export function createTransitions(
    * Looks for transitions whose edit the Envoys have applied. It only queues their end for a later round, so that the
    * quarantine can first handle a rejection that is on its way.
    */
-  function check(): void {
-    for (const [key, transition] of running) {
-      const { isApplied, checks, coming } = transition;
-      if (coming.size === 0 && lastListeners.get(key)?.awaits !== undefined) continue;
+  function queueAppliedTransitions(): void {
+    for (const [key, transition] of activeByListener) {
+      const { isApplied, checks, coming: incomingKeys } = transition;
+      if (incomingKeys.size === 0 && lastListeners.get(key)?.awaits !== undefined) continue;
       if (isApplied?.() === true || checks > maxChecks) enqueue(() => finished.set(key, transition));
     }
   }
 
   function poll(): void {
-    if (running.size === 0) return;
-    cancelCheck ??= clock.after(checkMs, () => {
+    if (activeByListener.size === 0) return;
+    cancelCheck ??= clock.after(pollIntervalMs, () => {
       cancelCheck = undefined;
-      for (const transition of running.values()) transition.checks++;
-      check();
+      for (const transition of activeByListener.values()) transition.checks++;
+      queueAppliedTransitions();
       poll();
     });
   }
@@ -227,33 +233,34 @@ export function createTransitions(
     sync,
     isHeld: (proxy) => pausedProxies.has(proxy),
     published: () => {
-      for (const transition of running.values())
+      for (const transition of activeByListener.values())
         if (!pausedProxies.has(transition.proxy)) transition.isApplied ??= barrier(transition.proxy);
-      check();
+      queueAppliedTransitions();
       poll();
     },
     answered: (proxy, isRejection) => {
-      const own = [...running].filter(([, transition]) => transition.proxy === proxy);
-      if (own.length === 0) return;
-      if (!isRejection) return check();
+      const proxyTransitions = [...activeByListener].filter(([, transition]) => transition.proxy === proxy);
+      if (proxyTransitions.length === 0) return;
+      if (!isRejection) return queueAppliedTransitions();
       // After a rejection, wait anew: the next round publishes a replacement, which the Envoys must apply too.
-      for (const [key, transition] of own) running.set(key, { ...transition, isApplied: undefined });
+      for (const [key, transition] of proxyTransitions)
+        activeByListener.set(key, { ...transition, isApplied: undefined });
       enqueue(() => {});
     },
     close: () => cancelCheck?.(),
   };
 }
 
-/** Returns a function that notes which extensions each listener runs. The graph need not settle again after it. */
+/** Returns a function that records which extensions each listener runs. The graph need not settle again after it. */
 export function followRunningExtensions(
   listeners: Table<Listener>,
-  running: SourceTable<readonly TrafficExtension[]>,
+  activeByListener: SourceTable<readonly TrafficExtension[]>,
 ): () => void {
   const changed = listeners.watch();
   return () => {
     for (const key of changed.take()) {
       const listener = listeners.get(key);
-      running.set(key, listener && (listener.extensions ?? []));
+      activeByListener.set(key, listener && (listener.extensions ?? []));
     }
   };
 }

@@ -1,10 +1,10 @@
 // Reports a NACK of routes or ECDS resources in the status of their listeners, if no single object is its cause.
-import { ownerQuarantineKey, type RejectedConfig, routesKeyOf } from "../../gatewayapi/index.ts";
+import { ownerQuarantineKey, type RejectedConfig, routesRejectionKey } from "../../gatewayapi/index.ts";
 import { type Ir, routeTableKeyOf, virtualHostKeyOf } from "../../core/ir/index.ts";
 import { deepEqual, type SourceTable } from "../../core/lib/index.ts";
 import type { SentResource } from "./suspects.ts";
 
-export const withoutCulprit = (error: string): string => `${error}; no single object was found to be the cause`;
+export const noCulpritMessage = (error: string): string => `${error}; no single object was found to be the cause`;
 
 export type UnexplainedRejections = {
   readonly add: (sent: SentResource, error: string) => void;
@@ -29,15 +29,15 @@ export function createUnexplainedRejections(
   let reported = new Map<string, RejectedConfig>();
   const resourceKey = ({ proxy, type, name, version }: SentResource) => `${proxy} ${type} ${name} ${version}`;
 
-  function tablesUsing({ proxy, type, name }: SentResource): readonly string[] {
+  function routeTablesUsing({ proxy, type, name }: SentResource): readonly string[] {
     if (type === "route") return [routeTableKeyOf(name)];
     if (type === "virtualHost") return [ir.virtualHosts.get(virtualHostKeyOf(name))?.routeTable ?? []].flat();
-    const all = [...ir.listeners.keys()]
+    const proxyListeners = [...ir.listeners.keys()]
       .flatMap((key) => ir.listeners.get(key) ?? [])
       .filter((each) => each.proxy === proxy);
     // An extension's name has that of its listener, unless all listeners share it.
-    const named = all.filter((listener) => new RegExp(`\\b${listener.name}\\b`).test(name));
-    return (named.length > 0 ? named : all).flatMap(({ filterChains }) =>
+    const namedListeners = proxyListeners.filter((listener) => new RegExp(`\\b${listener.name}\\b`).test(name));
+    return (namedListeners.length > 0 ? namedListeners : proxyListeners).flatMap(({ filterChains }) =>
       filterChains.flatMap(({ http }) => http?.routeTable ?? []),
     );
   }
@@ -52,10 +52,10 @@ export function createUnexplainedRejections(
         if (!isCurrent(sent)) resources.delete(key);
         else {
           const rejection = {
-            message: withoutCulprit(error),
+            message: noCulpritMessage(error),
             content: contentOf(ownerQuarantineKey(sent.proxy)) ?? "",
           };
-          for (const table of tablesUsing(sent)) reported.set(routesKeyOf(table), rejection);
+          for (const table of routeTablesUsing(sent)) reported.set(routesRejectionKey(table), rejection);
         }
       }
       const changed = [...before.keys(), ...reported.keys()].filter(

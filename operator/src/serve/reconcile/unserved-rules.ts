@@ -13,13 +13,13 @@ export function followUnservedRules(
   problems: Table<XdsProblem>,
   target: SourceTable<readonly UnservedRule[]>,
 ): () => boolean {
-  const ofObjects = graph.index("xds problems of objects", problems, ({ origin }) =>
+  const problemsByRoute = graph.index("xds problems of objects", problems, ({ origin }) =>
     origin?.kind === "HTTPRoute" || origin?.kind === "GRPCRoute"
       ? [routeKey(origin.kind, `${origin.namespace}/${origin.name}`)]
       : [],
   );
   const rules = graph.map("unserved rules of objects", {
-    from: ofObjects,
+    from: problemsByRoute,
     compute: (problemKeys): readonly UnservedRule[] =>
       [...problemKeys].toSorted().flatMap((each) => {
         const { proxy, origin, violations = [] } = problems.get(each) ?? {};

@@ -6,15 +6,15 @@ import { create, fromBinary } from "@bufbuild/protobuf";
 import { anyPack } from "@bufbuild/protobuf/wkt";
 import { DynamicModuleFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
 import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
-import { cannotOpen, type Clock, lacksModuleFunction } from "../../core/lib/index.ts";
+import { type Clock, isModuleNotFoundError, lacksModuleFunction } from "../../core/lib/index.ts";
 import { Probes } from "./probes.ts";
-import { readHead, typeUrls } from "./response.ts";
+import { readResponseField, typeUrls } from "./response.ts";
 
 /** The ABI of arm64 fixes this path. */
-const armLinker = "/lib/ld-linux-aarch64.so.1";
+const arm64LinkerPath = "/lib/ld-linux-aarch64.so.1";
 /** How long responses wait for the result. A later one still counts. */
 const timeoutMs = 10_000;
-const dependentTypes: ReadonlySet<string> = new Set(Object.values(typeUrls));
+const archDependentTypes: ReadonlySet<string> = new Set(Object.values(typeUrls));
 
 export class ArchitectureProbe {
   readonly #probes: Probes;
@@ -22,7 +22,7 @@ export class ArchitectureProbe {
   readonly #onResult: (architecture: string | undefined) => void;
   readonly #result = Promise.withResolvers<void>();
   #state: "unasked" | "due" | "sent" | "answered" = "unasked";
-  #cancel: (() => void) | undefined;
+  #cancelTimeout: (() => void) | undefined;
   /**
    * Whether Envoy has received listeners before. A starting Envoy would mistake a rejected probe for its listeners, and
    * become ready.
@@ -42,7 +42,7 @@ export class ArchitectureProbe {
   ask(): void {
     if (this.#state !== "unasked") return;
     this.#state = "due";
-    this.#send();
+    this.#sendProbeIfReady();
   }
 
   observe(bytes: Buffer): void {
@@ -52,37 +52,37 @@ export class ArchitectureProbe {
     this.hasReconnected ||= Object.keys(request.initialResourceVersions).length > 0;
     this.#hasListeners ||= this.hasReconnected || request.responseNonce !== "";
     this.#probes.observe(request);
-    this.#send();
+    this.#sendProbeIfReady();
   }
 
   /** Resolves when a response may go to Envoy. Undefined if it need not wait for the result. */
   hold(framed: Buffer): Promise<void> | undefined {
     if (this.#state !== "due" && this.#state !== "sent") return undefined;
-    const typeUrl = readHead(framed, "typeUrl");
-    if (!dependentTypes.has(typeUrl) || (typeUrl === typeUrls.listener && !this.#hasListeners)) return undefined;
-    this.#cancel ??= this.#clock.after(timeoutMs, () => this.#end(undefined));
+    const typeUrl = readResponseField(framed, "typeUrl");
+    if (!archDependentTypes.has(typeUrl) || (typeUrl === typeUrls.listener && !this.#hasListeners)) return undefined;
+    this.#cancelTimeout ??= this.#clock.after(timeoutMs, () => this.#finish(undefined));
     return this.#result.promise;
   }
 
   close(): void {
-    this.#cancel?.();
+    this.#cancelTimeout?.();
   }
 
-  #send(): void {
+  #sendProbeIfReady(): void {
     if (this.#state !== "due" || !this.#hasListeners) return;
     this.#state = "sent";
     const module = {
-      specifier: { case: "local", value: { specifier: { case: "filename", value: armLinker } } },
+      specifier: { case: "local", value: { specifier: { case: "filename", value: arm64LinkerPath } } },
     } as const;
     const filter = create(DynamicModuleFilterSchema, { dynamicModuleConfig: { module, doNotClose: true } });
     void this.#probes.load(anyPack(DynamicModuleFilterSchema, filter)).then((error = "") => {
       this.#state = "answered";
-      if (cannotOpen(error, armLinker)) this.#end("amd64");
-      else this.#end(lacksModuleFunction(error) ? "arm64" : undefined);
+      if (isModuleNotFoundError(error, arm64LinkerPath)) this.#finish("amd64");
+      else this.#finish(lacksModuleFunction(error) ? "arm64" : undefined);
     });
   }
 
-  #end(architecture: string | undefined): void {
+  #finish(architecture: string | undefined): void {
     this.close();
     this.#onResult(architecture);
     this.#result.resolve();

@@ -11,12 +11,12 @@ export type Assignment = {
   readonly published?: string | undefined;
   /** Set while Envoys are switching away from this assignment. */
   readonly isReplaced?: boolean;
-  /** Set if this is not one of the last good revisions, so that it must not stand in for another. */
+  /** Set if this is not one of the last good revisions, so that it must not serve as a fallback for another. */
   readonly isWithdrawn?: boolean;
   /**
-   * Set during a canary rollout, while only the Envoys `first` run this assignment. The others run the assignment
-   * `instead`, or no module if that is "". In the assignments for a single Envoy, it is set only if that Envoy must
-   * wait, and `first` is empty.
+   * Set during a canary rollout. `first` names the canary Envoys, which alone run this assignment. The others run the
+   * assignment whose id is `instead`, or no module if that is "". In the assignments for a single Envoy, it is set only
+   * if that Envoy must wait, and `first` is empty.
    */
   readonly held?: { readonly first: readonly string[]; readonly instead: string } | undefined;
 };

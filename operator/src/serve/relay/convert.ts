@@ -9,7 +9,7 @@ import {
   DiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { frameMessage, grpcStatus, substitutedSuffix, unframeMessage, type XdsProtocol } from "../ads/index.ts";
-import { type DatabaseKind, downloadError, messageOf } from "../../core/lib/index.ts";
+import { type DatabaseKind, messageOf, moduleDownloadPendingError } from "../../core/lib/index.ts";
 import { mayHavePlaceholders } from "./geoip.ts";
 import type { ModuleReference } from "./reference.ts";
 import type { ModuleResolution } from "./resolution.ts";
@@ -54,12 +54,12 @@ export function convertResponse(protocol: XdsProtocol, framed: Buffer, { resolve
   const lookups: ModuleLookup[] = [];
   const databases: DatabaseLookup[] = [];
   const { typeUrl, nonce, resources, encode } = decodeResponse(protocol, unframeMessage(framed));
-  const lookUp: ResolveModule = (reference) => {
+  const resolveAndRecord: ResolveModule = (reference) => {
     const resolution = resolve(reference);
     lookups.push({ reference, resolution });
     return resolution;
   };
-  const locate = (kind: DatabaseKind) => {
+  const locateDatabase = (kind: DatabaseKind) => {
     const path = pathOf?.(kind);
     databases.push({ kind, path });
     return path;
@@ -74,12 +74,15 @@ export function convertResponse(protocol: XdsProtocol, framed: Buffer, { resolve
       if (!hasPlaceholders && !mayHaveModules(entry.resource)) continue;
       const [modulesBefore, databasesBefore] = [lookups.length, databases.length];
       if (
-        rewriteResource(entry.resource, { resolve: lookUp, pathOf: hasPlaceholders ? locate : undefined }) === "changed"
+        rewriteResource(entry.resource, {
+          resolve: resolveAndRecord,
+          pathOf: hasPlaceholders ? locateDatabase : undefined,
+        }) === "changed"
       )
         isChanged = true;
       const lacksDatabase = databases.slice(databasesBefore).some(({ path }) => path === undefined);
-      // Mark the version of a resource with a substitute. When Envoy reconnects and states that version, the server
-      // sends the resource again.
+      // Add a suffix to the version of a resource with a substitute. When Envoy reconnects and states that version, the
+      // server sends the resource again.
       if (lacksDatabase || lookups.slice(modulesBefore).some(isSubstituted)) entry.version += substitutedSuffix;
     }
   } catch (error) {
@@ -98,7 +101,7 @@ export function convertResponse(protocol: XdsProtocol, framed: Buffer, { resolve
       ({ resolution }) =>
         resolution.kind === "pending" || (resolution.kind === "obsolete" && typeUrl === typeUrls.extension),
     )
-    .map(({ reference }) => downloadError(reference.sha256))
+    .map(({ reference }) => moduleDownloadPendingError(reference.sha256))
     .join("; ");
   const pending = message === "" ? undefined : ({ kind: "pending", typeUrl, nonce, message } as const);
   return {
@@ -122,15 +125,15 @@ export function decodeResponse(protocol: XdsProtocol, bytes: Uint8Array): Decode
     const delta = fromBinary(DeltaDiscoveryResponseSchema, bytes);
     return { ...delta, encode: () => toBinary(DeltaDiscoveryResponseSchema, delta) };
   }
-  const whole = fromBinary(DiscoveryResponseSchema, bytes);
-  const resources = whole.resources.map((resource) => ({ resource, version: "" }));
-  return { ...whole, resources, encode: () => toBinary(DiscoveryResponseSchema, whole) };
+  const sotwResponse = fromBinary(DiscoveryResponseSchema, bytes);
+  const resources = sotwResponse.resources.map((resource) => ({ resource, version: "" }));
+  return { ...sotwResponse, resources, encode: () => toBinary(DiscoveryResponseSchema, sotwResponse) };
 }
 
 /** What each request repeats in the state-of-the-world protocol: the accepted version and the subscribed names. */
 export type SotwSubscription = { readonly versionInfo: string; readonly resourceNames: string[] };
 
-export function subscriptionOf(sotwRequest: Uint8Array): SotwSubscription | undefined {
+export function ecdsSubscriptionOf(sotwRequest: Uint8Array): SotwSubscription | undefined {
   const { typeUrl, versionInfo, resourceNames } = fromBinary(DiscoveryRequestSchema, sotwRequest);
   return typeUrl === typeUrls.extension ? { versionInfo, resourceNames } : undefined;
 }

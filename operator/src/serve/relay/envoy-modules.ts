@@ -12,11 +12,11 @@
 // gives it the order. A relay in an agent gets only encoded resources, so it reads their protobuf fields.
 import type { DeltaDiscoveryRequest } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import {
-  awaitedFiles,
   backoffDelay,
-  cannotOpen,
   type Clock,
+  isModuleNotFoundError,
   missingLibraryMessage,
+  pendingModuleHashes,
   rejectionMessage,
   sleep,
 } from "../../core/lib/index.ts";
@@ -79,15 +79,15 @@ export class EnvoyModules {
   readonly #onChange: () => void;
   readonly #openedMs: number;
   /** This map and the next are keyed by the id of an assignment. */
-  readonly #probed = new Map<string, BuildProbe>();
+  readonly #probeResults = new Map<string, BuildProbe>();
   readonly #waits = new Map<string, ModuleWait>();
   /** The assignments that existed when this Envoy started. Empty if it has only reconnected. */
-  #atStart: ReadonlyMap<string, Assignment> = new Map();
+  #assignmentsAtStart: ReadonlyMap<string, Assignment> = new Map();
   /** Extensions whose code or fail strategy Envoy may be running, or that a new listener must not open without. */
-  readonly #expected = new Set<string>();
+  readonly #expectedExtensions = new Set<string>();
   /** The assignments for which this Envoy has got an earlier revision, because it is not a canary. */
-  readonly #held = new Set<string>();
-  #variant = 0;
+  readonly #awaitingCanary = new Set<string>();
+  #reloadCounter = 0;
   #isStarting = true;
   #isClosed = false;
 
@@ -101,96 +101,103 @@ export class EnvoyModules {
 
   /** Call it once the supply has its initial assignments. */
   start(): void {
-    if (this.#isStarting) this.#atStart = this.#supply.orders();
-    this.#expectAll();
+    if (this.#isStarting) this.#assignmentsAtStart = this.#supply.orders();
+    this.#expectAllExtensions();
   }
 
   observe({ typeUrl, errorDetail, initialResourceVersions, resourceNamesSubscribe }: DeltaDiscoveryRequest): void {
     if (this.#isStarting && Object.keys(initialResourceVersions).length > 0) {
       this.#isStarting = false;
-      this.#atStart = new Map();
+      this.#assignmentsAtStart = new Map();
     }
     const isFilter = typeUrl === typeUrls.extension;
-    if (isFilter && resourceNamesSubscribe.length > 0) this.#expectAll();
-    const deleted = typeUrl === typeUrls.listener ? [] : awaitedFiles(errorDetail?.message ?? "", isFilter);
-    if (deleted.length > 0) this.#variant++;
-    for (const [id, { build }] of this.#probed) if (deleted.includes(build.sha256)) this.#probed.delete(id);
+    if (isFilter && resourceNamesSubscribe.length > 0) this.#expectAllExtensions();
+    const deleted = typeUrl === typeUrls.listener ? [] : pendingModuleHashes(errorDetail?.message ?? "", isFilter);
+    if (deleted.length > 0) this.#reloadCounter++;
+    for (const [id, { build }] of this.#probeResults) if (deleted.includes(build.sha256)) this.#probeResults.delete(id);
   }
 
   /** Resolves when Envoy has these modules, or they are late. Undefined if there is nothing to wait for. */
   prepare(references: readonly ModuleReference[]): Promise<unknown> | undefined {
-    const holds = references.flatMap(({ order: assignment }) => {
-      const id = this.#insteadOf(assignment) ?? assignment;
-      const wait = this.#waits.get(id) ?? (this.#isUnprobed(id) || this.#isLacking(id) ? this.#wait(id) : undefined);
+    const pendingHolds = references.flatMap(({ order: assignment }) => {
+      const id = this.#nonCanaryAssignmentOf(assignment) ?? assignment;
+      const wait =
+        this.#waits.get(id) ?? (this.#isUnprobed(id) || this.#isModuleMissing(id) ? this.#startWait(id) : undefined);
       return wait?.state === "holding" ? [wait.hold] : [];
     });
     // Check again after the wait, since the settings may have changed meanwhile.
-    return holds.length === 0 ? undefined : Promise.all(holds).then(() => this.prepare(references));
+    return pendingHolds.length === 0 ? undefined : Promise.all(pendingHolds).then(() => this.prepare(references));
   }
 
   readonly resolve = ({ order: id }: Pick<ModuleReference, "order">): ModuleResolution => {
-    const instead = this.#insteadOf(id);
-    if (instead === undefined) return this.#resolve(id);
-    this.#held.add(id);
-    return instead === "" ? { kind: "failed", failOpen: true } : (this.#standIn(instead) ?? this.#resolve(instead));
+    const substitute = this.#nonCanaryAssignmentOf(id);
+    if (substitute === undefined) return this.#resolveWithFallback(id);
+    this.#awaitingCanary.add(id);
+    return substitute === ""
+      ? { kind: "failed", failOpen: true }
+      : (this.#resolveAsFallback(substitute) ?? this.#resolveWithFallback(substitute));
   };
 
-  #insteadOf(id: string): string | undefined {
+  #nonCanaryAssignmentOf(id: string): string | undefined {
     return this.#supply.orders().get(id)?.held?.instead;
   }
 
-  #standIn(id: string): ModuleResolution | undefined {
-    const [file, build] = [this.#own(id), this.#buildOf(id)];
+  #resolveAsFallback(id: string): ModuleResolution | undefined {
+    const [file, build] = [this.#resolveExact(id), this.#buildOf(id)];
     return file.kind === "ready" && build ? { kind: "previous", build, file } : undefined;
   }
 
-  #resolve(id: string): ModuleResolution {
-    const own = this.#own(id);
-    const { wanted } = this.#supply.orders().get(id) ?? {};
+  #resolveWithFallback(id: string): ModuleResolution {
+    const exact = this.#resolveExact(id);
+    const { wanted: desiredModule } = this.#supply.orders().get(id) ?? {};
     const { state = "holding" } = this.#waits.get(id) ?? {};
-    if (wanted !== undefined && own.kind === "ready") this.#expected.add(wanted.request.requester);
+    if (desiredModule !== undefined && exact.kind === "ready")
+      this.#expectedExtensions.add(desiredModule.request.requester);
     // During an edit, a stage may still name a replaced (`obsolete`) build for a moment. If this Envoy has probed that
     // build and could not load it, it still needs the substitute.
     const needsSubstitute =
-      own.kind === "obsolete"
-        ? this.#probed.has(id)
-        : state !== "holding" && (own.kind === "pending" || (own.kind === "failed" && own.isPassing));
-    if (wanted === undefined || !needsSubstitute) return own;
-    const [previous] = this.#earlier(id).flatMap((each) => this.#standIn(each) ?? []);
+      exact.kind === "obsolete"
+        ? this.#probeResults.has(id)
+        : state !== "holding" && (exact.kind === "pending" || (exact.kind === "failed" && exact.isPassing));
+    if (desiredModule === undefined || !needsSubstitute) return exact;
+    const [previous] = this.#lastGoodRevisions(id).flatMap((each) => this.#resolveAsFallback(each) ?? []);
     if (previous !== undefined) return previous;
     // While a new module that is not a guard is merely late, let requests pass without it: that is no worse than before
     // the edit.
-    const mayWait = state !== "overdue" && !wanted.isGuard && !this.#expected.has(wanted.request.requester);
-    return { kind: "failed", failOpen: mayWait || wanted.request.failOpen === true };
+    const mayWait =
+      state !== "overdue" && !desiredModule.isGuard && !this.#expectedExtensions.has(desiredModule.request.requester);
+    return { kind: "failed", failOpen: mayWait || desiredModule.request.failOpen === true };
   }
 
   /** For the status: what Envoy does not get, and what it runs instead. */
   failures(): readonly AssignmentFailure[] {
     return [...this.#supply.orders().values()].flatMap(({ id, isReplaced, held }): readonly AssignmentFailure[] => {
-      const isStuck = (this.#waits.get(id)?.state ?? "holding") !== "holding" && this.#own(id).kind === "pending";
+      const isStuck =
+        (this.#waits.get(id)?.state ?? "holding") !== "holding" && this.#resolveExact(id).kind === "pending";
       const failure =
-        this.#probeOf(id)?.failure ?? this.#supply.failure?.(id) ?? (isStuck ? downloadFailure : undefined);
+        this.#currentProbeResult(id)?.failure ?? this.#supply.failure?.(id) ?? (isStuck ? downloadFailure : undefined);
       if (failure === undefined || isReplaced || held) return [];
-      const instead = this.#resolve(id);
-      const isLeftOut = instead.kind === "failed" && instead.failOpen;
-      const keepsPrevious = instead.kind === "previous" || instead.kind === "ready";
+      const substitute = this.#resolveWithFallback(id);
+      const isLeftOut = substitute.kind === "failed" && substitute.failOpen;
+      const keepsPrevious = substitute.kind === "previous" || substitute.kind === "ready";
       return [{ order: id, ...failure, keepsPrevious, ...(isLeftOut && { isLeftOut }) }];
     });
   }
 
   /** Call it when the supply has changed. */
   refresh(): void {
-    for (const id of this.#probed.keys()) if (!this.#supply.orders().has(id)) this.#probed.delete(id);
-    for (const id of this.#held) {
+    for (const id of this.#probeResults.keys()) if (!this.#supply.orders().has(id)) this.#probeResults.delete(id);
+    for (const id of this.#awaitingCanary) {
       // Start the probe here: nothing new is published when the wait ends or the earlier revision changes, so no
       // response would start it.
       if (this.#supply.orders().has(id)) void this.prepare([{ order: id, sha256: "" }]);
-      if (this.#insteadOf(id) === undefined) this.#held.delete(id);
+      if (this.#nonCanaryAssignmentOf(id) === undefined) this.#awaitingCanary.delete(id);
     }
-    for (const [id, { wake }] of this.#waits) if (this.#probeOf(id) === undefined) wake();
-    for (const [id, { wanted }] of this.#supply.orders()) {
-      const { requester } = wanted.request;
-      if (!this.#expected.has(requester) && this.#supply.resolve(id).kind === "failed") this.#expected.add(requester);
+    for (const [id, { wake }] of this.#waits) if (this.#currentProbeResult(id) === undefined) wake();
+    for (const [id, { wanted: desiredModule }] of this.#supply.orders()) {
+      const { requester } = desiredModule.request;
+      if (!this.#expectedExtensions.has(requester) && this.#supply.resolve(id).kind === "failed")
+        this.#expectedExtensions.add(requester);
     }
   }
 
@@ -200,40 +207,42 @@ export class EnvoyModules {
   }
 
   /** Resolves the module itself, and never another build in its place. */
-  #own(id: string): ModuleResolution {
+  #resolveExact(id: string): ModuleResolution {
     const assignment = this.#supply.orders().get(id);
     const supplied = this.#supply.resolve(id);
     if (assignment?.wanted.request.kind !== "native") return supplied;
-    const [file, probe] = [this.#fileOf(id), this.#probeOf(id)];
+    const [file, probe] = [this.#fileOf(id), this.#currentProbeResult(id)];
     const isLoaded = probe !== undefined && !probe.isMissing && !probe.failure;
-    if (file && isLoaded) return { ...file, ...(this.#variant > 0 && { variant: this.#variant }) };
+    if (file && isLoaded) return { ...file, ...(this.#reloadCounter > 0 && { variant: this.#reloadCounter }) };
     if (assignment.isReplaced) return { kind: "obsolete" };
     if (probe?.failure)
       return { kind: "failed", failOpen: assignment.wanted.request.failOpen === true, isPassing: true };
     return supplied.kind === "failed" ? supplied : { kind: "pending" };
   }
 
-  #wait(id: string): ModuleWait {
+  #startWait(id: string): ModuleWait {
     const { promise: hold, resolve: release } = Promise.withResolvers<void>();
     const wait: ModuleWait = { state: "holding", hold, wake: () => undefined };
     this.#waits.set(id, wait);
-    void this.#follow(id, wait, release);
+    void this.#probeUntilLoaded(id, wait, release);
     return wait;
   }
 
   /** Probes until Envoy has the file, or no longer needs it. Never ends if the stream ends during a probe. */
-  async #follow(id: string, wait: ModuleWait, release: () => void): Promise<void> {
+  async #probeUntilLoaded(id: string, wait: ModuleWait, release: () => void): Promise<void> {
     const startMs = this.#now();
-    const isServing = !this.#atStart.has(id) || startMs - this.#openedMs >= overdueMs;
+    const isServing = !this.#assignmentsAtStart.has(id) || startMs - this.#openedMs >= overdueMs;
     for (let attempt = 0; ; attempt++) {
-      if (this.#probeOf(id)?.failure === undefined) await this.#probe(id);
+      if (this.#currentProbeResult(id)?.failure === undefined) await this.#probe(id);
       if (this.#isClosed) return;
-      if (!this.#isLacking(id)) break;
+      if (!this.#isModuleMissing(id)) break;
       const waitedMs = this.#now() - startMs;
       if (waitedMs >= (isServing ? lateMs : overdueMs) / 2) this.#supply.hurry?.(id);
-      const isOverdue = waitedMs >= overdueMs || this.#own(id).kind === "failed";
+      const isOverdue = waitedMs >= overdueMs || this.#resolveExact(id).kind === "failed";
       if (isOverdue || (isServing && waitedMs >= lateMs)) {
-        await Promise.all(this.#earlier(id).flatMap((each) => (this.#isUnprobed(each) ? [this.#probe(each)] : [])));
+        await Promise.all(
+          this.#lastGoodRevisions(id).flatMap((each) => (this.#isUnprobed(each) ? [this.#probe(each)] : [])),
+        );
         if (wait.state !== "overdue") wait.state = isOverdue ? "overdue" : "late";
         this.#onChange();
         release();
@@ -253,22 +262,24 @@ export class EnvoyModules {
     if (file === undefined || build === undefined || this.#isClosed) return;
     const wasDeleted = this.#isDeleted(id);
     const error = await this.#probes.load(rewrittenFilter(build, () => file));
-    const isMissing = awaitedFiles(error ?? "", true).length > 0 || (wasDeleted && cannotOpen(error ?? "", file.path));
-    const failure = error === undefined || isMissing ? undefined : failureOf(error);
-    this.#probed.set(id, { build, wasDeleted, isMissing, failure });
+    const isMissing =
+      pendingModuleHashes(error ?? "", true).length > 0 ||
+      (wasDeleted && isModuleNotFoundError(error ?? "", file.path));
+    const failure = error === undefined || isMissing ? undefined : probeFailureOf(error);
+    this.#probeResults.set(id, { build, wasDeleted, isMissing, failure });
   }
 
-  #isLacking(id: string): boolean {
-    const { kind } = this.#own(id);
+  #isModuleMissing(id: string): boolean {
+    const { kind } = this.#resolveExact(id);
     return this.#supply.orders().has(id) && (kind === "pending" || kind === "failed");
   }
 
   #isUnprobed(id: string): boolean {
-    return this.#buildOf(id) !== undefined && this.#probeOf(id) === undefined;
+    return this.#buildOf(id) !== undefined && this.#currentProbeResult(id) === undefined;
   }
 
-  #probeOf(id: string): BuildProbe | undefined {
-    const [probe, build] = [this.#probed.get(id), this.#buildOf(id)];
+  #currentProbeResult(id: string): BuildProbe | undefined {
+    const [probe, build] = [this.#probeResults.get(id), this.#buildOf(id)];
     // Discard a probe from before the file was deleted. Envoy can load a deleted file only while it still runs that
     // code, which only a new probe can show.
     if (probe?.wasDeleted === false && this.#isDeleted(id)) return undefined;
@@ -292,7 +303,7 @@ export class EnvoyModules {
   #buildOf(id: string): NativeBuild | undefined {
     const [assignment, file] = [this.#supply.orders().get(id), this.#fileOf(id)];
     if (file === undefined || assignment?.wanted.request.kind !== "native") return undefined;
-    if (assignment.isReplaced && this.#atStart.get(id)?.isReplaced) return undefined;
+    if (assignment.isReplaced && this.#assignmentsAtStart.get(id)?.isReplaced) return undefined;
     return {
       ...nativeBuildOf({ order: id, sha256: file.sha256 }, assignment.wanted),
       startsThreads: file.startsThreads === true,
@@ -301,7 +312,7 @@ export class EnvoyModules {
   }
 
   /** The last good revisions before this assignment, the latest first. */
-  #earlier(id: string): readonly string[] {
+  #lastGoodRevisions(id: string): readonly string[] {
     const assignments = [...this.#supply.orders().values()];
     const at = assignments.findIndex((assignment) => assignment.id === id);
     const { requester } = assignments[at]?.wanted.request ?? {};
@@ -316,12 +327,13 @@ export class EnvoyModules {
     return this.#clock.now?.() ?? 0;
   }
 
-  #expectAll(): void {
-    for (const { wanted } of this.#supply.orders().values()) this.#expected.add(wanted.request.requester);
+  #expectAllExtensions(): void {
+    for (const { wanted: desiredModule } of this.#supply.orders().values())
+      this.#expectedExtensions.add(desiredModule.request.requester);
   }
 }
 
-function failureOf(error: string): ModuleFailure {
+function probeFailureOf(error: string): ModuleFailure {
   const message = missingLibraryMessage(error);
   if (message !== undefined) return { reason: "MissingLibrary", message };
   return { reason: "Rejected", message: `Envoy rejected it: ${rejectionMessage(error)}` };

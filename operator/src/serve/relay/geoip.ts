@@ -7,7 +7,7 @@ import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/
 import { MaxMindConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/geoip_providers/maxmind/v3/maxmind_pb";
 import { type DatabaseKind, databaseKinds, fieldsOf, lookupScript, textOf } from "../../core/lib/index.ts";
 
-export type PathOf = (kind: DatabaseKind) => string | undefined;
+export type DatabasePathLookup = (kind: DatabaseKind) => string | undefined;
 
 /** The databases on one Envoy's disk. */
 export type EnvoyDatabases = {
@@ -15,7 +15,7 @@ export type EnvoyDatabases = {
    * The path of a database, or undefined while there is no such file. From the first call on, the database is fetched
    * and kept up to date.
    */
-  readonly pathOf: PathOf;
+  readonly pathOf: DatabasePathLookup;
   /** Resolves when the file has arrived or is late. Undefined if there is nothing to wait for. */
   readonly arrival: (kind: DatabaseKind) => Promise<unknown> | undefined;
   /** Calls `listener` when a database has its first file. Returns a function that unsubscribes. */
@@ -32,16 +32,19 @@ export const mayHavePlaceholders = ({ buffer, byteOffset, length }: Uint8Array):
  * so Envoy takes the client address that the connection manager has determined.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/geoip_filter
  */
-export function buildGeoip(placeholder: Any, pathOf: PathOf): Any {
+export function buildGeoipFilter(placeholder: Any, pathOf: DatabasePathLookup): Any {
   const { headers, isRequired } = fromBinary(LuaSchema, placeholder.value).filterContext ?? {};
-  const wanted = databaseKinds
+  const requestedLookups = databaseKinds
     .filter((kind) => kind in fieldsOf(headers))
     .map((kind) => ({ kind, header: textOf(fieldsOf(headers)[kind]), path: pathOf(kind) }));
-  const found = wanted.filter(({ path }) => path !== undefined);
-  if (found.length === 0 || (isRequired === true && found.length < wanted.length)) return placeholder;
+  const availableLookups = requestedLookups.filter(({ path }) => path !== undefined);
+  if (availableLookups.length === 0 || (isRequired === true && availableLookups.length < requestedLookups.length))
+    return placeholder;
   const provider = create(MaxMindConfigSchema, {
-    ...Object.fromEntries(found.map(({ kind, path }) => [`${kind}DbPath`, path])),
-    commonProviderConfig: { geoFieldKeys: Object.fromEntries(found.map(({ kind, header }) => [kind, header])) },
+    ...Object.fromEntries(availableLookups.map(({ kind, path }) => [`${kind}DbPath`, path])),
+    commonProviderConfig: {
+      geoFieldKeys: Object.fromEntries(availableLookups.map(({ kind, header }) => [kind, header])),
+    },
   });
   const typedConfig = anyPack(MaxMindConfigSchema, provider);
   return anyPack(

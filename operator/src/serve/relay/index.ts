@@ -15,6 +15,6 @@ export {
   parseReference,
 } from "./reference.ts";
 export { type ConversionCounters, createConversionCounters, createModuleRelay } from "./relay.ts";
-export { type ModuleResolution, readyFile, resolveModule, resolveState, usableOf } from "./resolution.ts";
+export { type ModuleResolution, readyFile, resolveModule, resolveState, servingModuleOf } from "./resolution.ts";
 export { typeUrls } from "./response.ts";
 export type { ResolveModule } from "./rewrite.ts";

@@ -5,11 +5,11 @@ import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/co
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import type { DeltaDiscoveryRequest } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { frameMessage, type Relayed, substitutedSuffix, unframeMessage } from "../ads/index.ts";
-import { guardKey, parseExtensionName } from "../../core/ir/index.ts";
+import { networkGuardMetadataKey, parseExtensionName } from "../../core/ir/index.ts";
 import { fieldOf } from "../../core/lib/index.ts";
 import { type DecodedResponse, decodeResponse, encodeNack } from "./convert.ts";
 import type { Probes } from "./probes.ts";
-import { readHead, typeUrls } from "./response.ts";
+import { readResponseField, typeUrls } from "./response.ts";
 
 /**
  * Protects the listeners with network extensions on one delta stream.
@@ -19,25 +19,26 @@ import { readHead, typeUrls } from "./response.ts";
  * - If a listener's guard is a substitute, we mark the listener's metadata. The real guard removes the mark, and that
  *   change makes Envoy drain the listener's connections.
  */
-export class NetworkFilters {
+export class NetworkExtensionGate {
   readonly #probes: Probes;
   /** The filters that Envoy has subscribed to and not got. */
-  readonly #awaited = new Set<string>();
-  readonly #substituted = new Set<string>();
+  readonly #awaitedFilters = new Set<string>();
+  readonly #substitutedFilters = new Set<string>();
   /** The nonce of an unanswered response with listeners, which may make Envoy subscribe to more filters. */
-  #nonce: string | undefined;
+  #pendingLdsNonce: string | undefined;
 
   constructor(probes: Probes) {
     this.#probes = probes;
   }
 
   observe(request: DeltaDiscoveryRequest): void {
-    if (request.responseNonce === this.#nonce) this.#nonce = undefined;
+    if (request.responseNonce === this.#pendingLdsNonce) this.#pendingLdsNonce = undefined;
     if (request.typeUrl !== typeUrls.extension) return;
     for (const name of request.resourceNamesUnsubscribe)
-      for (const names of [this.#awaited, this.#substituted]) names.delete(name);
+      for (const names of [this.#awaitedFilters, this.#substitutedFilters]) names.delete(name);
     for (const name of request.resourceNamesSubscribe)
-      if (parseExtensionName(name) !== undefined && !request.initialResourceVersions[name]) this.#awaited.add(name);
+      if (parseExtensionName(name) !== undefined && !request.initialResourceVersions[name])
+        this.#awaitedFilters.add(name);
   }
 
   /** Takes a response whose modules are resolved. */
@@ -45,25 +46,26 @@ export class NetworkFilters {
     if (relayed.kind !== "forward") return relayed;
     const { framed } = relayed;
     const decode = () => decodeResponse("delta", unframeMessage(framed));
-    const typeUrl = readHead(framed, "typeUrl");
+    const typeUrl = readResponseField(framed, "typeUrl");
     if (typeUrl === typeUrls.extension) return this.#passFilters(decode(), relayed);
     if (typeUrl !== typeUrls.listener) return relayed;
-    this.#nonce = readHead(framed, "nonce");
-    return this.#substituted.size === 0 ? relayed : this.#markListeners(decode());
+    this.#pendingLdsNonce = readResponseField(framed, "nonce");
+    return this.#substitutedFilters.size === 0 ? relayed : this.#flagSubstitutedListeners(decode());
   }
 
   #passFilters({ typeUrl, nonce, resources }: DecodedResponse, relayed: Relayed): Relayed | Promise<Relayed> {
     const forward = (): Relayed => {
       for (const { name = "", version } of resources) {
-        this.#awaited.delete(name);
-        if (version.endsWith(substitutedSuffix)) this.#substituted.add(name);
-        else this.#substituted.delete(name);
+        this.#awaitedFilters.delete(name);
+        if (version.endsWith(substitutedSuffix)) this.#substitutedFilters.add(name);
+        else this.#substitutedFilters.delete(name);
       }
       return relayed;
     };
     // Only the first resource matters, since a filter with users' code is always sent alone.
     const { name, resource } = resources[0] ?? {};
-    const mayOthersWait = this.#nonce !== undefined || this.#awaited.values().some((each) => each !== name);
+    const mayOthersWait =
+      this.#pendingLdsNonce !== undefined || this.#awaitedFilters.values().some((each) => each !== name);
     if (!mayOthersWait || resource === undefined || resources.length > 1) return forward();
     const { typedConfig } = fromBinary(TypedExtensionConfigSchema, resource.value);
     if (typedConfig === undefined) return forward();
@@ -73,17 +75,19 @@ export class NetworkFilters {
     });
   }
 
-  #markListeners(response: DecodedResponse): Relayed {
+  #flagSubstitutedListeners(response: DecodedResponse): Relayed {
     for (const entry of response.resources) {
       if (entry.resource === undefined) continue;
       const listener = fromBinary(ListenerSchema, entry.resource.value);
-      const stale = listener.filterChains.flatMap(({ metadata }) => {
+      const substitutedGuards = listener.filterChains.flatMap(({ metadata }) => {
         const guards = metadata?.filterMetadata["gatewright"];
-        const names = [...this.#substituted].filter((name) => fieldOf(guards, guardKey(name)) !== undefined);
+        const names = [...this.#substitutedFilters].filter(
+          (name) => fieldOf(guards, networkGuardMetadataKey(name)) !== undefined,
+        );
         if (guards !== undefined && names.length > 0) guards["substituted"] = names.toSorted();
         return names;
       });
-      if (stale.length === 0) continue;
+      if (substitutedGuards.length === 0) continue;
       entry.resource.value = toBinary(ListenerSchema, listener);
       entry.version += substitutedSuffix;
     }

@@ -10,7 +10,7 @@ import { errorOfListener } from "../../core/lib/index.ts";
 import { frameMessage } from "../ads/index.ts";
 
 const probeName = "gatewright-download-probe";
-const lastFilter = "download-complete";
+const invalidFilterName = "download-complete";
 
 /**
  * Lets one Envoy load filters without any effect on traffic. A probe is a listener with the filter to try, followed by
@@ -19,42 +19,42 @@ const lastFilter = "download-complete";
  */
 export class Probes {
   readonly #send: (framed: Buffer) => void;
-  readonly #byNonce = new Map<string, (error: string | undefined) => void>();
-  readonly #prefix: string;
+  readonly #resolversByNonce = new Map<string, (error: string | undefined) => void>();
+  readonly #noncePrefix: string;
   #count = 0;
 
   /** The nonces start with `prefix`, which must differ for all instances on one stream. */
   constructor(send: (framed: Buffer) => void, prefix = "probe") {
-    this.#prefix = prefix;
+    this.#noncePrefix = prefix;
     this.#send = send;
   }
 
   /** Resolves with Envoy's error for an HTTP or network filter; undefined if it loads. Never resolves if the stream ends first. */
   load(filter: Any): Promise<string | undefined> {
-    const nonce = `${this.#prefix}-${this.#count++}`;
+    const nonce = `${this.#noncePrefix}-${this.#count++}`;
     this.#send(buildProbe(filter, nonce));
-    return new Promise((resolve) => this.#byNonce.set(nonce, resolve));
+    return new Promise((resolve) => this.#resolversByNonce.set(nonce, resolve));
   }
 
   observe({ responseNonce, errorDetail }: DeltaDiscoveryRequest): void {
     const error = errorDetail && errorOfListener(errorDetail.message, probeName);
-    this.#byNonce.get(responseNonce)?.(error?.includes(lastFilter) ? undefined : error);
-    this.#byNonce.delete(responseNonce);
+    this.#resolversByNonce.get(responseNonce)?.(error?.includes(invalidFilterName) ? undefined : error);
+    this.#resolversByNonce.delete(responseNonce);
   }
 }
 
-const filtersOf = (value: Any) => [
+const withInvalidLastFilter = (value: Any) => [
   { name: probeName, configType: { case: "typedConfig" as const, value } },
-  { name: lastFilter },
+  { name: invalidFilterName },
 ];
 
-const buildManager = (filter: Any): Any =>
+const buildConnectionManager = (filter: Any): Any =>
   anyPack(
     HttpConnectionManagerSchema,
     create(HttpConnectionManagerSchema, {
       statPrefix: probeName,
       routeSpecifier: { case: "routeConfig", value: {} },
-      httpFilters: filtersOf(filter),
+      httpFilters: withInvalidLastFilter(filter),
     }),
   );
 
@@ -62,8 +62,8 @@ function buildProbe(filter: Any, nonce: string): Buffer {
   // An HTTP filter goes into a connection manager. That must be the last network filter, so `slice` drops the one after
   // it.
   const filters = filter.typeUrl.includes(".network.")
-    ? filtersOf(filter)
-    : filtersOf(buildManager(filter)).slice(0, 1);
+    ? withInvalidLastFilter(filter)
+    : withInvalidLastFilter(buildConnectionManager(filter)).slice(0, 1);
   const listener = create(ListenerSchema, {
     name: probeName,
     address: { address: { case: "pipe", value: { path: `/${probeName}` } } },

@@ -7,11 +7,11 @@ import type { Clock } from "../../core/lib/index.ts";
 import type { Relay, RelayClient } from "../ads/index.ts";
 import { EnvoyModules, type ModuleSupply } from "./envoy-modules.ts";
 import type { EnvoyDatabases } from "./geoip.ts";
-import { NetworkFilters } from "./network-filters.ts";
+import { NetworkExtensionGate } from "./network-filters.ts";
 import type { AssignmentFailure } from "./assignment.ts";
 import { Probes } from "./probes.ts";
 import { type ConversionCounters, createModuleRelay, type ModuleRelay } from "./relay.ts";
-import { readHead, typeUrls } from "./response.ts";
+import { readResponseField, typeUrls } from "./response.ts";
 import type { ResolveModule } from "./rewrite.ts";
 
 export type EnvoyRelay = Relay & Pick<EnvoyModules, "start" | "refresh">;
@@ -41,7 +41,7 @@ export function openEnvoyRelay(
     return resolution.kind === "ready" ? { ...resolution, variant: randomInt(1_000_000_000) } : resolution;
   };
   const relay = createModuleRelay(client, canProbe ? modules.resolve : resolveUnprobed, conversions, databases);
-  const inner = canProbe ? withProbes(relay, probes, modules) : relay;
+  const outerRelay = canProbe ? withProbes(relay, probes, modules) : relay;
   const unsubscribe = databases?.onArrival(relay.refresh);
   let isClosed = false;
   function onChange(): void {
@@ -50,8 +50,8 @@ export function openEnvoyRelay(
     relay.refresh();
   }
   return {
-    observe: inner.observe,
-    pass: (framed) => relay.arrival(framed)?.then(() => inner.pass(framed)) ?? inner.pass(framed),
+    observe: outerRelay.observe,
+    pass: (framed) => relay.arrival(framed)?.then(() => outerRelay.pass(framed)) ?? outerRelay.pass(framed),
     start: () => modules.start(),
     refresh: () => {
       modules.refresh();
@@ -69,8 +69,8 @@ const orderedTypes: ReadonlySet<string> = new Set(Object.values(typeUrls));
 
 /** Adds probes to the relay of a delta stream. Listeners, filters and routes keep their order while one of them waits. */
 export function withProbes(relay: ModuleRelay, probes: Probes, modules?: EnvoyModules): Omit<Relay, "close"> {
-  const filters = new NetworkFilters(probes);
-  let last: Promise<unknown> | undefined;
+  const filters = new NetworkExtensionGate(probes);
+  let lastPendingResponse: Promise<unknown> | undefined;
 
   function pass(framed: Buffer): ReturnType<Relay["pass"]> {
     const convert = () => filters.pass(relay.pass(framed));
@@ -83,11 +83,11 @@ export function withProbes(relay: ModuleRelay, probes: Probes, modules?: EnvoyMo
       for (const each of [modules, filters, probes]) each?.observe(request);
     },
     pass: (framed) => {
-      if (!orderedTypes.has(readHead(framed, "typeUrl"))) return { kind: "forward", framed };
-      const relayed = last?.then(() => pass(framed)) ?? pass(framed);
+      if (!orderedTypes.has(readResponseField(framed, "typeUrl"))) return { kind: "forward", framed };
+      const relayed = lastPendingResponse?.then(() => pass(framed)) ?? pass(framed);
       if (!(relayed instanceof Promise)) return relayed;
-      last = relayed;
-      const done = () => void (last = last === relayed ? undefined : last);
+      lastPendingResponse = relayed;
+      const done = () => void (lastPendingResponse = lastPendingResponse === relayed ? undefined : lastPendingResponse);
       relayed.then(done, done);
       return relayed;
     },

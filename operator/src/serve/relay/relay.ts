@@ -5,16 +5,16 @@ import { type DatabaseKind, deepEqual } from "../../core/lib/index.ts";
 import {
   type Conversion,
   convertResponse,
+  ecdsSubscriptionOf,
   encodeNack,
   isSubstituted,
   type ModuleLookup,
   type RelayRejection,
   type SotwSubscription,
-  subscriptionOf,
 } from "./convert.ts";
 import { type EnvoyDatabases, mayHavePlaceholders } from "./geoip.ts";
 import type { ModuleReference } from "./reference.ts";
-import { readHead, typeUrls } from "./response.ts";
+import { readResponseField, typeUrls } from "./response.ts";
 import type { ResolveModule } from "./rewrite.ts";
 
 /** Counts responses with modules, by outcome. */
@@ -34,7 +34,7 @@ export type ModuleRelay = {
 };
 
 /** Caches the conversions of each response, which the Envoys of a configuration share. */
-const conversions = new WeakMap<Buffer, readonly Conversion[]>();
+const conversionCache = new WeakMap<Buffer, readonly Conversion[]>();
 
 /**
  * How often a response may be postponed for a pending module. With the server's growing delays, that takes about three
@@ -61,49 +61,54 @@ export function createModuleRelay(
   }
 
   function convert(framed: Buffer): Conversion {
-    const known = conversions.get(framed) ?? [];
-    const shared = known.find(
+    const cachedConversions = conversionCache.get(framed) ?? [];
+    const reusable = cachedConversions.find(
       (each) =>
         each.lookups.every(isCurrent) && each.databases.every(({ kind, path }) => databases?.pathOf(kind) === path),
     );
-    if (shared !== undefined) return shared;
+    if (reusable !== undefined) return reusable;
     const conversion = convertResponse(protocol, framed, { resolve, pathOf: databases?.pathOf });
-    conversions.set(framed, [...known, conversion]);
+    conversionCache.set(framed, [...cachedConversions, conversion]);
     return conversion;
   }
 
   return {
     observe: (request) => {
-      if (protocol === "sotw") subscription = subscriptionOf(request) ?? subscription;
+      if (protocol === "sotw") subscription = ecdsSubscriptionOf(request) ?? subscription;
     },
     references: (framed) => convert(framed).lookups.map(({ reference }) => reference),
     arrival: (framed) => {
       if (databases === undefined || !mayHavePlaceholders(framed)) return undefined;
-      const arrivals = missingIn(convert(framed)).flatMap((kind) => databases.arrival(kind) ?? []);
+      const arrivals = missingDatabasesOf(convert(framed)).flatMap((kind) => databases.arrival(kind) ?? []);
       return arrivals.length > 0 ? Promise.all(arrivals) : undefined;
     },
     pass: (framed) => {
       const conversion = convert(framed);
       if (conversion.kind !== "converted") return reject(conversion);
       const { lookups, pending } = conversion;
-      const typeUrl = readHead(framed, "typeUrl");
+      const typeUrl = readResponseField(framed, "typeUrl");
       const count = postponements.get(typeUrl) ?? 0;
       if (pending !== undefined) postponements.set(typeUrl, count + 1);
       else if (lookups.length > 0 || typeUrl === typeUrls.extension) postponements.delete(typeUrl);
       if (pending !== undefined && count < maxPostponements) return reject(pending);
       for (const lookup of lookups.filter(isSubstituted)) substitutes.set(lookup.reference.order, lookup);
-      for (const kind of missingIn(conversion)) missingDatabases.add(kind);
+      for (const kind of missingDatabasesOf(conversion)) missingDatabases.add(kind);
       if (lookups.length > 0)
         counters[lookups.some(({ resolution }) => resolution.kind === "failed") ? "fallback" : "success"]++;
       return { kind: "forward", framed: conversion.framed };
     },
     refresh: () => {
       const isOutdated = (lookup: ModuleLookup) => {
-        const now = resolve(lookup.reference);
-        const closes =
-          now.kind === "failed" && !now.failOpen && lookup.resolution.kind === "failed" && lookup.resolution.failOpen;
-        const isFinal = now.kind === "ready" || (now.kind === "previous" && now.file !== undefined);
-        return closes || (isFinal && !isCurrent(lookup));
+        const currentResolution = resolve(lookup.reference);
+        const nowFailsClosed =
+          currentResolution.kind === "failed" &&
+          !currentResolution.failOpen &&
+          lookup.resolution.kind === "failed" &&
+          lookup.resolution.failOpen;
+        const isFinal =
+          currentResolution.kind === "ready" ||
+          (currentResolution.kind === "previous" && currentResolution.file !== undefined);
+        return nowFailsClosed || (isFinal && !isCurrent(lookup));
       };
       if (substitutes.values().some(isOutdated)) reconnect("a module has become available, or overdue");
       else if (missingDatabases.values().some((kind) => databases?.pathOf(kind)))
@@ -112,5 +117,5 @@ export function createModuleRelay(
   };
 }
 
-const missingIn = ({ databases }: Conversion): readonly DatabaseKind[] =>
+const missingDatabasesOf = ({ databases }: Conversion): readonly DatabaseKind[] =>
   databases.flatMap(({ kind, path }) => (path === undefined ? [kind] : []));

@@ -43,27 +43,27 @@ export const readyFile = (
 });
 
 /** The module that serves: the wanted one, or its predecessor. */
-export const usableOf = (state: ModuleState | undefined): ReadyModule | undefined =>
+export const servingModuleOf = (state: ModuleState | undefined): ReadyModule | undefined =>
   state?.kind === "ready" ? state : state?.previous;
 
 /** An unknown `key` counts as pending, since a newer resource or a newer list of modules is on its way. */
 export const resolveModule = (
   store: RunningModuleStore,
   key: string,
-  wanted: WantedModule | undefined,
+  desiredModule: WantedModule | undefined,
   downloadFolder?: string,
-): ModuleResolution => resolveState(store, store.state(key), wanted, downloadFolder);
+): ModuleResolution => resolveState(store, store.state(key), desiredModule, downloadFolder);
 
 export function resolveState(
   store: Pick<RunningModuleStore, "fileOf">,
   state: ModuleState | undefined,
-  wanted: WantedModule | undefined,
+  desiredModule: WantedModule | undefined,
   downloadFolder: string | undefined,
 ): ModuleResolution {
-  const module = usableOf(state);
+  const module = servingModuleOf(state);
   const path = module && store.fileOf(module.sha256);
   if (module !== undefined && path !== undefined) return readyFile(module, path, downloadFolder);
   if (state?.kind !== "failed") return { kind: "pending" };
-  const failOpen = wanted?.request.failOpen === true;
+  const failOpen = desiredModule?.request.failOpen === true;
   return { kind: "failed", failOpen, ...(state.reason === "FetchFailed" && { isPassing: true }) };
 }

@@ -15,13 +15,13 @@ export const typeUrls = {
 } as const;
 
 /** Reads a field of a response, in either protocol: both have the same numbers for these fields. */
-export const readHead = (framed: Buffer, field: "typeUrl" | "nonce"): string =>
+export const readResponseField = (framed: Buffer, field: "typeUrl" | "nonce"): string =>
   stringFieldAt(unframeMessage(framed), DeltaDiscoveryResponseSchema.field[field].number);
 
 /** The field of a map's entry that has its key. */
-const keyNumber = 1;
+const mapKeyFieldNumber = 1;
 /** For each type of resource, the path of field numbers to the per-route configurations of filters. */
-const overrides = new Map<string, readonly number[]>([
+const perRouteConfigPaths = new Map<string, readonly number[]>([
   [typeUrls.route, [RouteConfigurationSchema.field.typedPerFilterConfig.number]],
   [typeUrls.virtualHost, [VirtualHostSchema.field.routes.number, RouteSchema.field.typedPerFilterConfig.number]],
 ]);
@@ -31,7 +31,9 @@ const overrides = new Map<string, readonly number[]>([
  * virtual host if it has overrides.
  */
 export function mayHaveModules({ typeUrl, value }: Any): boolean {
-  const path = overrides.get(typeUrl);
+  const path = perRouteConfigPaths.get(typeUrl);
   if (path === undefined) return typeUrl === typeUrls.extension;
-  return fieldsAt(value, ...path).some((entry) => parseExtensionName(stringFieldAt(entry, keyNumber)) !== undefined);
+  return fieldsAt(value, ...path).some(
+    (entry) => parseExtensionName(stringFieldAt(entry, mapKeyFieldNumber)) !== undefined,
+  );
 }

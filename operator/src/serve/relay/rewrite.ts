@@ -38,14 +38,14 @@ import type { PluginConfig } from "@gatewright/crd-types/proto/envoy/extensions/
 import { buildSuffix, calloutsVariable } from "../../core/ir/index.ts";
 import { restrictCalls } from "../../modules/index.ts";
 import { filterOfBuild, type NativeBuild } from "./build.ts";
-import { buildGeoip, mayHavePlaceholders, type PathOf, placeholderName } from "./geoip.ts";
+import { buildGeoipFilter, type DatabasePathLookup, mayHavePlaceholders, placeholderName } from "./geoip.ts";
 import { downloadName, formatReference, type ModuleReference, parseReference } from "./reference.ts";
 import type { ModuleResolution, ReadyFile } from "./resolution.ts";
 
 export type ResolveModule = (reference: ModuleReference) => ModuleResolution;
 
 /** Finds the files of one Envoy. Without `pathOf`, the placeholders of GeoIP lookups stay. */
-export type EnvoyFiles = { readonly resolve: ResolveModule; readonly pathOf?: PathOf | undefined };
+export type EnvoyFiles = { readonly resolve: ResolveModule; readonly pathOf?: DatabasePathLookup | undefined };
 
 /**
  * The messages that name a module, and those that can contain a module or a placeholder. Users cannot name a filter in
@@ -87,11 +87,14 @@ export function rewriteResource(any: Any, files: EnvoyFiles, isInRoutes = false)
   const message = fromBinary(schema, any.value);
   if (isMessage(message, TypedExtensionConfigSchema) && message.typedConfig === undefined)
     throw new Error(`${message.name} has no typed_config`);
-  const use = useOf(message);
+  const use = moduleUseOf(message);
   const outcome =
     use === undefined
       ? rewriteFields(message, files, isInRoutes || isMessage(message, FilterChainConfigPerRouteSchema))
-      : rewriteUse(isInRoutes ? { ...use, usage: use.usage === "route" ? "route" : "table" } : use, files.resolve);
+      : rewriteModuleUse(
+          isInRoutes ? { ...use, usage: use.usage === "route" ? "route" : "table" } : use,
+          files.resolve,
+        );
   if (typeof outcome === "object") {
     Object.assign(any, outcome);
     return "changed";
@@ -105,13 +108,13 @@ function rewriteFields(value: unknown, files: EnvoyFiles, isInRoutes: boolean): 
   if (isMessage(value, AnySchema)) return rewriteResource(value, files, isInRoutes);
   const filter = isMessage(value, TypedExtensionConfigSchema) ? value : undefined;
   if (filter?.name === placeholderName && filter.typedConfig && files.pathOf) {
-    filter.typedConfig = buildGeoip(filter.typedConfig, files.pathOf);
+    filter.typedConfig = buildGeoipFilter(filter.typedConfig, files.pathOf);
     return "changed";
   }
-  const inner = filter ? { ...files, resolve: renaming(filter, files.resolve) } : files;
+  const nestedFiles = filter ? { ...files, resolve: withFilterRenaming(filter, files.resolve) } : files;
   let result: RewriteOutcome = "same";
   for (const [name, field] of Object.entries(value)) {
-    const outcome = rewriteFields(field, inner, isInRoutes);
+    const outcome = rewriteFields(field, nestedFiles, isInRoutes);
     if (outcome === "unusable") {
       // Pass `unusable` up to the map `typed_per_filter_config`, and delete the whole entry there, with the messages
       // that wrap the module.
@@ -127,23 +130,23 @@ function rewriteFields(value: unknown, files: EnvoyFiles, isInRoutes: boolean): 
  * Wraps `resolve`: if the filter is to run a previous build, it is renamed to the name under which routes configure
  * that build.
  */
-const renaming =
+const withFilterRenaming =
   (filter: { name: string }, resolve: ResolveModule): ResolveModule =>
   (reference) => {
     const resolution = resolve(reference);
     if (resolution.kind === "previous" && !isSameFile(reference, resolution.build))
-      filter.name = filter.name.replace(buildSuffix(reference), buildSuffix(asPublished(resolution.build)));
+      filter.name = filter.name.replace(buildSuffix(reference), buildSuffix(publishedReferenceOf(resolution.build)));
     return resolution;
   };
 
 /** A build as the shared resources name it, whichever file this Envoy has for it. */
-const asPublished = ({ order, sha256, published = sha256 }: NativeBuild): ModuleReference => ({
+const publishedReferenceOf = ({ order, sha256, published = sha256 }: NativeBuild): ModuleReference => ({
   order,
   sha256: published,
 });
 
 const isSameFile = (reference: ModuleReference, build: NativeBuild): boolean =>
-  reference.order === build.order || reference.sha256 === asPublished(build).sha256;
+  reference.order === build.order || reference.sha256 === publishedReferenceOf(build).sha256;
 
 type ModuleUse = {
   /**
@@ -155,7 +158,7 @@ type ModuleUse = {
   readonly source: AsyncDataSource | undefined;
 };
 
-function useOf(message: Message): ModuleUse | undefined {
+function moduleUseOf(message: Message): ModuleUse | undefined {
   const usage = message.$typeName.includes(".network.") ? "network" : "http";
   if (isMessage(message, DynamicModuleFilterPerRouteSchema))
     return { usage: "route", source: message.dynamicModuleConfig?.module };
@@ -167,7 +170,7 @@ function useOf(message: Message): ModuleUse | undefined {
 }
 
 /** Rewrites one message that names a module. Returns an `Any` if another filter takes the module's place. */
-function rewriteUse(use: ModuleUse, resolve: ResolveModule): RewriteOutcome | Any {
+function rewriteModuleUse(use: ModuleUse, resolve: ResolveModule): RewriteOutcome | Any {
   const { usage, source } = use;
   if (source?.specifier.case === undefined) throw new Error("a module has neither a local nor a remote source");
   if (source.specifier.case === "local") return "same";
@@ -176,34 +179,35 @@ function rewriteUse(use: ModuleUse, resolve: ResolveModule): RewriteOutcome | An
   if (reference === undefined) throw new Error("a remote module does not come from the operator");
   const resolution = resolve(reference);
   if (resolution.kind === "previous" && resolution.file)
-    return rewritePrevious(use, reference, resolution.build, resolution.file);
-  if (isOfRoutes(usage) && !(resolution.kind === "ready" && resolution.acceptsRouteConfig)) return "unusable";
+    return rewriteForPreviousBuild(use, reference, resolution.build, resolution.file);
+  if (isPerRouteUsage(usage) && !(resolution.kind === "ready" && resolution.acceptsRouteConfig)) return "unusable";
   if (resolution.kind === "previous") return rewrittenFilter(resolution.build, resolve);
-  if (resolution.kind !== "ready") return buildFallback(usage, resolution.kind === "failed" && resolution.failOpen);
+  if (resolution.kind !== "ready")
+    return buildFailStrategyFilter(usage, resolution.kind === "failed" && resolution.failOpen);
   const { rejectsSettings, ...file } = resolution;
   if (usage === "table" && rejectsSettings !== undefined)
     return rejectsSettings.accepted ? rewrittenFilter(rejectsSettings.accepted, () => file, true) : "unusable";
   const specifier = localSource(use, file);
-  if (specifier === undefined) return redirect(remote, reference, file);
+  if (specifier === undefined) return redirectDownload(remote, reference, file);
   source.specifier = { case: "local", value: create(DataSourceSchema, { specifier }) };
   return "changed";
 }
 
 /** Rewrites a use for the earlier revision that Envoy runs. If only settings differ, routes' overrides still fit. */
-function rewritePrevious(
+function rewriteForPreviousBuild(
   use: ModuleUse,
   reference: ModuleReference,
   build: NativeBuild,
   file: ReadyFile,
 ): RewriteOutcome | Any {
-  if (isOfRoutes(use.usage) && !(isSameFile(reference, build) && file.acceptsRouteConfig)) return "unusable";
+  if (isPerRouteUsage(use.usage) && !(isSameFile(reference, build) && file.acceptsRouteConfig)) return "unusable";
   return use.usage === "route"
-    ? rewriteUse(use, () => file)
+    ? rewriteModuleUse(use, () => file)
     : rewrittenFilter(build, () => file, use.usage === "table");
 }
 
 /** Points a download at the file for this Envoy's platform, which may differ from the one that the resource names. */
-function redirect(
+function redirectDownload(
   remote: RemoteDataSource,
   reference: ModuleReference,
   { sha256, variant }: ReadyFile,
@@ -215,7 +219,7 @@ function redirect(
   return "changed";
 }
 
-const isOfRoutes = (usage: ModuleUse["usage"]): boolean => usage === "route" || usage === "table";
+const isPerRouteUsage = (usage: ModuleUse["usage"]): boolean => usage === "route" || usage === "table";
 
 export function rewrittenFilter(build: NativeBuild, resolve: ResolveModule, isInRoutes = false): Any {
   const filter = filterOfBuild(build);
@@ -230,7 +234,7 @@ function localSource(
 ): DataSource["specifier"] | undefined {
   if (plugin !== undefined) {
     const bytes = readFileSync(path);
-    const restricted = restrict(bytes, plugin);
+    const restricted = restrictWasmCalls(bytes, plugin);
     // Send wasm inline rather than let Envoy download it: Envoy reports an unfinished download with the same error as
     // broken wasm, so we could not tell them apart.
     if (restricted !== undefined || downloadFolder !== undefined)
@@ -239,16 +243,16 @@ function localSource(
   if (downloadFolder === undefined) return { case: "filename", value: path };
   // Envoy does not download modules for per-route configuration. So name the file that the filter's own download has
   // left on Envoy's disk.
-  return isOfRoutes(usage) ? { case: "filename", value: `${downloadFolder}/${downloadName(sha256)}` } : undefined;
+  return isPerRouteUsage(usage) ? { case: "filename", value: `${downloadFolder}/${downloadName(sha256)}` } : undefined;
 }
 
-function restrict(bytes: Buffer, { vm, capabilityRestrictionConfig }: PluginConfig): Buffer | undefined {
+function restrictWasmCalls(bytes: Buffer, { vm, capabilityRestrictionConfig }: PluginConfig): Buffer | undefined {
   const clusters = vm.value?.environmentVariables?.keyValues[calloutsVariable]?.split(",") ?? [];
   return restrictCalls(bytes, clusters, Object.keys(capabilityRestrictionConfig?.allowedCapabilities ?? {}));
 }
 
 /** The filter for a fail strategy. RBAC without rules allows everything; with empty rules it denies everything. */
-function buildFallback(usage: ModuleUse["usage"], failOpen: boolean): Any {
+function buildFailStrategyFilter(usage: ModuleUse["usage"], failOpen: boolean): Any {
   const rules = failOpen ? {} : { rules: {} };
   const prefix = failOpen ? "module-default-allow" : "module-default-deny";
   return usage === "network"

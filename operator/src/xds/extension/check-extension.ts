@@ -3,13 +3,13 @@ import type { DescMessage, Message } from "@bufbuild/protobuf";
 import { reflect } from "@bufbuild/protobuf/reflect";
 import type { ExtensionProblem, ExtensionSpec, ExtensionResult } from "../../core/ir/index.ts";
 import { fieldOf, more, nearestName, textOf } from "../../core/lib/index.ts";
-import { defaultExtensionFilters, type KnownFilter, knownFilters, unwrapped } from "../../filters/index.ts";
+import { defaultExtensionFilters, type KnownFilter, knownFilters, unwrapTypedStruct } from "../../filters/index.ts";
 import { encode, protoRegistry, typeNameOf, typeUrl } from "../../core/proto/index.ts";
 import { validateMessage } from "../validate/index.ts";
-import { ignoredFields } from "./ignored-fields.ts";
+import { ignoredFieldChecks } from "./ignored-fields.ts";
 import { isPlainObject, jsonSizeProblem } from "./json.ts";
-import { holderOf, nestedProblem, wrongTypeMessage } from "./wrong-type.ts";
-import { formatLocation, jsonNameOf, locationWithin, withField } from "./config-path.ts";
+import { nestedExtensionProblem, perRouteWrapperField, wrongTypeMessage } from "./wrong-type.ts";
+import { extendLocation, formatLocation, jsonNameOf, withField } from "./config-path.ts";
 import { type ConfigFinding, type ParsedConfig, readProtoJson, readType } from "./read-json.ts";
 import { createRegexReader, regexChecks, regexStepsIn } from "./regex-check.ts";
 import { removedHeadersCheck } from "./removed-headers.ts";
@@ -28,34 +28,35 @@ export function checkExtension(
   { filter, typedConfig }: ExtensionSpec,
   allowed: readonly string[] = defaultExtensionFilters,
 ): ExtensionResult {
-  const known = knownFilters.get(filter);
-  if (known === undefined || !allowed.includes(filter)) {
-    return { kind: "invalid", problems: [notAllowed(filter, known, allowed)] };
+  const knownFilter = knownFilters.get(filter);
+  if (knownFilter === undefined || !allowed.includes(filter)) {
+    return { kind: "invalid", problems: [notAllowedProblem(filter, knownFilter, allowed)] };
   }
-  const result = readConfig(known, typedConfig);
+  const result = readConfig(knownFilter, typedConfig);
   if (result.kind === "message") {
-    const whole = known.server?.withStandIn(encode(known.perRoute, result.message)) ?? result.message;
-    const { findings: codeProblems, regexProgramSize: stated } = codeFindings(known, result.message);
-    const findings = [...ruleFindings(known.perRoute, whole), ...codeProblems];
+    const completedMessage =
+      knownFilter.server?.withStandIn(encode(knownFilter.perRoute, result.message)) ?? result.message;
+    const { findings: codeProblems, regexProgramSize: explicitProgramSize } = codeFindings(knownFilter, result.message);
+    const findings = [...ruleFindings(knownFilter.perRoute, completedMessage), ...codeProblems];
     const located = findings.map((each) => ({ ...each, location: each.location.slice(result.isHeld ? 1 : 0) }));
-    if (located.length > 0) return refuse(located, typedConfig);
-    const value = encode(known.perRoute, result.message);
+    if (located.length > 0) return toInvalidResult(located, typedConfig);
+    const value = encode(knownFilter.perRoute, result.message);
     const regexProgramSize = Math.max(
-      stated,
-      value.length > negligibleBytes ? regexStepsIn(known.prepare(value).typedConfig) : 0,
+      explicitProgramSize,
+      value.length > negligibleBytes ? regexStepsIn(knownFilter.prepare(value).typedConfig) : 0,
     );
     const programs = regexProgramSize > negligibleProgramSize && { regexProgramSize };
-    return { kind: "valid", config: { typeUrl: typeUrl(known.perRoute), value, ...programs } };
+    return { kind: "valid", config: { typeUrl: typeUrl(knownFilter.perRoute), value, ...programs } };
   }
-  return refuse(result.findings, typedConfig);
+  return toInvalidResult(result.findings, typedConfig);
 }
 
 const negligibleProgramSize = 200;
 const negligibleBytes = 512;
 
 /** `isHeld` is set if the author wrote the filter's chain-level message, which we wrap in its per-route message. */
-function readConfig(known: KnownFilter, typedConfig: unknown): ParsedConfig & { readonly isHeld?: true } {
-  const { perRoute } = known;
+function readConfig(knownFilter: KnownFilter, typedConfig: unknown): ParsedConfig & { readonly isHeld?: true } {
+  const { perRoute } = knownFilter;
   const invalid = (finding: ConfigFinding) => ({ kind: "invalid", findings: [finding] }) as const;
   if (typedConfig === undefined || typedConfig === null) {
     return invalid({ reason: "MissingField", location: [], message: "is missing" });
@@ -72,33 +73,34 @@ function readConfig(known: KnownFilter, typedConfig: unknown): ParsedConfig & { 
   const isOfEnvoy = typeName.startsWith("envoy.") && protoRegistry().getMessage(typeName) === undefined;
   if (type.kind === "invalid" && !(type.finding.reason === "UnknownType" && isOfEnvoy)) return invalid(type.finding);
   if (typeName === perRoute.typeName) return readProtoJson(perRoute, typedConfig);
-  const holder = holderOf(perRoute, typeName);
-  if (holder?.message === undefined) {
+  const wrapperField = perRouteWrapperField(perRoute, typeName);
+  if (wrapperField?.message === undefined) {
     const reason = type.kind === "invalid" ? "UnknownType" : "WrongType";
     return invalid({
       reason,
       location: withField([], "@type"),
-      message: wrongTypeMessage(known, typeName, typedConfig),
+      message: wrongTypeMessage(knownFilter, typeName, typedConfig),
     });
   }
-  const inner = readProtoJson(holder.message, typedConfig);
+  const inner = readProtoJson(wrapperField.message, typedConfig);
   if (inner.kind === "invalid") return inner;
   const outer = reflect(perRoute);
-  outer.set(holder, reflect(holder.message, inner.message));
+  outer.set(wrapperField, reflect(wrapperField.message, inner.message));
   return { kind: "message", message: outer.message, isHeld: true };
 }
 
-const typeNameIn = (typedConfig: unknown): string => typeNameOf(textOf(fieldOf(unwrapped(typedConfig), "@type")));
+const typeNameIn = (typedConfig: unknown): string =>
+  typeNameOf(textOf(fieldOf(unwrapTypedStruct(typedConfig), "@type")));
 
 /** Violations of the validation rules in Envoy's API. */
 function ruleFindings(desc: DescMessage, message: Message): readonly ConfigFinding[] {
   const result = validateMessage(desc, message);
   if (result.kind === "valid") return [];
-  return result.violations.map(({ segments, rule, message: words }) => ({
+  return result.violations.map(({ segments, rule, message: text }) => ({
     reason: "RuleViolation",
     location: segments,
     // Names of fields are written as in proto-JSON.
-    message: `${rule === "oneof.required" ? jsonNameOf(words) : words} (${rule})`,
+    message: `${rule === "oneof.required" ? jsonNameOf(text) : text} (${rule})`,
   }));
 }
 
@@ -107,21 +109,21 @@ function codeFindings({ perRoute, checks, nested, formatsBodies }: KnownFilter, 
   let regexProgramSize = 0;
   const findings: ConfigFinding[] = [];
   const readRegex = createRegexReader();
-  const all = [
+  const messageChecks = [
     ...regexChecks(readRegex, (size) => (regexProgramSize += size)),
     removedHeadersCheck(readRegex),
     ...sharedChecks(formatsBodies ? "body" : "header"),
-    ...ignoredFields,
+    ...ignoredFieldChecks,
     ...checks,
   ];
   visitMessages(perRoute, message, (found, location) => {
-    const problem = nestedProblem(found, nested);
+    const problem = nestedExtensionProblem(found, nested);
     if (problem !== undefined)
       findings.push({ reason: "NotSupported", location: withField(location, "@type"), message: problem });
-    for (const { typeName, check } of all) {
+    for (const { typeName, check } of messageChecks) {
       if (typeName !== found.$typeName) continue;
-      check(found, (way, words, reason = "RefusedByEnvoy") => {
-        findings.push({ reason, location: locationWithin(location, way), message: words });
+      check(found, (steps, text, reason = "RefusedByEnvoy") => {
+        findings.push({ reason, location: extendLocation(location, steps), message: text });
       });
     }
   });
@@ -131,7 +133,7 @@ function codeFindings({ perRoute, checks, nested, formatsBodies }: KnownFilter, 
 /** The maximum number of problems that we report: more than a user will read, and few enough to fit in a status. */
 const maxProblems = 50;
 
-function refuse(findings: readonly ConfigFinding[], typedConfig: unknown): ExtensionResult {
+function toInvalidResult(findings: readonly ConfigFinding[], typedConfig: unknown): ExtensionResult {
   const problems = findings.slice(0, maxProblems).map(({ reason, location, message }) => ({
     reason,
     path: formatLocation(location, "typedConfig", typedConfig),
@@ -146,20 +148,24 @@ function refuse(findings: readonly ConfigFinding[], typedConfig: unknown): Exten
   };
 }
 
-function notAllowed(filter: string, known: KnownFilter | undefined, allowed: readonly string[]): ExtensionProblem {
+function notAllowedProblem(
+  filter: string,
+  knownFilter: KnownFilter | undefined,
+  allowed: readonly string[],
+): ExtensionProblem {
   const name = JSON.stringify(filter);
   const choice = allowed.filter((each) => knownFilters.has(each)).toSorted();
   const options = choice.length > 0 ? `allowed are ${choice.join(", ")}` : "it allows none";
   const message =
-    known === undefined
+    knownFilter === undefined
       ? `${name} cannot be used by an HTTPFilter${hintFor(filter)}`
       : `${name} is not allowed; ${options}`;
   return { reason: "NotAllowed", path: "filter", message };
 }
 
 function hintFor(filter: string): string {
-  const why = unavailableFilters.get(filter);
-  if (why !== undefined) return `: it ${why}`;
-  const meant = nearestName(filter, knownFilters.keys());
-  return meant === undefined ? "; docs/reference/filters lists those that can" : `; did you mean ${meant}?`;
+  const reason = unavailableFilters.get(filter);
+  if (reason !== undefined) return `: it ${reason}`;
+  const suggestion = nearestName(filter, knownFilters.keys());
+  return suggestion === undefined ? "; docs/reference/filters lists those that can" : `; did you mean ${suggestion}?`;
 }

@@ -17,41 +17,41 @@ export const withIndex = (location: ConfigLocation, index: number): ConfigLocati
 export const withKey = (location: ConfigLocation, key: string): ConfigLocation => [...location, { kind: "key", key }];
 
 /** Extends a location by a relative path of field names and list indexes. */
-export const locationWithin = (location: ConfigLocation, steps: readonly (string | number)[]): ConfigLocation =>
+export const extendLocation = (location: ConfigLocation, steps: readonly (string | number)[]): ConfigLocation =>
   steps.reduce((at, step) => (typeof step === "number" ? withIndex(at, step) : withField(at, step)), location);
 
-/** The keys that a field can have in proto-JSON: its jsonNameOf and its snake_case name. */
+/** The keys that a field can have in proto-JSON: its camelCase JSON name and its snake_case name. */
 export const jsonKeysOf = ({ jsonName, name }: Pick<DescField, "jsonName" | "name">): readonly string[] =>
   jsonName === name ? [name] : [jsonName, name];
 
 /** Formats a location with the field names as `json` spells them. Absent fields follow the surrounding style. */
 export function formatLocation(location: ConfigLocation, root: string, json: unknown): string {
-  let here: unknown = json;
-  let snake = false;
+  let currentJson: unknown = json;
+  let usesSnakeCase = false;
   const spelled: Segment[] = [{ kind: "field", name: root }];
   for (const segment of location) {
     if (segment.kind === "index") {
       spelled.push(segment);
-      here = Array.isArray(here) ? here[segment.index] : undefined;
+      currentJson = Array.isArray(currentJson) ? currentJson[segment.index] : undefined;
       continue;
     }
-    if (isTypedStruct(here)) {
+    if (isTypedStruct(currentJson)) {
       const isType = segment.kind === "field" && segment.name === "@type";
-      spelled.push({ kind: "field", name: isType ? typeKeyOf(here) : "value" });
+      spelled.push({ kind: "field", name: isType ? typeKeyOf(currentJson) : "value" });
       if (isType) break;
-      here = here["value"];
+      currentJson = currentJson["value"];
     }
-    const object = isPlainObject(here) ? here : {};
+    const object = isPlainObject(currentJson) ? currentJson : {};
     if (segment.kind === "key") {
       spelled.push(segment);
-      here = object[segment.key];
+      currentJson = object[segment.key];
       continue;
     }
     const keys = Object.keys(object);
-    snake ||= keys.some((key) => key.includes("_"));
+    usesSnakeCase ||= keys.some((key) => key.includes("_"));
     const name = [segment.name, jsonNameOf(segment.name)].find((spelling) => keys.includes(spelling));
-    spelled.push({ kind: "field", name: name ?? (snake ? segment.name : jsonNameOf(segment.name)) });
-    here = name === undefined ? undefined : object[name];
+    spelled.push({ kind: "field", name: name ?? (usesSnakeCase ? segment.name : jsonNameOf(segment.name)) });
+    currentJson = name === undefined ? undefined : object[name];
   }
   return formatPath(spelled);
 }

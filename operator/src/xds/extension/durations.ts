@@ -8,20 +8,20 @@ import { isPlainObject } from "./json.ts";
 import { jsonKeysOf } from "./config-path.ts";
 
 /** Rewrites all durations in a message of the type `desc` in seconds. Everything else stays as it is. */
-export function inSeconds(desc: DescMessage | undefined, json: JsonValue): JsonValue {
+export function normalizeDurations(desc: DescMessage | undefined, json: JsonValue): JsonValue {
   if (desc === undefined) return json;
   if (desc.typeName === DurationSchema.typeName) {
     const ms = parseDurationMs(textOf(json));
     return ms === undefined ? json : `${ms / 1000}s`;
   }
   if (!isPlainObject(json)) return json;
-  const own =
+  const actualType =
     desc.typeName === AnySchema.typeName ? protoRegistry().getMessage(typeNameOf(textOf(json["@type"]))) : desc;
   // The user chooses the keys of a Struct, so they are not fields.
-  if (own === undefined || own.typeName.startsWith("google.protobuf.")) return json;
+  if (actualType === undefined || actualType.typeName.startsWith("google.protobuf.")) return json;
   return mapValues(json, (value, key) => {
-    const field = own.fields.find((each) => jsonKeysOf(each).includes(key));
-    const convert = (item: JsonValue) => inSeconds(field?.message, item);
+    const field = actualType.fields.find((each) => jsonKeysOf(each).includes(key));
+    const convert = (item: JsonValue) => normalizeDurations(field?.message, item);
     if (Array.isArray(value)) return value.map(convert);
     return field?.fieldKind === "map" && isPlainObject(value) ? mapValues(value, convert) : convert(value);
   });

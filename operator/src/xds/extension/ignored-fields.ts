@@ -14,15 +14,16 @@ import { checkEach, type MessageCheck } from "../../filters/index.ts";
  * Fields that Envoy accepts but silently ignores when certain others are set. Their author may rely on them for access
  * control. The other checks cover what Envoy rejects.
  */
-export const ignoredFields: readonly MessageCheck[] = [
+export const ignoredFieldChecks: readonly MessageCheck[] = [
   checkEach(RBACSchema, ({ rules, matcher, shadowRules, shadowMatcher }, report) => {
-    if (rules !== undefined && matcher !== undefined) report(["rules"], ignoredBeside("matcher"), "NotSupported");
+    if (rules !== undefined && matcher !== undefined)
+      report(["rules"], ignoredWhenSetMessage("matcher"), "NotSupported");
     if (shadowRules !== undefined && shadowMatcher !== undefined)
-      report(["shadow_rules"], ignoredBeside("shadowMatcher"), "NotSupported");
+      report(["shadow_rules"], ignoredWhenSetMessage("shadowMatcher"), "NotSupported");
   }),
   checkEach(CsrfPolicySchema, ({ filterEnabled, shadowEnabled }, report) => {
-    if (isAll(filterEnabled?.defaultValue) && (shadowEnabled?.defaultValue?.numerator ?? 0) > 0)
-      report(["shadow_enabled"], ignoredBeside("filterEnabled for all requests"), "NotSupported");
+    if (isHundredPercent(filterEnabled?.defaultValue) && (shadowEnabled?.defaultValue?.numerator ?? 0) > 0)
+      report(["shadow_enabled"], ignoredWhenSetMessage("filterEnabled for all requests"), "NotSupported");
   }),
   checkEach(Config_RuleSchema, ({ onHeaderMissing }, report) => {
     if (onHeaderMissing?.regexValueRewrite !== undefined)
@@ -44,18 +45,18 @@ export const ignoredFields: readonly MessageCheck[] = [
   checkEach(HeaderMatcherSchema, ({ headerMatchSpecifier, treatMissingHeaderAsEmpty }, report) => {
     const asksForPresence = headerMatchSpecifier.case === undefined || headerMatchSpecifier.case === "presentMatch";
     if (treatMissingHeaderAsEmpty && asksForPresence)
-      report(["treat_missing_header_as_empty"], ignoredBeside("presentMatch"), "NotSupported");
+      report(["treat_missing_header_as_empty"], ignoredWhenSetMessage("presentMatch"), "NotSupported");
   }),
 ];
 
-const ignoredBeside = (other: string): string => `is ignored when ${other} is set; use only one of them`;
+const ignoredWhenSetMessage = (other: string): string => `is ignored when ${other} is set; use only one of them`;
 
 const { HUNDRED, TEN_THOUSAND, MILLION } = FractionalPercent_DenominatorType;
-const wholes: ReadonlyMap<FractionalPercent_DenominatorType, number> = new Map([
+const denominators: ReadonlyMap<FractionalPercent_DenominatorType, number> = new Map([
   [HUNDRED, 100],
   [TEN_THOUSAND, 10_000],
   [MILLION, 1_000_000],
 ]);
 
-const isAll = (share: FractionalPercent | undefined): boolean =>
-  share !== undefined && share.numerator >= (wholes.get(share.denominator) ?? Infinity);
+const isHundredPercent = (share: FractionalPercent | undefined): boolean =>
+  share !== undefined && share.numerator >= (denominators.get(share.denominator) ?? Infinity);

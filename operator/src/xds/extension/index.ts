@@ -4,11 +4,11 @@ export { deprecatedFields } from "./deprecated-fields.ts";
 export {
   type AuthScheme,
   defaultExtensionFilters as defaultFilters,
+  headerVariantsPattern,
   type IdentityHeaders,
   type KnownFilter,
   knownFilters,
   type PreparedFilter,
-  removeSpellings,
-  spellingsOf,
+  removeHeaderVariants,
 } from "../../filters/index.ts";
 export { unavailableFilters } from "./unavailable-filters.ts";

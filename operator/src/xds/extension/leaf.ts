@@ -1,10 +1,10 @@
 // Checks scalars, enums and well-known types in a user's proto-JSON, and words the error for an invalid value.
 import { type DescField, type DescMessage, fromJson, type JsonValue, ScalarType } from "@bufbuild/protobuf";
 import { isWrapperDesc } from "@bufbuild/protobuf/wkt";
-import { inSeconds } from "./durations.ts";
+import { normalizeDurations } from "./durations.ts";
 
-/** Messages that proto-JSON writes in a form of their own, not as an object of their fields. */
-const ownForm: ReadonlyMap<string, string> = new Map([
+/** Messages that proto-JSON encodes specially, not as an object of their fields, each with a description for errors. */
+const specialJsonTypes: ReadonlyMap<string, string> = new Map([
   ["google.protobuf.Duration", 'a duration, such as "1.5s" or "250ms"'],
   ["google.protobuf.Timestamp", 'a time, such as "2026-01-31T08:00:00Z"'],
   ["google.protobuf.FieldMask", 'names of fields, such as "a,b.c"'],
@@ -13,44 +13,46 @@ const ownForm: ReadonlyMap<string, string> = new Map([
   ["google.protobuf.Value", "any JSON value"],
 ]);
 
-const integers = "a whole number";
-const scalarForms: { readonly [type in ScalarType]: string } = {
+const integerDescription = "a whole number";
+const scalarDescriptions: { readonly [type in ScalarType]: string } = {
   [ScalarType.STRING]: "a string",
   [ScalarType.BYTES]: "bytes in base64",
   [ScalarType.BOOL]: "true or false",
   [ScalarType.DOUBLE]: "a number",
   [ScalarType.FLOAT]: "a number",
-  [ScalarType.INT32]: integers,
-  [ScalarType.INT64]: integers,
-  [ScalarType.SINT32]: integers,
-  [ScalarType.SINT64]: integers,
-  [ScalarType.SFIXED32]: integers,
-  [ScalarType.SFIXED64]: integers,
+  [ScalarType.INT32]: integerDescription,
+  [ScalarType.INT64]: integerDescription,
+  [ScalarType.SINT32]: integerDescription,
+  [ScalarType.SINT64]: integerDescription,
+  [ScalarType.SFIXED32]: integerDescription,
+  [ScalarType.SFIXED64]: integerDescription,
   [ScalarType.UINT32]: "a whole number from 0",
   [ScalarType.UINT64]: "a whole number from 0",
   [ScalarType.FIXED32]: "a whole number from 0",
   [ScalarType.FIXED64]: "a whole number from 0",
 };
 
-export const hasOwnForm = (message: DescMessage): boolean => ownForm.has(message.typeName) || isWrapperDesc(message);
+export const hasSpecialJsonEncoding = (message: DescMessage): boolean =>
+  specialJsonTypes.has(message.typeName) || isWrapperDesc(message);
 
 /**
  * Describes the expected value if this one is invalid for the field. We ask the protobuf library, so that every value
  * that passes here can be parsed later.
  */
-export function leafProblem(field: DescField, value: JsonValue): string | undefined {
+export function leafValueProblem(field: DescField, value: JsonValue): string | undefined {
   if (typeof value === "string" && !value.isWellFormed()) return "must be valid Unicode";
-  return canParse(field.parent, { [field.jsonName]: wrap(field, inSeconds(field.message, value)) })
+  return canParse(field.parent, { [field.jsonName]: wrapAsFieldValue(field, normalizeDurations(field.message, value)) })
     ? undefined
-    : `must be ${formOf(field)}`;
+    : `must be ${describeExpectedValue(field)}`;
 }
 
-export function keyProblem(field: DescField & { fieldKind: "map" }, key: string): string | undefined {
+export function mapKeyProblem(field: DescField & { fieldKind: "map" }, key: string): string | undefined {
   // This name is special in JavaScript.
   if (key === "__proto__") return "is not allowed as a key";
-  return field.mapKey === ScalarType.STRING || canParse(field.parent, { [field.jsonName]: { [key]: sample(field) } })
+  return field.mapKey === ScalarType.STRING ||
+    canParse(field.parent, { [field.jsonName]: { [key]: sampleMapValue(field) } })
     ? undefined
-    : `must have keys that are ${scalarForms[field.mapKey]}`;
+    : `must have keys that are ${scalarDescriptions[field.mapKey]}`;
 }
 
 function canParse(desc: DescMessage | undefined, json: JsonValue): boolean {
@@ -63,24 +65,26 @@ function canParse(desc: DescMessage | undefined, json: JsonValue): boolean {
   }
 }
 
-function wrap(field: DescField, value: JsonValue): JsonValue {
+function wrapAsFieldValue(field: DescField, value: JsonValue): JsonValue {
   if (field.fieldKind === "list") return [value];
   if (field.fieldKind === "map") return { [field.mapKey === ScalarType.BOOL ? "true" : "0"]: value };
   return value;
 }
 
-function sample(field: DescField & { fieldKind: "map" }): JsonValue {
+function sampleMapValue(field: DescField & { fieldKind: "map" }): JsonValue {
   if (field.mapKind === "message") return {};
   return field.mapKind === "scalar" && field.scalar === ScalarType.BOOL ? false : 0;
 }
 
-function formOf(field: DescField): string {
+function describeExpectedValue(field: DescField): string {
   const { message } = field;
   if (field.enum !== undefined) return oneOf(field.enum.values.map(({ name }) => name));
-  if (field.scalar !== undefined) return scalarForms[field.scalar];
+  if (field.scalar !== undefined) return scalarDescriptions[field.scalar];
   if (message === undefined) return "something else";
   const wrapped = isWrapperDesc(message) ? message.fields[0]?.scalar : undefined;
-  return wrapped === undefined ? (ownForm.get(message.typeName) ?? "something else") : scalarForms[wrapped];
+  return wrapped === undefined
+    ? (specialJsonTypes.get(message.typeName) ?? "something else")
+    : scalarDescriptions[wrapped];
 }
 
 const oneOf = (names: readonly string[]) => (names.length > 1 ? `one of ${names.join(", ")}` : names.join());

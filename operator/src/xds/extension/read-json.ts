@@ -3,10 +3,10 @@ import { type DescField, type DescMessage, fromJson, type JsonValue, type Messag
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { protoRegistry, typeNameOf, typeUrl } from "../../core/proto/index.ts";
 import { messageOf } from "../../core/lib/index.ts";
-import { isTypedStruct, typeKeyOf, unwrapped } from "../../filters/index.ts";
-import { inSeconds } from "./durations.ts";
+import { isTypedStruct, typeKeyOf, unwrapTypedStruct } from "../../filters/index.ts";
+import { normalizeDurations } from "./durations.ts";
 import { isJson, isPlainObject, sortKeys } from "./json.ts";
-import { hasOwnForm, keyProblem, leafProblem } from "./leaf.ts";
+import { hasSpecialJsonEncoding, leafValueProblem, mapKeyProblem } from "./leaf.ts";
 import { type ConfigLocation, jsonKeysOf, withField, withIndex, withKey } from "./config-path.ts";
 import type { ExtensionProblemReason } from "../../core/ir/index.ts";
 
@@ -24,12 +24,12 @@ export type ParsedConfig =
 /** The caller must check the size first. */
 export function readProtoJson(desc: DescMessage, json: unknown): ParsedConfig {
   const findings: ConfigFinding[] = [];
-  readMessage(desc, unwrapped(json), [], findings, isPlainObject(json) && Object.hasOwn(json, "@type"));
+  readMessage(desc, unwrapTypedStruct(json), [], findings, isPlainObject(json) && Object.hasOwn(json, "@type"));
   if (findings.length > 0 || !isJson(json)) return { kind: "invalid", findings };
   try {
     return {
       kind: "message",
-      message: fromJson(desc, sortKeys(inSeconds(desc, withoutType(withoutWrappers(json)))), {
+      message: fromJson(desc, sortKeys(normalizeDurations(desc, withoutType(unwrapTypedStructs(json)))), {
         registry: protoRegistry(),
       }),
     };
@@ -40,12 +40,12 @@ export function readProtoJson(desc: DescMessage, json: unknown): ParsedConfig {
   }
 }
 
-function withoutWrappers(json: JsonValue): JsonValue {
-  if (Array.isArray(json)) return json.map(withoutWrappers);
+function unwrapTypedStructs(json: JsonValue): JsonValue {
+  if (Array.isArray(json)) return json.map(unwrapTypedStructs);
   if (!isPlainObject(json)) return json;
-  const inner = Object.fromEntries(Object.entries(json).map(([key, value]) => [key, withoutWrappers(value)]));
-  const own = isTypedStruct(inner) ? unwrapped(inner) : undefined;
-  return own !== undefined && isJson(own) ? own : inner;
+  const inner = Object.fromEntries(Object.entries(json).map(([key, value]) => [key, unwrapTypedStructs(value)]));
+  const content = isTypedStruct(inner) ? unwrapTypedStruct(inner) : undefined;
+  return content !== undefined && isJson(content) ? content : inner;
 }
 
 function withoutType(json: JsonValue): JsonValue {
@@ -58,32 +58,36 @@ function readMessage(
   json: unknown,
   location: ConfigLocation,
   findings: ConfigFinding[],
-  typed = false,
+  hasTypeKey = false,
 ): void {
   if (!isPlainObject(json)) {
     findings.push({ reason: "InvalidValue", location: location, message: `must be an object (${desc.name})` });
     return;
   }
-  const given = new Set<DescField>();
+  const seenFields = new Set<DescField>();
   for (const [key, value] of Object.entries(json)) {
-    if (typed && key === "@type") continue;
+    if (hasTypeKey && key === "@type") continue;
     const field = desc.fields.find((candidate) => jsonKeysOf(candidate).includes(key));
     if (field === undefined) {
-      findings.push({ reason: "UnknownField", location: withField(location, key), message: unknownField(desc, key) });
+      findings.push({
+        reason: "UnknownField",
+        location: withField(location, key),
+        message: unknownFieldMessage(desc, key),
+      });
       continue;
     }
-    const at = withField(location, key);
-    if (given.has(field))
-      findings.push({ reason: "InvalidValue", location: at, message: "is given in both spellings" });
+    const fieldLocation = withField(location, key);
+    if (seenFields.has(field))
+      findings.push({ reason: "InvalidValue", location: fieldLocation, message: "is given in both spellings" });
     // Proto-JSON treats null as an absent field.
     if (value === null && field.message?.typeName !== "google.protobuf.Value") continue;
-    const sameOneof = field.oneof && [...given].find((other) => other !== field && other.oneof === field.oneof);
+    const sameOneof = field.oneof && [...seenFields].find((other) => other !== field && other.oneof === field.oneof);
     if (sameOneof !== undefined) {
       const message = `cannot be given together with ${jsonKeysOf(sameOneof).find((name) => Object.hasOwn(json, name)) ?? sameOneof.name}`;
-      findings.push({ reason: "InvalidValue", location: at, message });
+      findings.push({ reason: "InvalidValue", location: fieldLocation, message });
     }
-    given.add(field);
-    readField(field, value, at, findings);
+    seenFields.add(field);
+    readField(field, value, fieldLocation, findings);
   }
 }
 
@@ -95,7 +99,7 @@ function readField(field: DescField, value: unknown, location: ConfigLocation, f
   } else if (field.fieldKind === "map") {
     if (isPlainObject(value)) {
       for (const [key, item] of Object.entries(value)) {
-        const problem = keyProblem(field, key);
+        const problem = mapKeyProblem(field, key);
         if (problem !== undefined)
           findings.push({ reason: "InvalidValue", location: withKey(location, key), message: problem });
         else readItem(field, item, withKey(location, key), findings);
@@ -107,9 +111,9 @@ function readField(field: DescField, value: unknown, location: ConfigLocation, f
 function readItem(field: DescField, value: unknown, location: ConfigLocation, findings: ConfigFinding[]): void {
   const { message } = field;
   if (message?.typeName === AnySchema.typeName) readAny(value, location, findings);
-  else if (message !== undefined && !hasOwnForm(message)) readMessage(message, value, location, findings);
+  else if (message !== undefined && !hasSpecialJsonEncoding(message)) readMessage(message, value, location, findings);
   else {
-    const problem = isJson(value) ? leafProblem(field, value) : "is not a JSON value";
+    const problem = isJson(value) ? leafValueProblem(field, value) : "is not a JSON value";
     if (problem !== undefined) findings.push({ reason: "InvalidValue", location: location, message: problem });
   }
 }
@@ -122,7 +126,8 @@ function readAny(value: unknown, location: ConfigLocation, findings: ConfigFindi
   const type = readType(value, location);
   if (type.kind === "invalid") findings.push(type.finding);
   // A type with a special JSON form has it under `value`; the library reads that.
-  else if (!hasOwnForm(type.desc)) readMessage(type.desc, unwrapped(value), location, findings, true);
+  else if (!hasSpecialJsonEncoding(type.desc))
+    readMessage(type.desc, unwrapTypedStruct(value), location, findings, true);
 }
 
 /** The message type that `@type` names, or for a TypedStruct its `type_url`. */
@@ -132,13 +137,13 @@ export function readType(
 ):
   | { readonly kind: "type"; readonly desc: DescMessage }
   | { readonly kind: "invalid"; readonly finding: ConfigFinding } {
-  const at = withField(location, "@type");
+  const fieldLocation = withField(location, "@type");
   const invalid = (reason: ExtensionProblemReason, message: string) =>
-    ({ kind: "invalid", finding: { reason, location: at, message } }) as const;
-  const stray = isTypedStruct(json) ? wrapperProblem(json) : undefined;
+    ({ kind: "invalid", finding: { reason, location: fieldLocation, message } }) as const;
+  const stray = isTypedStruct(json) ? typedStructProblem(json) : undefined;
   if (stray !== undefined)
     return { kind: "invalid", finding: { reason: "InvalidValue", location: location, message: stray } };
-  const url = unwrapped(json)["@type"];
+  const url = unwrapTypedStruct(json)["@type"];
   if (url === undefined)
     return invalid("MissingField", `is missing: it names the type, as ${typeUrl({ typeName: "…" })}`);
   if (typeof url !== "string") return invalid("InvalidValue", "must be a string");
@@ -148,7 +153,7 @@ export function readType(
   return { kind: "type", desc };
 }
 
-function wrapperProblem(struct: { readonly [key: string]: unknown }): string | undefined {
+function typedStructProblem(struct: { readonly [key: string]: unknown }): string | undefined {
   const stray = Object.keys(struct).find((key) => !["@type", typeKeyOf(struct), "value"].includes(key));
   if (stray !== undefined) return `is a TypedStruct, which has only type_url and value; put ${stray} below value`;
   const value = struct["value"] ?? {};
@@ -157,9 +162,9 @@ function wrapperProblem(struct: { readonly [key: string]: unknown }): string | u
     : "is a TypedStruct, whose value must be an object without @type";
 }
 
-function unknownField(desc: DescMessage, key: string): string {
-  const plain = (name: string) => name.replaceAll(/[^a-z0-9]/gi, "").toLowerCase();
-  const meant = desc.fields.find(({ name }) => plain(name) === plain(key));
-  const hint = meant === undefined ? "" : `; did you mean ${meant.jsonName}?`;
+function unknownFieldMessage(desc: DescMessage, key: string): string {
+  const normalize = (name: string) => name.replaceAll(/[^a-z0-9]/gi, "").toLowerCase();
+  const similarField = desc.fields.find(({ name }) => normalize(name) === normalize(key));
+  const hint = similarField === undefined ? "" : `; did you mean ${similarField.jsonName}?`;
   return `is not a field of ${desc.typeName}${hint}`;
 }

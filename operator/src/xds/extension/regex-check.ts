@@ -19,15 +19,15 @@ export type ReadRegex = (pattern: string) => Regex | undefined;
  * limit for all together is not much higher than the limit for one.
  */
 export function createRegexReader(): ReadRegex {
-  const known = new Map<string, Regex>();
-  let left = 2 * maxRegexProgramSize;
+  const parsedRegexes = new Map<string, Regex>();
+  let programSizeLeft = 2 * maxRegexProgramSize;
   let stepsLeft = maxStepsOfObject;
   return (pattern) => {
-    const found = known.get(pattern);
-    if (found !== undefined || left < 0 || stepsLeft < 0) return found;
+    const found = parsedRegexes.get(pattern);
+    if (found !== undefined || programSizeLeft < 0 || stepsLeft < 0) return found;
     const regex = parseRegex(pattern);
-    known.set(pattern, regex);
-    left -= regex.kind === "regex" ? regex.programSize : 0;
+    parsedRegexes.set(pattern, regex);
+    programSizeLeft -= regex.kind === "regex" ? regex.programSize : 0;
     stepsLeft -= regexSteps(pattern);
     return regex;
   };
@@ -47,20 +47,20 @@ function substitutionProblem(text: string, groups: number): string | undefined {
   return undefined;
 }
 
-/** `count` gets the size of each program that Envoy compiles, also of a repeated one. */
-export function regexChecks(read: ReadRegex, count: (programSize: number) => void): readonly MessageCheck[] {
+/** `onProgramSize` gets the size of each program that Envoy compiles, also of a repeated one. */
+export function regexChecks(read: ReadRegex, onProgramSize: (programSize: number) => void): readonly MessageCheck[] {
   function check(pattern: string, maxProgramSize: number, report: ReportField): void {
     const regex = read(pattern);
     if (regex === undefined) report(["regex"], "is one of too many large regular expressions", "TooLarge");
     else if (regex.kind === "invalid") report(["regex"], regex.message);
     else if (regex.programSize > maxProgramSize)
       report(["regex"], `needs a program of about ${regex.programSize} instructions, ${maxProgramSize} are allowed`);
-    else count(regex.programSize);
+    else onProgramSize(regex.programSize);
   }
   return [
     checkEach(RegexMatcherSchema, ({ regex, engineType }, report) => {
-      const own = engineType.case === "googleRe2" ? engineType.value.maxProgramSize : undefined;
-      check(regex, Math.min(own ?? maxRegexProgramSize, maxRegexProgramSize), report);
+      const configuredLimit = engineType.case === "googleRe2" ? engineType.value.maxProgramSize : undefined;
+      check(regex, Math.min(configuredLimit ?? maxRegexProgramSize, maxRegexProgramSize), report);
     }),
     // The variant that matcher trees use.
     checkEach(XdsRegexMatcherSchema, ({ regex }, report) => check(regex, maxRegexProgramSize, report)),

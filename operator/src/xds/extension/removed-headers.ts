@@ -7,8 +7,8 @@ import { checkEach, type MessageCheck } from "../../filters/index.ts";
 import type { ReadRegex } from "./regex-check.ts";
 
 /** Headers that no filter may remove. They are few, so a pattern is simply tested against each. */
-const requestHeaders = [":authority", ":method", ":path", ":protocol", ":scheme", "host", ...framingHeaders];
-const responseHeaders = [":status", ...framingHeaders];
+const protectedRequestHeaders = [":authority", ":method", ":path", ":protocol", ":scheme", "host", ...framingHeaders];
+const protectedResponseHeaders = [":status", ...framingHeaders];
 
 /**
  * Checks patterns of headers to remove. Envoy applies them to the request's `:authority` and `:path` too, without which
@@ -20,14 +20,14 @@ export const removedHeadersCheck = (read: ReadRegex): MessageCheck =>
       for (const [index, { action }] of mutations.entries()) {
         if (action.case !== "removeOnMatch" || action.value.keyMatcher === undefined) continue;
         const { keyMatcher } = action.value;
-        const taken = names.filter((name) => matchesText(keyMatcher, name, read));
-        if (taken.length === 0) continue;
-        const steps = [field, index, "remove_on_match", "key_matcher", ...fieldOf(keyMatcher)];
-        report(steps, `takes ${taken.join(", ")}, which must not be removed`, "NotSupported");
+        const matchedHeaders = names.filter((name) => matchesText(keyMatcher, name, read));
+        if (matchedHeaders.length === 0) continue;
+        const steps = [field, index, "remove_on_match", "key_matcher", ...patternFieldPath(keyMatcher)];
+        report(steps, `takes ${matchedHeaders.join(", ")}, which must not be removed`, "NotSupported");
       }
     }
-    check("request_mutations", requestMutations, requestHeaders);
-    check("response_mutations", responseMutations, responseHeaders);
+    check("request_mutations", requestMutations, protectedRequestHeaders);
+    check("response_mutations", responseMutations, protectedResponseHeaders);
   });
 
 /** Matches as Envoy does. `text` is in lower case. */
@@ -52,5 +52,5 @@ function matchesText({ matchPattern, ignoreCase }: StringMatcher, text: string, 
   }
 }
 
-const fieldOf = ({ matchPattern }: StringMatcher): readonly string[] =>
+const patternFieldPath = ({ matchPattern }: StringMatcher): readonly string[] =>
   matchPattern.case === "safeRegex" ? ["safe_regex", "regex"] : [matchPattern.case ?? "exact"];

@@ -24,15 +24,15 @@ import { CidrRangeSchema as XdsCidrRangeSchema } from "@gatewright/crd-types/pro
 import { StringMatcherSchema as XdsStringMatcherSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/string_pb";
 import { type FormatContext, isHeaderValue } from "../../core/lib/index.ts";
 import {
-  checkChangeable,
-  checkCommands,
   checkEach,
+  checkFormatString,
+  checkHeaderIsMutable,
   inlineText,
   type MessageCheck,
   type ReportField,
 } from "../../filters/index.ts";
 
-const caseOfRegex = "has no effect on safeRegex; put (?i) at the start of the regex";
+const ignoreCaseOnRegexMessage = "has no effect on safeRegex; put (?i) at the start of the regex";
 
 /** The longest duration, in seconds, that fits into 64 bits as nanoseconds. */
 const maxSeconds = 9_223_372_035n;
@@ -59,7 +59,7 @@ export const sharedChecks = (context: FormatContext): readonly MessageCheck[] =>
   checkEach(SubstitutionFormatStringSchema, (format, report) => checkFormat(format, report, context)),
   ...[StringMatcherSchema, XdsStringMatcherSchema].map((schema) =>
     checkEach(schema, ({ matchPattern, ignoreCase }, report) => {
-      if (matchPattern.case === "safeRegex" && ignoreCase) report(["ignore_case"], caseOfRegex);
+      if (matchPattern.case === "safeRegex" && ignoreCase) report(["ignore_case"], ignoreCaseOnRegexMessage);
     }),
   ),
   checkEach(DurationSchema, ({ seconds, nanos }, report) => {
@@ -73,16 +73,16 @@ export const sharedChecks = (context: FormatContext): readonly MessageCheck[] =>
   ),
   checkEach(HeaderValueOptionSchema, ({ header, append, appendAction }, report) => {
     // Envoy's field rules already require a key.
-    if (header !== undefined && header.key !== "") checkChangeable(header.key, ["header", "key"], report);
+    if (header !== undefined && header.key !== "") checkHeaderIsMutable(header.key, ["header", "key"], report);
     if (header !== undefined && header.value !== "" && header.rawValue.length > 0)
       report(["header", "raw_value"], "cannot be given together with value", "InvalidValue");
     if (!isHeaderValue(Buffer.from(header?.rawValue ?? []).toString("latin1")))
       report(["header", "raw_value"], "has control characters or is too long", "InvalidValue");
-    checkCommands(header?.value ?? "", ["header", "value"], report, context);
+    checkFormatString(header?.value ?? "", ["header", "value"], report, context);
     if (append !== undefined && appendAction !== 0) report(["append"], "cannot be given together with appendAction");
   }),
   checkEach(HeaderMutationSchema, ({ action }, report) => {
-    if (action.case === "remove") checkChangeable(action.value, ["remove"], report);
+    if (action.case === "remove") checkHeaderIsMutable(action.value, ["remove"], report);
   }),
   checkEach(KeyValueMutationSchema, ({ append, remove }, report) => {
     if (append === undefined && remove === "") report([], "needs one of: append, remove");
@@ -99,19 +99,19 @@ export const sharedChecks = (context: FormatContext): readonly MessageCheck[] =>
       report(["record", "value"], "must be a string");
       return;
     }
-    checkCommands(value.value, ["record", "value"], report);
+    checkFormatString(value.value, ["record", "value"], report);
   }),
 ];
 
 function checkFormat({ format }: SubstitutionFormatString, report: ReportField, context: FormatContext): void {
-  if (format.case === "textFormat") checkCommands(format.value, ["text_format"], report, context);
+  if (format.case === "textFormat") checkFormatString(format.value, ["text_format"], report, context);
   if (format.case === "textFormatSource")
-    checkCommands(inlineText(format.value) ?? "", ["text_format_source"], report, context);
+    checkFormatString(inlineText(format.value) ?? "", ["text_format_source"], report, context);
   if (format.case === "jsonFormat")
-    for (const text of textsIn(format.value)) checkCommands(text, ["json_format"], report, context);
+    for (const text of stringsIn(format.value)) checkFormatString(text, ["json_format"], report, context);
 }
 
-function textsIn(value: JsonValue): readonly string[] {
+function stringsIn(value: JsonValue): readonly string[] {
   if (typeof value === "string") return [value];
-  return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [];
+  return typeof value === "object" && value !== null ? Object.values(value).flatMap(stringsIn) : [];
 }

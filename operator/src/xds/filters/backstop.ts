@@ -1,7 +1,8 @@
 // A backstop is a second `local_ratelimit` filter behind the local rate limits of routes. Envoy rebuilds a route table
 // with each change of a route, which refills the buckets of its limits. The backstop is in the filter chain, which
-// stays. It counts the same requests again, and catches those that only a refill has let through.
-// docs/adr/0019-limits-stand-in-the-route-table.md
+// stays. It counts the same requests again, and catches those that only a refill has let through. Its buckets all have
+// the same capacity, so a route expresses its limit as a cost per request (a charge) in filter state. A step is a group
+// of HTTP filters. docs/adr/0019-limits-stand-in-the-route-table.md
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { HeaderValueOption_HeaderAppendAction } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { LocalRateLimitSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
@@ -9,13 +10,13 @@ import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters
 import { FilterStateInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import {
   backstopBuckets,
-  countingOf,
+  buildRequestHeaderMutation,
+  buildSetFilterState,
   fillTimeOf,
-  fillTimesNear,
-  formatFilterState,
-  type LimitCounting,
-  mutatingRequest,
+  type LocalLimitParameters,
   type NamedFilter,
+  nearestBackstopFillTimes,
+  parseLocalLimit,
   removeHeader,
 } from "../../filters/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
@@ -23,7 +24,7 @@ import { contentVersion } from "../version.ts";
 import type { FilterStep } from "./step.ts";
 
 /** The name of the filters that a route runs for a backstop. The names of the backstops themselves start with it. */
-export const backstopFilter = "gatewright.backstop";
+export const backstopFilterName = "gatewright.backstop";
 
 const { fillTimes, capacity, perPool } = backstopBuckets;
 
@@ -34,38 +35,42 @@ export const maxCharges = { enforce: 24, audit: 4 } as const;
  * The header with which a backstop marks a request that is over a limit. The backstop does not refuse the request
  * itself, because each limit has a response of its own.
  */
-const markOf = (mode: LimitCounting["mode"]) => ({ key: `x-gatewright-${mode}`, value: "true" });
+const overLimitHeaderOf = (mode: LocalLimitParameters["mode"]) => ({ key: `x-gatewright-${mode}`, value: "true" });
 
 /**
  * Before and after authentication. Each side has its own backstops: a limit before authentication counts failed
  * attempts, and a limit after it does not.
  */
-const sides = ["anonymous", "authenticated"] as const;
+const authPhases = ["anonymous", "authenticated"] as const;
 
-type BackstopSide = (typeof sides)[number];
+type AuthPhase = (typeof authPhases)[number];
 
 const modes = ["enforce", "audit"] as const;
 
-const backstopName = (side: BackstopSide, mode: LimitCounting["mode"]): string => `${backstopFilter}.${side}.${mode}`;
+const backstopName = (authPhase: AuthPhase, mode: LocalLimitParameters["mode"]): string =>
+  `${backstopFilterName}.${authPhase}.${mode}`;
 
-export const backstopNames = sides.flatMap((side) => modes.map((mode) => backstopName(side, mode)));
+export const backstopNames = authPhases.flatMap((authPhase) => modes.map((mode) => backstopName(authPhase, mode)));
 
 /**
  * The name of the descriptor, or pool of buckets, in which a limit counts. Envoy evicts buckets only within one
  * descriptor, so each kind of key has its own. A client that invents header values then cannot evict the buckets of
  * addresses, and no limit with keys can evict the bucket of a limit without keys.
  */
-const poolOf = (mode: LimitCounting["mode"], keys: LimitCounting["keys"], seconds: number): string =>
-  mode === "audit" ? String(seconds) : `${keys}/${seconds}`;
+const bucketPoolName = (
+  mode: LocalLimitParameters["mode"],
+  keys: LocalLimitParameters["keys"],
+  seconds: number,
+): string => (mode === "audit" ? String(seconds) : `${keys}/${seconds}`);
 
-const bucketOf = (tokens: number, seconds: number) => ({
+const tokenBucketOf = (tokens: number, seconds: number) => ({
   maxTokens: tokens,
   tokensPerFill: tokens || 1,
   fillInterval: durationFromMs(seconds * 1000),
 });
 
 /** Builds the rate limit filter of a backstop. It counts only requests that have a descriptor. */
-const limiter = (config: Init<typeof LocalRateLimitSchema>, name = backstopFilter): NamedFilter => ({
+const buildLimiterFilter = (config: Init<typeof LocalRateLimitSchema>, name = backstopFilterName): NamedFilter => ({
   name,
   typedConfig: packAny(LocalRateLimitSchema, {
     statPrefix: "backstop",
@@ -76,15 +81,15 @@ const limiter = (config: Init<typeof LocalRateLimitSchema>, name = backstopFilte
 });
 
 /** The key of the filter state in which a route tells a backstop what a request costs. HTTPFilters cannot write it. */
-const chargeKey = (section: string, backstop: string, index: number): string =>
-  `${section}${backstop.slice(backstopFilter.length)}.${index}`;
+const chargeStateKey = (section: string, backstop: string, index: number): string =>
+  `${section}${backstop.slice(backstopFilterName.length)}.${index}`;
 
 /** The backstops of one section of the chain. They are the same whatever limits the routes have. */
-export const buildBackstops = (section: string, side: BackstopSide): readonly NamedFilter[] =>
+export const buildBackstops = (section: string, authPhase: AuthPhase): readonly NamedFilter[] =>
   modes.map((mode) => {
-    const name = backstopName(side, mode);
+    const name = backstopName(authPhase, mode);
     const rateLimits = Array.from({ length: maxCharges[mode] }, (_, index) => {
-      const key = chargeKey(section, name, index);
+      const key = chargeStateKey(section, name, index);
       const actions = ["pool", "bucket"].map((field) => {
         const value = { name: field, typedConfig: packAny(FilterStateInputSchema, { key: `${key}.${field}` }) };
         return { actionSpecifier: { case: "extension", value } as const };
@@ -92,30 +97,33 @@ export const buildBackstops = (section: string, side: BackstopSide): readonly Na
       return { actions, hitsAddend: { format: `%FILTER_STATE(${key}.cost:PLAIN)%` } };
     });
     const pools = (["none", "given", "chosen"] as const).flatMap((keys) =>
-      fillTimes.map((seconds) => [poolOf(mode, keys, seconds), seconds] as const),
+      fillTimes.map((seconds) => [bucketPoolName(mode, keys, seconds), seconds] as const),
     );
     const descriptors = [...new Map(pools)].map(([value, seconds]) => ({
       entries: [{ key: "pool", value }, { key: "bucket" }],
-      tokenBucket: bucketOf(capacity, seconds),
+      tokenBucket: tokenBucketOf(capacity, seconds),
     }));
-    return limiter({ rateLimits, descriptors, maxDynamicDescriptors: perPool, ...marking(mode) }, name);
+    return buildLimiterFilter(
+      { rateLimits, descriptors, maxDynamicDescriptors: perPool, ...overLimitHeaderConfig(mode) },
+      name,
+    );
   });
 
-const marking = (mode: LimitCounting["mode"]) => ({
+const overLimitHeaderConfig = (mode: LocalLimitParameters["mode"]) => ({
   requestHeadersToAddWhenNotEnforced: [
-    { header: markOf(mode), appendAction: HeaderValueOption_HeaderAppendAction.OVERWRITE_IF_EXISTS_OR_ADD },
+    { header: overLimitHeaderOf(mode), appendAction: HeaderValueOption_HeaderAppendAction.OVERWRITE_IF_EXISTS_OR_ADD },
   ],
 });
 
 /** A limit that a backstop counts. Its `id` changes with the limit, which then starts with full buckets. */
-type CountedLimit = LimitCounting & {
+type CountedLimit = LocalLimitParameters & {
   readonly id: string;
   readonly exception: FilterStep["exception"];
   readonly spansParts: boolean;
 };
 
-function countedOf({ limit, exception, spansParts, filters: [filter] }: FilterStep): CountedLimit | undefined {
-  const counting = limit && filter && countingOf(filter);
+function countedLimitOf({ limit, exception, spansParts, filters: [filter] }: FilterStep): CountedLimit | undefined {
+  const counting = limit && filter && parseLocalLimit(filter);
   const bytes = filter?.typedConfig?.value ?? Buffer.of();
   if (limit === undefined || counting === undefined) return undefined;
   const id = contentVersion(Buffer.concat([Buffer.from(limit.counter), bytes]));
@@ -136,49 +144,53 @@ type BackstopSplit = {
  * follows it. With `endsLast`, the second backstop runs only after all steps.
  */
 export function splitAtBackstops(section: string, steps: readonly FilterStep[], endsLast = false): BackstopSplit {
-  const counted = steps.map(countedOf);
-  const own = steps.map((step, index) => onlyMarking(step, counted[index]));
-  const login = steps.findIndex(({ authenticates }) => authenticates);
-  const sideAt = (index: number): BackstopSide => (login === -1 || index < login ? "anonymous" : "authenticated");
+  const counted = steps.map(countedLimitOf);
+  const adaptedSteps = steps.map((step, index) => flagOnlyIfAudit(step, counted[index]));
+  const firstAuthIndex = steps.findIndex(({ authenticates }) => authenticates);
+  const authPhaseAt = (index: number): AuthPhase =>
+    firstAuthIndex === -1 || index < firstAuthIndex ? "anonymous" : "authenticated";
   const [parts, used]: [FilterStep[][], string[]] = [[], []];
   let [start, responders, fits] = [0, [] as FilterStep[], true];
-  for (const side of sides) {
-    const sideLimits = counted.map((limit, index) => (sideAt(index) === side ? limit : undefined));
-    const afterLimits = sideLimits.findLastIndex((limit) => limit !== undefined) + 1;
+  for (const authPhase of authPhases) {
+    const phaseLimits = counted.map((limit, index) => (authPhaseAt(index) === authPhase ? limit : undefined));
+    const afterLimits = phaseLimits.findLastIndex((limit) => limit !== undefined) + 1;
     if (afterLimits === 0) continue;
-    const end = endsLast && side === "authenticated" ? steps.length : afterLimits;
-    const part = [...responders, ...own.slice(start, end)];
+    const end = endsLast && authPhase === "authenticated" ? steps.length : afterLimits;
+    const part = [...responders, ...adaptedSteps.slice(start, end)];
     [start, responders] = [end, []];
     for (const mode of modes) {
       // Removes duplicates, since a listener can have the same limit twice.
       const limits = [
-        ...new Map(sideLimits.flatMap((each) => (each?.mode === mode ? [[each.id, each]] : []))).values(),
+        ...new Map(phaseLimits.flatMap((each) => (each?.mode === mode ? [[each.id, each]] : []))).values(),
       ];
       const last = limits.at(-1);
       if (last === undefined) continue;
-      const [name, charges] = [backstopName(side, mode), limits.flatMap(chargesOf)];
+      const [name, charges] = [backstopName(authPhase, mode), limits.flatMap(chargesOf)];
       // A request that has skipped a limit is not charged for it.
       for (const [index, charge] of charges.entries()) {
         const { exception } = charge.limit;
-        part.push({ filters: chargeFilters(chargeKey(section, name, index), charge), ...(exception && { exception }) });
+        part.push({
+          filters: chargeFilters(chargeStateKey(section, name, index), charge),
+          ...(exception && { exception }),
+        });
       }
-      responders.unshift({ filters: respondToMarked(last) });
+      responders.unshift({ filters: overLimitResponders(last) });
       used.push(name);
       fits &&= mode === "audit" || charges.length <= maxCharges.enforce;
     }
     parts.push(part);
   }
-  return { parts: [...parts, [...responders, ...own.slice(start)]], used, fits };
+  return { parts: [...parts, [...responders, ...adaptedSteps.slice(start)]], used, fits };
 }
 
-/** Makes a limit in mode `AUDIT` only mark requests, like its backstop, so `respondToMarked` counts each once. */
-const onlyMarking = (step: FilterStep, limit: CountedLimit | undefined): FilterStep =>
+/** Makes a limit in mode `AUDIT` only flag requests, like its backstop, so `overLimitResponders` counts each once. */
+const flagOnlyIfAudit = (step: FilterStep, limit: CountedLimit | undefined): FilterStep =>
   limit?.mode === "audit"
     ? {
         ...step,
         filters: step.filters.map(({ name }) => {
           const { $typeName: _, ...config } = limit.config;
-          return limiter({ ...config, statPrefix: "backstop", ...marking("audit") }, name);
+          return buildLimiterFilter({ ...config, statPrefix: "backstop", ...overLimitHeaderConfig("audit") }, name);
         }),
       }
     : step;
@@ -194,7 +206,7 @@ type Charge = { readonly limit: CountedLimit; readonly seconds: number; readonly
 function chargesOf(limit: CountedLimit): readonly Charge[] {
   const { burst, perSecond } = limit;
   if (limit.spansParts) return [{ limit, seconds: fillTimeOf(limit), cost: Math.floor(capacity / burst) }];
-  return fillTimesNear(limit).flatMap((seconds) => {
+  return nearestBackstopFillTimes(limit).flatMap((seconds) => {
     // The cost is a little less than the exact share, so that the backstop never runs empty before a limit that was not
     // refilled.
     const cost = Math.floor((0.9999 * capacity) / Math.max(burst, perSecond * seconds));
@@ -216,16 +228,17 @@ function chargeFilters(key: string, { limit, seconds, cost }: Charge): readonly 
         ({ identifier: { case: "remoteIp", value: { addressPrefix, prefixLen: prefixLen ?? 0 } } }) as const,
     ),
   };
-  const findExempt = () => packAny(RBACSchema, { shadowRules: { policies: { policy } }, shadowRulesStatPrefix: key });
-  const ifExempt = `%DYNAMIC_METADATA(envoy.filters.http.rbac:${key}shadow_effective_policy_id)%`;
+  const buildExemptionRbac = () =>
+    packAny(RBACSchema, { shadowRules: { policies: { policy } }, shadowRulesStatPrefix: key });
+  const exemptSuffixFormat = `%DYNAMIC_METADATA(envoy.filters.http.rbac:${key}shadow_effective_policy_id)%`;
   const formats = {
-    [`${key}.pool`]: poolOf(mode, keys, seconds) + (exempt.length > 0 ? ifExempt : ""),
+    [`${key}.pool`]: bucketPoolName(mode, keys, seconds) + (exempt.length > 0 ? exemptSuffixFormat : ""),
     [`${key}.bucket`]: `${id} ${format}`,
     [`${key}.cost`]: String(cost),
   };
   return [
-    ...(exempt.length > 0 ? [{ name: backstopFilter, typedConfig: findExempt() }] : []),
-    { ...formatFilterState(formats, { omitEmptyValues: true }), name: backstopFilter },
+    ...(exempt.length > 0 ? [{ name: backstopFilterName, typedConfig: buildExemptionRbac() }] : []),
+    { ...buildSetFilterState(formats, { omitEmptyValues: true }), name: backstopFilterName },
   ];
 }
 
@@ -234,22 +247,33 @@ function chargeFilters(key: string, { limit, seconds, cost }: Charge): readonly 
  * `Retry-After` is the time in which a bucket gains one request. Where the backstop counts alone, or for the clients
  * that a small table has forgotten, its refusals appear in the limit's metrics.
  */
-function respondToMarked({ config, mode, perSecond, spansParts, hasUsualTable }: CountedLimit): readonly NamedFilter[] {
+function overLimitResponders({
+  config,
+  mode,
+  perSecond,
+  spansParts,
+  hasUsualTable,
+}: CountedLimit): readonly NamedFilter[] {
   const { statPrefix, filterEnforced, status, rateLimitedAsResourceExhausted, enableRetryAfterHeader } = config;
   const retryAfter = { header: { key: "retry-after", value: String(Math.ceil(1 / perSecond - 1e-6)) } };
-  const mark = markOf(mode);
-  const value = { headerName: mark.key, descriptorKey: mark.key };
-  const forMarked = {
+  const overLimitHeader = overLimitHeaderOf(mode);
+  const value = { headerName: overLimitHeader.key, descriptorKey: overLimitHeader.key };
+  const overLimitDescriptors = {
     rateLimits: [{ actions: [{ actionSpecifier: { case: "requestHeaders", value } } as const] }],
-    descriptors: [{ entries: [mark], tokenBucket: bucketOf(0, 1) }],
+    descriptors: [{ entries: [overLimitHeader], tokenBucket: tokenBucketOf(0, 1) }],
   };
   if (mode === "audit")
-    return [limiter({ ...forMarked, statPrefix }), mutatingRequest([removeHeader(mark.key)], backstopFilter)];
+    return [
+      buildLimiterFilter({ ...overLimitDescriptors, statPrefix }),
+      buildRequestHeaderMutation([removeHeader(overLimitHeader.key)], backstopFilterName),
+    ];
   const responseHeadersToAdd = [
     ...config.responseHeadersToAdd,
     ...(enableRetryAfterHeader && (status?.code ?? 429) === 429 ? [retryAfter] : []),
   ];
   const response = { ...(status && { status }), responseHeadersToAdd, rateLimitedAsResourceExhausted };
   const metrics = (spansParts || hasUsualTable) && { statPrefix };
-  return [limiter({ ...forMarked, ...(filterEnforced && { filterEnforced }), ...metrics, ...response })];
+  return [
+    buildLimiterFilter({ ...overLimitDescriptors, ...(filterEnforced && { filterEnforced }), ...metrics, ...response }),
+  ];
 }

@@ -33,7 +33,7 @@ export const disabledEntry = (name: string, value: Any): HttpFilterInit => ({
 });
 
 /** An entry whose configuration comes by ECDS, in the resource of its name. */
-export const discoveredEntry = (name: string, schema: DescMessage = FilterChainConfigSchema): HttpFilterInit => ({
+export const ecdsEntry = (name: string, schema: DescMessage = FilterChainConfigSchema): HttpFilterInit => ({
   name,
   configType: {
     case: "configDiscovery",
@@ -50,7 +50,7 @@ export type FilterConfigs = Readonly<Record<string, Any>>;
  */
 export type PlacedFilters = { readonly configs: FilterConfigs; readonly limits: readonly LimitInstance[] };
 
-export const mergePlaced = (...parts: readonly PlacedFilters[]): PlacedFilters => ({
+export const mergePlacedFilters = (...parts: readonly PlacedFilters[]): PlacedFilters => ({
   configs: Object.fromEntries(parts.flatMap(({ configs }) => Object.entries(configs))),
   limits: parts.flatMap(({ limits }) => limits),
 });
@@ -60,9 +60,9 @@ export const enabledEntryConfig = packAny(FilterConfigSchema, { config: {} });
 
 export const disabledEntryConfig = packAny(FilterConfigSchema, { disabled: true });
 
-export const doNothing = (name = "envoy.filters.http.set_filter_state"): NamedFilter => ({
+export const noOpFilter = (name = "envoy.filters.http.set_filter_state"): NamedFilter => ({
   name,
-  typedConfig: nothing,
+  typedConfig: noOpConfig,
 });
 
-const nothing = packAny(ConfigSchema, {});
+const noOpConfig = packAny(ConfigSchema, {});

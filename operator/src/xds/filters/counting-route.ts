@@ -4,20 +4,21 @@
 //
 // All requests get that route, and not only those without a rule, since redirects, invalid rules and rerouted requests
 // have no backend either. As a result, logs cannot name the rule of a refused request. Also, Envoy reads a list of
-// filters only from a request's first route, so the listener's rules need slots.
-import { formatFilterState } from "../../filters/index.ts";
+// filters only from a request's first route, so the listener's rules need slots (composite filters), which follow the
+// current route.
+import { buildSetFilterState } from "../../filters/index.ts";
 import type { FilterStep } from "./step.ts";
 
 /** The key and value of the filter state that selects that route. */
-export const countingMark = { key: "gatewright.listener.counting", value: "true" } as const;
+export const countingRouteFlag = { key: "gatewright.listener.counting", value: "true" } as const;
 
-const marking = (value: string): FilterStep => ({
-  filters: [formatFilterState({ [countingMark.key]: value }, { clearRouteCache: true })],
+const setCountingFlagStep = (value: string): FilterStep => ({
+  filters: [buildSetFilterState({ [countingRouteFlag.key]: value }, { clearRouteCache: true })],
 });
 
 /** Wraps the steps of a listener's global limit, so that they run on the counting route and at their written position. */
-export const onCountingRoute = (steps: readonly FilterStep[]): readonly FilterStep[] => [
-  marking(countingMark.value),
+export const wrapInCountingRoute = (steps: readonly FilterStep[]): readonly FilterStep[] => [
+  setCountingFlagStep(countingRouteFlag.value),
   ...steps.map(({ filters, exception }) => ({ filters, ...(exception && { exception }) })),
-  marking("false"),
+  setCountingFlagStep("false"),
 ];

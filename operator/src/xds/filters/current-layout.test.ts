@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { manifest, tablesOf } from "../../../../test/explain/support/tables.ts";
 import { gateway, route, rule } from "../../../../test/review/support/site.ts";
-import { currentLayout } from "./current-layout.ts";
-import { filteredMark } from "./listener-layout.ts";
+import { createFilterLayout } from "./current-layout.ts";
+import { listenerPassedFlag } from "./listener-layout.ts";
 
 /** Whether the listener marks a request once it has passed these filters of the Gateway. */
 async function marks(...filters: readonly object[]): Promise<boolean> {
@@ -15,8 +15,8 @@ async function marks(...filters: readonly object[]): Promise<boolean> {
   );
   const host = ir.virtualHosts.get([...ir.virtualHosts.keys()].find((key) => key.endsWith("shop.io")) ?? "");
   assert.equal(host?.filters?.length, filters.length);
-  const { configs } = currentLayout(host).listener(host.filters);
-  return Object.values(configs).some(({ value }) => Buffer.from(value).includes(filteredMark.namespace));
+  const { configs } = createFilterLayout(host).listener(host.filters);
+  return Object.values(configs).some(({ value }) => Buffer.from(value).includes(listenerPassedFlag.namespace));
 }
 
 describe("the filters of a listener", () => {

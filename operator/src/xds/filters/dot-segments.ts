@@ -2,7 +2,7 @@
 import type { ChainBuilder } from "./chain.ts";
 import { buildRespond } from "../../filters/index.ts";
 
-export const dotSegmentsFilter = "gatewright.dot-segments";
+export const dotSegmentsFilterName = "gatewright.dot-segments";
 
 /** The first pattern is cheap, so nearly all requests never reach the regular expression. */
 const patterns = [
@@ -15,13 +15,13 @@ const patterns = [
  * 1.40 resolves such a segment too, but before it decodes dots and backslashes, so `/a/%2e%2e;x/b` would bypass the
  * guards of `/b`.
  */
-export const dotSegments = patterns.map(
+export const dotSegmentMatchers = patterns.map(
   (matchPattern) =>
     ({ name: ":path", headerMatchSpecifier: { case: "stringMatch", value: { matchPattern } } }) as const,
 );
 
 /** The chain's entry that returns 400 for dot segments, unless the virtual host switches it off. */
 export const dotSegmentsEntry: ChainBuilder = () => {
-  const { typedConfig = {} } = buildRespond({ status: 400 }, dotSegments);
-  return [{ name: dotSegmentsFilter, configType: { case: "typedConfig", value: typedConfig } }];
+  const { typedConfig = {} } = buildRespond({ status: 400 }, dotSegmentMatchers);
+  return [{ name: dotSegmentsFilterName, configType: { case: "typedConfig", value: typedConfig } }];
 };

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import type { FilterException, RequestFilter, Route } from "../../core/ir/index.ts";
-import { needsLocks } from "./exceptions.ts";
+import { needsRequestPartLocks } from "./exceptions.ts";
 
-describe("needsLocks", () => {
+describe("needsRequestPartLocks", () => {
   const exception = { path: { kind: "prefix", value: "/public" } } as const;
   const publicPath = { ...exception, isPublicPath: true } as const;
   const isLocked = (extensionNamespaces: readonly string[], ...except: readonly FilterException[]) =>
-    needsLocks(
+    needsRequestPartLocks(
       { action: { kind: "forward" }, extensionNamespaces } as Route,
       { origin: { namespace: "shop" }, except } as unknown as RequestFilter,
     );

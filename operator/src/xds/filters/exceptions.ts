@@ -1,6 +1,7 @@
-// Implements `except` of HTTPFilters, which lets matching requests skip a filter. Envoy's matchers decide once, at the
-// filter's first step, and leave a mark in filter state. A request that has skipped a guard (an auth filter) is refused
-// if it is later rewritten; `locks` are the parts that must stay: docs/adr/0120-exceptions.md
+// Implements `except` of HTTPFilters, which lets matching requests skip a filter. Envoy's matchers decide once, before
+// the filter runs, and set a skip flag in filter state. A request that has skipped a guard (an auth filter) is refused
+// if a later filter rewrites it so that the exception no longer applies. A step is a group of Envoy filters:
+// docs/adr/0120-exceptions.md
 import { exceptionHeaderTests } from "../../access/index.ts";
 import {
   type ExceptionBypass,
@@ -13,28 +14,28 @@ import {
 } from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
 import {
+  buildRequestHeaderMutation,
   buildRespond,
+  buildSetFilterState,
+  caseInsensitivePathMatch,
   cookiePrefixOf,
   exceptionFlagOf,
+  exceptionGateName,
   filterPathsHandledBy,
   flagOfBypass,
-  formatFilterState,
-  gateName,
   identityHeadersOf,
-  ignoringParameters,
-  mutatingRequest,
   type NamedFilter,
   overridingHeaders,
-  pathInAnyCase,
+  patternIgnoringParameters,
   removeCookies,
-  removeOtherSpellings,
-  removeSpellings,
-  skipMarkOfFilter,
+  removeHeaderVariants,
+  removeHeaderVariantsExcept,
+  skipFlagOfFilter,
   storeFilterState,
   traitsOf,
   wholePathPattern,
 } from "../../filters/index.ts";
-import { doNothing } from "./chain.ts";
+import { noOpFilter } from "./chain.ts";
 import {
   allPredicates,
   anyPredicate,
@@ -46,66 +47,80 @@ import {
 } from "./predicates.ts";
 import type { FilterStep } from "./step.ts";
 
-/** The filter that sets a mark. It has the mark's name, by which `explain` finds the HTTPFilter. */
-export const markFilter = (mark: string): NamedFilter => ({ ...storeFilterState(mark, "true"), name: mark });
+/** The filter that sets a skip flag. It has the flag's name, by which `explain` finds the HTTPFilter. */
+export const setSkipFlagFilter = (skipFlag: string): NamedFilter => ({
+  ...storeFilterState(skipFlag, "true"),
+  name: skipFlag,
+});
 
 export function withExceptions(filter: RequestFilter, steps: readonly FilterStep[]): readonly FilterStep[] {
   if (filter.except === undefined) return steps;
-  const [mark, instead] = [skipMarkOfFilter(filter), whenSkipped(filter)];
+  const [skipFlag, replacementFilters] = [skipFlagOfFilter(filter), sanitizersWhenSkipped(filter)];
   const early = steps[0]?.early && { early: steps[0].early };
   if (isAlwaysSkipped(filter)) {
-    // A filter that also works outside of its steps, such as the cache, learns only from the mark that it is skipped.
-    const needsMark = traitsOf(filter).runsInCluster ?? isIdle(steps);
-    return [{ filters: [...(needsMark ? [markFilter(mark)] : []), ...instead], ...early }];
+    // A filter that also works outside of its steps, such as the cache, learns only from the flag that it is skipped.
+    const needsFlag = traitsOf(filter).runsInCluster ?? hasNoFilters(steps);
+    return [{ filters: [...(needsFlag ? [setSkipFlagFilter(skipFlag)] : []), ...replacementFilters], ...early }];
   }
   // The route table fills the slot of a limit, so the decision needs a step before it.
-  const lead: readonly FilterStep[] = steps[0]?.limit || isIdle(steps) ? [{ filters: [doNothing()], ...early }] : [];
-  const marked = stateIsTrue(mark);
-  return [...lead, ...steps].map((step, index) => ({
+  const decisionSteps: readonly FilterStep[] =
+    steps[0]?.limit || hasNoFilters(steps) ? [{ filters: [noOpFilter()], ...early }] : [];
+  const isFlagged = stateIsTrue(skipFlag);
+  return [...decisionSteps, ...steps].map((step, index) => ({
     ...step,
     exception:
       index > 0
-        ? { mark, predicate: marked }
-        : { mark, predicate: anyPredicate([marked, matchesExceptions(filter)]), instead },
+        ? { mark: skipFlag, predicate: isFlagged }
+        : {
+            mark: skipFlag,
+            predicate: anyPredicate([isFlagged, matchesExceptions(filter)]),
+            instead: replacementFilters,
+          },
   }));
 }
 
-const isIdle = (steps: readonly FilterStep[]): boolean => steps.every(({ filters }) => filters.length === 0);
+const hasNoFilters = (steps: readonly FilterStep[]): boolean => steps.every(({ filters }) => filters.length === 0);
 
 /**
  * A step that refuses a request which has skipped a guard, if its path, method, host or route has since changed so that
  * the exception no longer applies. There is no step if the guard's exceptions depend on none of these.
  */
-export function recheckOf(guard: RequestFilter): readonly FilterStep[] {
+export function recheckExceptionSteps(guard: RequestFilter): readonly FilterStep[] {
   const entries = exceptionsToCheck(guard);
   const mayStopApplying =
-    entries && (guard.exceptOnHost ?? entries.find((entry) => locks.some(({ dependsOn }) => dependsOn(entry))));
+    entries &&
+    (guard.exceptOnHost ?? entries.find((entry) => lockedRequestParts.some(({ dependsOn }) => dependsOn(entry))));
   if (!mayStopApplying) return [];
   const predicate = allPredicates([
-    stateIsTrue(skipMarkOfFilter(guard)),
+    stateIsTrue(skipFlagOfFilter(guard)),
     ...(guard.except ? [notPredicate(matchesExceptions(guard))] : []),
   ]);
-  const instead = [buildRespond({ status: 403 })];
-  return [{ filters: [doNothing()], exception: { mark: `${skipMarkOfFilter(guard)}/left`, predicate, instead } }];
+  const replacementFilters = [buildRespond({ status: 403 })];
+  return [
+    {
+      filters: [noOpFilter()],
+      exception: { mark: `${skipFlagOfFilter(guard)}/left`, predicate, instead: replacementFilters },
+    },
+  ];
 }
 
 /** The exceptions of a guard, or of a gate other than that of CORS. Undefined if all requests skip the filter. */
 function exceptionsToCheck(filter: RequestFilter): readonly FilterException[] | undefined {
   const { except = [] } = filter;
-  const restrictsAccess = traitsOf(filter).isGuard ?? (filter.filter === gateName && filter.config !== "cors");
+  const restrictsAccess = traitsOf(filter).isGuard ?? (filter.filter === exceptionGateName && filter.config !== "cors");
   return restrictsAccess && except.every((entry) => Object.keys(entry).length > 0) ? except : undefined;
 }
 
-/** The name of the filters that check what extensions have changed, and the start of the names of their marks. */
-export const reroutingFilter = "gatewright.rerouting";
+/** The name of the filters that check what extensions have changed, and the start of the names of their flags. */
+export const reroutingFilterName = "gatewright.rerouting";
 
-const lockOf = (
+const defineLockedPart = (
   part: string,
   format: string,
   dependsOn: (entry: FilterException) => boolean,
   headers: readonly string[] = [],
 ) => ({
-  mark: `${reroutingFilter}.${part}`,
+  mark: `${reroutingFilterName}.${part}`,
   /** The key of the filter state that has the part's value from before the last stage. */
   key: `gatewright.first-${part}`,
   format,
@@ -114,28 +129,28 @@ const lockOf = (
 });
 
 /** The parts of a request that extensions must not change if the request has skipped a guard because of them. */
-export const locks = [
-  lockOf(
+export const lockedRequestParts = [
+  defineLockedPart(
     "path",
     "%PATH(NQ:PATH)%",
     ({ path, unless, detours }) => (path ?? unless ?? detours) !== undefined,
     overridingHeaders.path,
   ),
-  lockOf(
+  defineLockedPart(
     "method",
     "%REQ(:METHOD)%",
     ({ methods, detours }) => (methods ?? detours) !== undefined,
     overridingHeaders.method,
   ),
   // An entry has hostnames only on a wildcard host. A move to another virtual host has its own check.
-  lockOf("authority", "%REQ(:AUTHORITY)%", ({ hostnames }) => hostnames !== undefined),
+  defineLockedPart("authority", "%REQ(:AUTHORITY)%", ({ hostnames }) => hostnames !== undefined),
 ];
 
 /**
  * Whether a route's TrafficExtensions must leave the request as it was when it skipped this guard. Extensions of an
  * OIDC filter's own namespace may change its `publicPaths`, because releases have allowed that.
  */
-export const needsLocks = (
+export const needsRequestPartLocks = (
   { action, extensionNamespaces = [] }: Route,
   { origin, except = [] }: RequestFilter,
 ): boolean =>
@@ -143,30 +158,39 @@ export const needsLocks = (
   extensionNamespaces.some((namespace) => namespace !== origin?.namespace || except.some((each) => !each.isPublicPath));
 
 /**
- * The steps that mark a request which has skipped one of these guards only for its path, method or host, and record
- * that part. The last stage of extensions then checks it: unlike `recheckOf`, a stage does not know the exceptions.
+ * The steps that flag a request which has skipped one of these guards only for its path, method or host, and record
+ * that part. The last stage of extensions then checks it: unlike `recheckExceptionSteps`, a stage does not know the
+ * exceptions.
  */
-export const lockingSteps = (guards: readonly RequestFilter[]): readonly FilterStep[] =>
-  locks.flatMap(({ mark, key, format, dependsOn }) => {
-    const skipping = guards.flatMap((guard) => {
+export const recordLockedPartsSteps = (guards: readonly RequestFilter[]): readonly FilterStep[] =>
+  lockedRequestParts.flatMap(({ mark: skipFlag, key, format, dependsOn }) => {
+    const skipPredicates = guards.flatMap((guard) => {
       const entries = exceptionsToCheck(guard) ?? [];
       if (!entries.some(dependsOn)) return [];
       const others = entries.filter((entry) => !dependsOn(entry));
       return allPredicates([
-        stateIsTrue(skipMarkOfFilter(guard)),
+        stateIsTrue(skipFlagOfFilter(guard)),
         ...others.map((entry) => notPredicate(matchesEntry(entry, guard))),
       ]);
     });
-    if (skipping.length === 0) return [];
-    const instead = [{ ...formatFilterState({ [key]: format }), name: reroutingFilter }];
-    return { filters: [doNothing()], exception: { mark, predicate: anyPredicate(skipping), instead } };
+    if (skipPredicates.length === 0) return [];
+    const replacementFilters = [{ ...buildSetFilterState({ [key]: format }), name: reroutingFilterName }];
+    return {
+      filters: [noOpFilter()],
+      exception: { mark: skipFlag, predicate: anyPredicate(skipPredicates), instead: replacementFilters },
+    };
   });
 
 /** Whether a request skips the filter. */
 export function matchesExceptions(filter: RequestFilter): Predicate {
   // An OIDC filter must never be skipped for its own callback and logout paths, or nobody could log in.
-  const own = filterPathsHandledBy(filter).map(({ path }) => notPredicate(pathIs({ kind: "exact", value: path })));
-  return allPredicates([anyPredicate((filter.except ?? []).map((entry) => matchesEntry(entry, filter))), ...own]);
+  const notOwnPaths = filterPathsHandledBy(filter).map(({ path }) =>
+    notPredicate(pathIs({ kind: "exact", value: path })),
+  );
+  return allPredicates([
+    anyPredicate((filter.except ?? []).map((entry) => matchesEntry(entry, filter))),
+    ...notOwnPaths,
+  ]);
 }
 
 function matchesEntry(entry: FilterException, filter: RequestFilter): Predicate {
@@ -178,12 +202,12 @@ function matchesEntry(entry: FilterException, filter: RequestFilter): Predicate 
       ? [routes ? stateIsTrue(exceptionFlagOf(entry)) : notPredicate(stateIsTrue(exceptionFlagOf(entry)))]
       : []),
     ...(methods ? [headerMatches(":method", methods.map(escapeRegex).join("|"))] : []),
-    ...byMethod.tests.map(passes),
+    ...byMethod.tests.map(headerTestPredicate),
     ...(hostnames ? [anyPredicate(hostnames.map(hostIs))] : []),
     ...(clients ? [clientIsIn(clients)] : []),
     ...(path ? [pathIs(path)] : []),
-    ...byPath.tests.map(passes),
-    ...(unless ?? []).map((rule) => notPredicate(pathIs(pathInAnyCase(rule.path)))),
+    ...byPath.tests.map(headerTestPredicate),
+    ...(unless ?? []).map((rule) => notPredicate(pathIs(caseInsensitivePathMatch(rule.path)))),
     ...detours.map((each) => notPredicate(takesBypass(each, isByRoute))),
   ]);
 }
@@ -191,14 +215,15 @@ function matchesEntry(entry: FilterException, filter: RequestFilter): Predicate 
 const takesBypass = (bypass: ExceptionBypass, isByRoute = false): Predicate =>
   allPredicates([
     ...(isByRoute ? [stateIsTrue(flagOfBypass(bypass))] : []),
-    anyPredicate(bypass.guarded.map(passesAll)),
-    ...bypass.open.map(passesAll).map(notPredicate),
+    anyPredicate(bypass.guarded.map(allHeaderTestsPredicate)),
+    ...bypass.open.map(allHeaderTestsPredicate).map(notPredicate),
   ]);
 
-const passes = ({ header, pattern, isNegated }: HeaderTest): Predicate =>
+const headerTestPredicate = ({ header, pattern, isNegated }: HeaderTest): Predicate =>
   isNegated ? notPredicate(headerMatches(header, pattern)) : headerMatches(header, pattern);
 
-const passesAll = (tests: readonly HeaderTest[]): Predicate => allPredicates(tests.map(passes));
+const allHeaderTestsPredicate = (tests: readonly HeaderTest[]): Predicate =>
+  allPredicates(tests.map(headerTestPredicate));
 
 function hostIs(hostname: string): Predicate {
   const name = hostname.startsWith("*") ? String.raw`[\w.-]+${escapeRegex(hostname.slice(1))}` : escapeRegex(hostname);
@@ -206,11 +231,11 @@ function hostIs(hostname: string): Predicate {
 }
 
 /** The header `:path` includes the query, which no part of the path's pattern may match. */
-const pathIs = (path: PathMatch): Predicate => headerMatches(":path", patternOf(path));
+const pathIs = (path: PathMatch): Predicate => headerMatches(":path", pathHeaderPattern(path));
 
-function patternOf(path: PathMatch): string {
+function pathHeaderPattern(path: PathMatch): string {
   // Only a rule's own regex can be too large, and then the exception applies to no path.
-  if (path.kind === "regex") return ignoringParameters(path.value) ?? ".*";
+  if (path.kind === "regex") return patternIgnoringParameters(path.value) ?? ".*";
   return path.kind === "prefix" && path.value === "/" ? ".*" : String.raw`${wholePathPattern(path)}(?:\?.*)?`;
 }
 
@@ -218,18 +243,18 @@ function patternOf(path: PathMatch): string {
  * For a request that skips the filter, removes the headers that the backend would trust because of the filter, and
  * those that could make the backend serve a different request.
  */
-function whenSkipped(filter: RequestFilter): readonly NamedFilter[] {
+function sanitizersWhenSkipped(filter: RequestFilter): readonly NamedFilter[] {
   const entries = traitsOf(filter).isGuard ? (filter.except ?? []) : [];
   const headers = [...identityHeadersOf(filter), ...(entries.some(({ path }) => path) ? overridingHeaders.path : [])];
   // The exception has already checked the usual spellings of these headers.
   const methodHeaders = entries.some(({ methods }) => methods) ? overridingHeaders.method : [];
   const removals = [
-    ...headers.map(removeSpellings),
-    ...methodHeaders.flatMap((name) => removeOtherSpellings(name, [name])),
+    ...headers.map(removeHeaderVariants),
+    ...methodHeaders.flatMap((name) => removeHeaderVariantsExcept(name, [name])),
   ];
   const prefix = cookiePrefixOf(filter);
   return [
-    ...(removals.length > 0 ? [mutatingRequest(removals)] : []),
+    ...(removals.length > 0 ? [buildRequestHeaderMutation(removals)] : []),
     ...(prefix === undefined ? [] : [removeCookies([prefix])]),
   ];
 }

@@ -21,7 +21,7 @@ import {
   normalizeSchemes,
   traitsOf,
 } from "../../filters/index.ts";
-import { type ChainBuilder, disabledEntry, discoveredEntry, enabledEntryConfig, type PlacedFilters } from "./chain.ts";
+import { type ChainBuilder, disabledEntry, ecdsEntry, enabledEntryConfig, type PlacedFilters } from "./chain.ts";
 import {
   anyPredicate,
   headerHas,
@@ -29,7 +29,7 @@ import {
   matcherWhen,
   notPredicate,
   type Predicate,
-  responseHas,
+  responseHasHeader,
 } from "./predicates.ts";
 import type { FilterStep } from "./step.ts";
 
@@ -40,10 +40,10 @@ export type FastPath = { readonly limitEntry: string; readonly counter: string |
 export const chainLimitName = (routeTable: string): string =>
   `gatewright.chain-limit/${routeTable.slice(routeTable.indexOf("|") + 1)}`;
 
-export const isInChain = ({ counter }: RequestFilter, fast: FastPath | undefined): boolean =>
+export const isLimitInChain = ({ counter }: RequestFilter, fast: FastPath | undefined): boolean =>
   counter !== undefined && counter === fast?.counter;
 
-type LazyScript = {
+type ConditionalScript = {
   readonly entry: string;
   readonly script: NamedFilter;
   /** The requests for which the script may do something. */
@@ -52,7 +52,7 @@ type LazyScript = {
   readonly headers: readonly string[];
 };
 
-function schemeScripts(scheme: string): readonly LazyScript[] {
+function schemeScripts(scheme: string): readonly ConditionalScript[] {
   const header = "authorization";
   const startsWith = (text: string) => headerHas(header, "prefix", `${scheme} ${text}`);
   const isNeeded = anyPredicate([notPredicate(startsWith("")), startsWith(" "), startsWith("\t")]);
@@ -60,35 +60,35 @@ function schemeScripts(scheme: string): readonly LazyScript[] {
   return normalizeSchemes([{ header, scheme }]).map((script) => ({ entry, script, isNeeded, headers: [header] }));
 }
 
-function etagScript(): LazyScript {
-  const isMarked = ["if-none-match", "if-match", "if"].map((header) => headerHas(header, "contains", "-gwz"));
+function etagScript(): ConditionalScript {
+  const hasEtagSuffix = ["if-none-match", "if-match", "if"].map((header) => headerHas(header, "contains", "-gwz"));
   return {
     entry: "gatewright.etags/marked",
     script: etagsScript(),
-    isNeeded: anyPredicate([...isMarked, responseHas("x-gatewright-etag")]),
+    isNeeded: anyPredicate([...hasEtagSuffix, responseHasHeader("x-gatewright-etag")]),
     headers: ["if-none-match", "if-match", "etag"],
   };
 }
 
 /** Built at their first use, since that reads files. */
-let scripts: readonly LazyScript[] | undefined;
-const lazyScripts = () => (scripts ??= [...schemeScripts("Basic"), ...schemeScripts("Bearer"), etagScript()]);
+let scripts: readonly ConditionalScript[] | undefined;
+const conditionalScripts = () => (scripts ??= [...schemeScripts("Basic"), ...schemeScripts("Bearer"), etagScript()]);
 
-function entryOf({ entry, script, isNeeded }: LazyScript) {
+function buildScriptEntry({ entry, script, isNeeded }: ConditionalScript) {
   const run = matcherAction("run", packAny(ExecuteFilterActionSchema, { typedConfig: script }));
   return disabledEntry(entry, packAny(CompositeSchema, { matcher: matcherWhen(isNeeded, run) }));
 }
 
-export const fastEntries: ChainBuilder = ({ isFast, routeTable }) =>
+export const fastPathEntries: ChainBuilder = ({ isFast, routeTable }) =>
   isFast
     ? [
-        { ...discoveredEntry(chainLimitName(routeTable), LocalRateLimitSchema), disabled: true },
-        ...lazyScripts().map(entryOf),
+        { ...ecdsEntry(chainLimitName(routeTable), LocalRateLimitSchema), disabled: true },
+        ...conditionalScripts().map(buildScriptEntry),
       ]
     : [];
 
 /** Whether the filter is known to do the same if the script runs before it. */
-function commutesWith(filter: RequestFilter, { headers }: LazyScript): boolean {
+function commutesWith(filter: RequestFilter, { headers }: ConditionalScript): boolean {
   const [traits, use] = [traitsOf(filter), headerUseOf(filter)];
   const checksLocally = traits.authenticates && (traits.isInstant || traits.provides === "claims");
   if (use === undefined || !(traits.keepsHeaders || checksLocally)) return false;
@@ -96,12 +96,12 @@ function commutesWith(filter: RequestFilter, { headers }: LazyScript): boolean {
 }
 
 /** The filter whose script the entry can run, if any. */
-function ownerOf(lazy: LazyScript, filters: readonly RequestFilter[]): RequestFilter | undefined {
+function findScriptOwner(conditional: ConditionalScript, filters: readonly RequestFilter[]): RequestFilter | undefined {
   for (const filter of filters) {
     const built = buildFilter(filter);
-    if (built.filters.some((each) => deepEqual(each, lazy.script)))
+    if (built.filters.some((each) => deepEqual(each, conditional.script)))
       return (filter.except ?? built.before) ? undefined : filter;
-    if (!commutesWith(filter, lazy)) return undefined;
+    if (!commutesWith(filter, conditional)) return undefined;
   }
   return undefined;
 }
@@ -115,21 +115,24 @@ type DividedFilters = {
 };
 
 /** Divides the filters of a listener between the entries of the fast path and the lists. */
-export function takeFastPath(all: readonly RequestFilter[], fast: FastPath | undefined): DividedFilters {
-  const filters = all.filter((filter) => !isInChain(filter, fast));
-  const taken = (fast ? lazyScripts() : [])
-    .map((lazy) => ({ lazy, owner: ownerOf(lazy, filters) }))
+export function splitOffFastPathFilters(
+  listenerFilters: readonly RequestFilter[],
+  fast: FastPath | undefined,
+): DividedFilters {
+  const filters = listenerFilters.filter((filter) => !isLimitInChain(filter, fast));
+  const movedScripts = (fast ? conditionalScripts() : [])
+    .map((conditional) => ({ lazy: conditional, owner: findScriptOwner(conditional, filters) }))
     .filter(({ owner }) => owner !== undefined);
   const entries = [
-    ...(fast && filters.length < all.length ? [fast.limitEntry] : []),
-    ...taken.map(({ lazy }) => lazy.entry),
+    ...(fast && filters.length < listenerFilters.length ? [fast.limitEntry] : []),
+    ...movedScripts.map(({ lazy: conditional }) => conditional.entry),
   ];
-  const isTaken = (each: NamedFilter, filter: RequestFilter) =>
-    taken.some(({ lazy, owner }) => owner === filter && deepEqual(each, lazy.script));
+  const isMoved = (each: NamedFilter, filter: RequestFilter) =>
+    movedScripts.some(({ lazy: conditional, owner }) => owner === filter && deepEqual(each, conditional.script));
   return {
     filters,
     inEntries: { configs: Object.fromEntries(entries.map((name) => [name, enabledEntryConfig])), limits: [] },
     withoutScripts: (steps, filter) =>
-      steps.map((step) => ({ ...step, filters: step.filters.filter((each) => !isTaken(each, filter)) })),
+      steps.map((step) => ({ ...step, filters: step.filters.filter((each) => !isMoved(each, filter)) })),
   };
 }

@@ -8,17 +8,18 @@ import { packAny, typeUrl } from "../../core/proto/index.ts";
 import type { NamedFilter } from "../../filters/index.ts";
 
 /** Only lists with a filter of this size are cached. Others are cheap to pack, and caching them all would waste memory. */
-const largeBytes = 16_384;
+const minCachedFilterBytes = 16_384;
 
 /** The last list of each large filter, by the filter's bytes. */
-const lastLists = new WeakMap<Uint8Array, { readonly filters: readonly NamedFilter[]; readonly packed: Any }>();
+const packedListCache = new WeakMap<Uint8Array, { readonly filters: readonly NamedFilter[]; readonly packed: Any }>();
 
 export function packFilterList(filters: readonly NamedFilter[]): Any {
-  const large = filters.find(({ typedConfig }) => (typedConfig?.value?.length ?? 0) >= largeBytes)?.typedConfig?.value;
-  const last = large && lastLists.get(large);
+  const large = filters.find(({ typedConfig }) => (typedConfig?.value?.length ?? 0) >= minCachedFilterBytes)
+    ?.typedConfig?.value;
+  const last = large && packedListCache.get(large);
   if (last && deepEqual(last.filters, filters)) return last.packed;
   const packed = packAny(FilterChainConfigPerRouteSchema, { filterChain: { filters: [...filters] } });
-  if (large) lastLists.set(large, { filters, packed });
+  if (large) packedListCache.set(large, { filters, packed });
   return packed;
 }
 

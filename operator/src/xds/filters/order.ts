@@ -6,9 +6,9 @@ import { typedFilter } from "../typed-config.ts";
 import type { ChainBuilder, ChainSettings, HttpFilterInit } from "./chain.ts";
 import { corsEntry } from "./cors.ts";
 import { dotSegmentsEntry } from "./dot-segments.ts";
-import { fastEntries } from "./fast-path.ts";
+import { fastPathEntries } from "./fast-path.ts";
 import { routerFilter } from "./names.ts";
-import { earlyEntry, listenerEntry, routeEntries } from "./sections.ts";
+import { earlyAuthEntry, listenerEntry, routeEntries } from "./sections.ts";
 import { stageEntry } from "./stages.ts";
 import { tableEntries, tableEntry } from "./table-lists.ts";
 
@@ -25,12 +25,12 @@ const routerEntry: ChainBuilder = ({ countsOnlyErrors, accessLog }) => {
 const chainOrder: readonly { readonly build: ChainBuilder; readonly reason: string }[] = [
   { build: dotSegmentsEntry, reason: "all later filters see the path that the backend will serve" },
   { build: stageEntry("authn"), reason: "extensions prepare the credentials that any later filter checks" },
-  { build: fastEntries, reason: "they stand for the first filters of a listener" },
+  { build: fastPathEntries, reason: "they stand for the first filters of a listener" },
   { build: tableEntry(tableEntries.beforeListener), reason: "it runs the start of a listener's filters" },
   { build: listenerEntry, reason: "a route is chosen after them, and all that follows goes by the route" },
   { build: tableEntry(tableEntries.afterListener), reason: "it runs the end of a listener's filters" },
   { build: corsEntry, reason: "answers preflights, which carry no credentials, before a filter that asks for some" },
-  { build: earlyEntry, reason: "a Service or a rule authenticates requests for the extensions that follow" },
+  { build: earlyAuthEntry, reason: "a Service or a rule authenticates requests for the extensions that follow" },
   { build: stageEntry("authz"), reason: "extensions see who is authenticated, and prepare what later guards check" },
   { build: tableEntry(tableEntries.beforeRules), reason: "it runs the start of a route's list" },
   {

@@ -24,59 +24,64 @@ export type MatcherInit = Init<typeof MatcherSchema>;
 export type MatcherType = NonNullable<MatcherInit["matcherType"]>;
 export type OnMatch = Init<typeof Matcher_OnMatchSchema>;
 
-type Single = Init<typeof Matcher_MatcherList_Predicate_SinglePredicateSchema>;
+type SinglePredicateInit = Init<typeof Matcher_MatcherList_Predicate_SinglePredicateSchema>;
 
-const single = (name: string, typedConfig: Any, matcher: NonNullable<Single["matcher"]>): Predicate => ({
+const singlePredicate = (
+  name: string,
+  typedConfig: Any,
+  matcher: NonNullable<SinglePredicateInit["matcher"]>,
+): Predicate => ({
   matchType: { case: "singlePredicate", value: { input: { name, typedConfig }, matcher } },
 });
 
-const matching = (regex: string): NonNullable<Single["matcher"]> => ({
+const regexValueMatch = (regex: string): NonNullable<SinglePredicateInit["matcher"]> => ({
   case: "valueMatch",
   value: { matchPattern: { case: "safeRegex", value: { engineType: { case: "googleRe2", value: {} }, regex } } },
 });
 
 /** Whether the whole value of a request header matches the regex. */
 export const headerMatches = (headerName: string, regex: string, inputName = "header"): Predicate =>
-  single(inputName, packAny(HttpRequestHeaderMatchInputSchema, { headerName }), matching(regex));
+  singlePredicate(inputName, packAny(HttpRequestHeaderMatchInputSchema, { headerName }), regexValueMatch(regex));
 
 /** Whether a request header starts with the text, or contains it. */
 export const headerHas = (headerName: string, how: "prefix" | "contains", value: string): Predicate =>
-  single("header", packAny(HttpRequestHeaderMatchInputSchema, { headerName }), {
+  singlePredicate("header", packAny(HttpRequestHeaderMatchInputSchema, { headerName }), {
     case: "valueMatch",
     value: { matchPattern: { case: how, value } },
   });
 
-export const responseHas = (headerName: string): Predicate =>
-  single("header", packAny(HttpResponseHeaderMatchInputSchema, { headerName }), matching("(?s).*"));
+export const responseHasHeader = (headerName: string): Predicate =>
+  singlePredicate("header", packAny(HttpResponseHeaderMatchInputSchema, { headerName }), regexValueMatch("(?s).*"));
 
-const equalTo = (value: string) => ({ case: "valueMatch", value: { matchPattern: { case: "exact", value } } }) as const;
+const exactValueMatch = (value: string) =>
+  ({ case: "valueMatch", value: { matchPattern: { case: "exact", value } } }) as const;
 
 export const headerIs = (headerName: string, value: string, inputName: string): Predicate =>
-  single(inputName, packAny(HttpRequestHeaderMatchInputSchema, { headerName }), equalTo(value));
+  singlePredicate(inputName, packAny(HttpRequestHeaderMatchInputSchema, { headerName }), exactValueMatch(value));
 
 export const stateIsTrue = (key: string): Predicate =>
-  single("state", packAny(FilterStateInputSchema, { key }), equalTo("true"));
+  singlePredicate("state", packAny(FilterStateInputSchema, { key }), exactValueMatch("true"));
 
 /** Whether the client's address, as trusted proxies report it, is in one of these ranges. */
 export function clientIsIn(ranges: readonly AddressRange[]): Predicate {
   const cidrRanges = withMappedRanges(ranges).map(cidrOf);
   const typedConfig = packAny(IpSchema, { cidrRanges, statPrefix: "except" });
-  return single("client", packAny(SourceIPInputSchema, {}), {
+  return singlePredicate("client", packAny(SourceIPInputSchema, {}), {
     case: "customMatch",
     value: { name: "ip", typedConfig },
   });
 }
 
 /** Envoy wants at least two predicates in a list. */
-const joined =
+const joinPredicates =
   (how: "andMatcher" | "orMatcher") =>
   (predicate: readonly Predicate[]): Predicate =>
     predicate.length === 1 && predicate[0]
       ? predicate[0]
       : { matchType: { case: how, value: { predicate: [...predicate] } } };
 
-export const allPredicates = joined("andMatcher");
-export const anyPredicate = joined("orMatcher");
+export const allPredicates = joinPredicates("andMatcher");
+export const anyPredicate = joinPredicates("orMatcher");
 
 export const notPredicate = (value: Predicate): Predicate => ({ matchType: { case: "notMatcher", value } });
 
@@ -92,7 +97,7 @@ export const matcherWhen = (predicate: Predicate, onMatch: OnMatch, onNoMatch?: 
 });
 
 /** A matcher that looks up the value of an input. */
-export function byValue(
+export function exactOrPrefixMatcher(
   name: string,
   typedConfig: Any,
   entries: readonly (readonly [string, OnMatch])[],
@@ -105,5 +110,5 @@ export function byValue(
 /** A matcher for the requests whose filter state has one of these values. */
 export function stateMatcher(key: string, values: readonly string[], onMatch: OnMatch): MatcherInit {
   const entries = values.map((value) => [value, onMatch] as const);
-  return byValue("state", packAny(FilterStateInputSchema, { key }), entries);
+  return exactOrPrefixMatcher("state", packAny(FilterStateInputSchema, { key }), entries);
 }

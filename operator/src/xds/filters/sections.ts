@@ -1,8 +1,16 @@
-// Builds the fixed containers in Envoy's `http_filters` that routes fill, so that edits never change the chain. It has
-// one section for the filters of listeners, and one for those of routes. Each includes backstops, second rate limiters
-// that survive route updates. A step is a group of filters, and a slot is a composite filter. A route puts its filters
-// into an entry of the chain in one of two ways: as a list of any length, or by filling the fixed slots that the entry
-// contains. docs/adr/0016-filter-chains-never-change.md
+// Builds the fixed containers in Envoy's `http_filters`, and fills them through `typed_per_filter_config`. So an edit
+// never changes the filter chain, which would drain its connections. These are the containers, in order:
+//
+// - `gatewright.listener`: first list, backstops, middle list, backstops, last list
+// - `gatewright.early`: one slot, for authentication before TrafficExtensions of phase AUTHZ
+// - `gatewright.route.list`: a route's first list
+// - `gatewright.route`: first slots, for a route that uses slots
+// - `gatewright.route.limited`: backstops, middle slots or list, backstops, last slots or list
+//
+// A list is the per-route configuration of a `filter_chain` filter, and has any length. A slot is an empty composite
+// filter, which also follows a change of route. Both are filled with steps (groups of filters). A backstop is a second
+// local rate limiter, which keeps its counts when a route update resets the route's own.
+// docs/adr/0016-filter-chains-never-change.md
 import { create } from "@bufbuild/protobuf";
 import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
 import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
@@ -14,20 +22,27 @@ import { backstopNames, buildBackstops, maxCharges, splitAtBackstops } from "./b
 import {
   type ChainBuilder,
   disabledEntry,
-  discoveredEntry,
-  doNothing,
+  ecdsEntry,
   enabledEntryConfig,
   type FilterConfigs,
-  mergePlaced,
+  mergePlacedFilters,
+  noOpFilter,
   type PlacedFilters,
 } from "./chain.ts";
-import { type FastPath, isInChain } from "./fast-path.ts";
-import { isLimit } from "./layout.ts";
-import { nameInList } from "./limits.ts";
+import { type FastPath, isLimitInChain } from "./fast-path.ts";
+import { isLocalLimitFilter } from "./layout.ts";
+import { limitFilterName } from "./limits.ts";
 import { packFilterList } from "./lists.ts";
 import type { MatcherInit } from "./predicates.ts";
-import { skipWhileSwitched, switchConfigs, withSwitches } from "./skipping.ts";
-import { earlyExceptionsIn, emptySlot, fillSlots, groupsOf, maxEarlyExceptions, type SlotGroup } from "./slots.ts";
+import { skipSwitchConfigs, skipWhileSwitchOnMatcher, withSkipSwitches } from "./skipping.ts";
+import {
+  countEarlyExceptions,
+  emptySlot,
+  fillSlots,
+  groupStepsIntoSlots,
+  maxEarlyExceptions,
+  type SlotGroup,
+} from "./slots.ts";
 import type { FilterStep } from "./step.ts";
 
 type SectionPart = { readonly name: string; readonly slots: readonly string[] };
@@ -40,7 +55,7 @@ type ChainSection = { readonly first: SectionPart; readonly middle: SectionPart;
 
 const maxSlots = 40;
 
-const withSlots = (name: string, index: number): SectionPart => ({
+const createPartWithSlots = (name: string, index: number): SectionPart => ({
   name,
   slots: Array.from({ length: maxSlots }, (_, slot) => `gatewright.slot.${index * maxSlots + slot}`),
 });
@@ -49,17 +64,17 @@ const withSlots = (name: string, index: number): SectionPart => ({
  * The section for routes that use slots. Its first part is an entry of its own, so only requests with a limit pay for
  * the rest.
  */
-const routeSection: ChainSection = {
-  first: withSlots("gatewright.route", 0),
-  middle: withSlots("gatewright.route.middle", 1),
-  last: withSlots("gatewright.route.limited", 2),
+const routeSlotSection: ChainSection = {
+  first: createPartWithSlots("gatewright.route", 0),
+  middle: createPartWithSlots("gatewright.route.middle", 1),
+  last: createPartWithSlots("gatewright.route.limited", 2),
 };
 
 /**
  * The section for routes that have lists. If they used the entry with slots, each list would need a filter that does
  * nothing in place of the slots, which costs 1 % of a request.
  */
-const routeLists: ChainSection = { ...routeSection, first: { name: "gatewright.route.list", slots: [] } };
+const routeListSection: ChainSection = { ...routeSlotSection, first: { name: "gatewright.route.list", slots: [] } };
 
 /**
  * The section for the filters of listeners. It needs no slots, since the host of a request does not change. `first` is
@@ -75,18 +90,18 @@ const listenerSection: ChainSection = {
  * The start of the stage `authn`, if requests can skip one of its extensions. Each host fills it with the filters that
  * evaluate those exceptions.
  */
-const gatesPart: SectionPart = { name: "gatewright.authn.except", slots: [] };
+const authnExceptPart: SectionPart = { name: "gatewright.authn.except", slots: [] };
 
 export const listenerEntryName = listenerSection.last.name;
 /** The names of a listener's lists, in the order in which they run. */
-export const listenerParts = [listenerSection.first.name, listenerSection.middle.name, listenerEntryName];
-export const listEntry = routeLists.first.name;
-export const slotEntry = routeSection.first.name;
-export const slotNames = Object.values(routeSection).flatMap(({ slots }) => slots);
+export const listenerListNames = [listenerSection.first.name, listenerSection.middle.name, listenerEntryName];
+export const listFilterName = routeListSection.first.name;
+export const slotFilterName = routeSlotSection.first.name;
+export const slotNames = Object.values(routeSlotSection).flatMap(({ slots }) => slots);
 
-const earlySlot = "gatewright.early";
+const earlyAuthSlotName = "gatewright.early";
 
-export const earlyEntry: ChainBuilder = () => [disabledEntry(earlySlot, emptySlot)];
+export const earlyAuthEntry: ChainBuilder = () => [disabledEntry(earlyAuthSlotName, emptySlot)];
 
 /**
  * The entries that all chains have in common, by name. Each can be built with or without backstops, and runs the
@@ -96,39 +111,44 @@ export const sharedEntries = new Map<string, (hasBackstops: boolean) => Any>([
   [
     listenerSection.last.name,
     (hasBackstops) =>
-      containerOf([
-        nestedFilter(listenerSection.first.name, [], skipWhileSwitched),
-        ...restOf(listenerSection, hasBackstops, skipWhileSwitched),
+      filterChainConfigOf([
+        nestedContainer(listenerSection.first.name, [], skipWhileSwitchOnMatcher),
+        ...buildMiddleAndLastParts(listenerSection, hasBackstops, skipWhileSwitchOnMatcher),
       ]),
   ],
-  [routeSection.first.name, () => containerOf(tierOf(routeSection.first, 0))],
-  [routeSection.last.name, (hasBackstops) => containerOf(restOf(routeSection, hasBackstops))],
+  [routeSlotSection.first.name, () => filterChainConfigOf(buildSlotTiers(routeSlotSection.first, 0))],
+  [
+    routeSlotSection.last.name,
+    (hasBackstops) => filterChainConfigOf(buildMiddleAndLastParts(routeSlotSection, hasBackstops)),
+  ],
 ]);
 
 /** The names of the entries whose backstops the host needs. */
-export const entriesWithLimits = ({ filters = [], routes }: VirtualHost, fast?: FastPath): readonly string[] => [
-  ...(filters.some((filter) => isLimit(filter) && !isInChain(filter, fast)) ? [listenerSection.last.name] : []),
-  ...(routes.some((route) => filtersOfRoute(route).some(isLimit)) ? [routeSection.last.name] : []),
+export const entriesNeedingBackstops = ({ filters = [], routes }: VirtualHost, fast?: FastPath): readonly string[] => [
+  ...(filters.some((filter) => isLocalLimitFilter(filter) && !isLimitInChain(filter, fast))
+    ? [listenerSection.last.name]
+    : []),
+  ...(routes.some((route) => filtersOfRoute(route).some(isLocalLimitFilter)) ? [routeSlotSection.last.name] : []),
 ];
 
-const sharedEntry = ({ name }: SectionPart) => ({ ...discoveredEntry(name), disabled: true });
+const sharedEntry = ({ name }: SectionPart) => ({ ...ecdsEntry(name), disabled: true });
 
 export const listenerEntry: ChainBuilder = () => [sharedEntry(listenerSection.last)];
 
 export const routeEntries: ChainBuilder = () => [
-  disabledEntry(routeLists.first.name, containerOf([])),
-  ...[routeSection.first, routeSection.last].map(sharedEntry),
+  disabledEntry(routeListSection.first.name, filterChainConfigOf([])),
+  ...[routeSlotSection.first, routeSlotSection.last].map(sharedEntry),
 ];
 
-const restOf = (
+const buildMiddleAndLastParts = (
   { middle, last }: ChainSection,
   hasBackstops: boolean,
   matcher?: MatcherInit,
 ): readonly NamedFilter[] => [
   ...(hasBackstops ? buildBackstops(last.name, "anonymous") : []),
-  nestedFilter(middle.name, tierOf(middle, 0), matcher),
+  nestedContainer(middle.name, buildSlotTiers(middle, 0), matcher),
   ...(hasBackstops ? buildBackstops(last.name, "authenticated") : []),
-  ...tierOf(last, 0),
+  ...buildSlotTiers(last, 0),
 ];
 
 /**
@@ -139,52 +159,61 @@ const tierStarts = [0, 2, 6, 14];
 
 const tierName = ({ name }: SectionPart, tier: number): string => `${name}/${tier}`;
 
-function tierOf(entry: SectionPart, tier: number): readonly NamedFilter[] {
+function buildSlotTiers(entry: SectionPart, tier: number): readonly NamedFilter[] {
   if (tier === tierStarts.length || entry.slots.length === 0) return [];
   const slots = entry.slots
     .slice(tierStarts[tier], tierStarts[tier + 1])
     .map((name) => ({ name, typedConfig: emptySlot }));
-  return [nestedFilter(tierName(entry, tier), [...slots, ...tierOf(entry, tier + 1)])];
+  return [nestedContainer(tierName(entry, tier), [...slots, ...buildSlotTiers(entry, tier + 1)])];
 }
 
 /**
  * Wraps filters in a container that can be nested in another. Envoy rejects a `filter_chain` filter directly inside
  * another one.
  */
-export function nestedFilter(name: string, filters: readonly NamedFilter[], xdsMatcher: MatcherInit = {}): NamedFilter {
-  const extensionConfig = { name, typedConfig: containerOf(filters) };
+export function nestedContainer(
+  name: string,
+  filters: readonly NamedFilter[],
+  xdsMatcher: MatcherInit = {},
+): NamedFilter {
+  const extensionConfig = { name, typedConfig: filterChainConfigOf(filters) };
   return { name, typedConfig: packAny(ExtensionWithMatcherSchema, { extensionConfig, xdsMatcher }) };
 }
 
-export const containerOf = (filters: readonly NamedFilter[]) =>
+export const filterChainConfigOf = (filters: readonly NamedFilter[]) =>
   packAny(FilterChainConfigSchema, filters.length === 0 ? {} : { defaultFilterChain: { filters: [...filters] } });
 
-export const firstGates = nestedFilter(gatesPart.name, [], skipWhileSwitched);
+export const authnExceptContainer = nestedContainer(authnExceptPart.name, [], skipWhileSwitchOnMatcher);
 
-export const inFirstGates = (steps: readonly FilterStep[]): PlacedFilters =>
-  mergePlaced(listOf(gatesPart, withSwitches(steps)), {
-    configs: steps.some(({ exception }) => exception) ? switchConfigs : {},
+export const placeInAuthnExceptList = (steps: readonly FilterStep[]): PlacedFilters =>
+  mergePlacedFilters(placeInList(authnExceptPart, withSkipSwitches(steps)), {
+    configs: steps.some(({ exception }) => exception) ? skipSwitchConfigs : {},
     limits: [],
   });
 
-/** Cuts off the tiers of slots that no route of a virtual host needs. `used` has the names that these routes configure. */
-export function withoutUnusedSlots(used: ReadonlySet<string>): FilterConfigs {
-  const { first, middle, last } = routeSection;
-  const tiersOf = ({ slots }: SectionPart) =>
-    tierStarts.filter((start) => slots.slice(start).some((slot) => used.has(slot)));
+/**
+ * Cuts off the tiers of slots that no route of a virtual host needs. `usedNames` has the names that these routes
+ * configure.
+ */
+export function disableUnusedSlotTiers(usedNames: ReadonlySet<string>): FilterConfigs {
+  const { first, middle, last } = routeSlotSection;
+  const usedTiersOf = ({ slots }: SectionPart) =>
+    tierStarts.filter((start) => slots.slice(start).some((slot) => usedNames.has(slot)));
   // An entry with no used slot needs no cut: it is disabled, or a list replaces its slots.
-  const parts = [first, last].filter((part) => used.has(part.slots[0] ?? ""));
+  const parts = [first, last].filter((part) => usedNames.has(part.slots[0] ?? ""));
   return Object.fromEntries(
     [...parts, ...(parts.includes(last) ? [middle] : [])].flatMap((part) => {
-      const unused = tiersOf(part).length;
-      const holder = unused === 0 ? part.name : tierName(part, unused - 1);
-      return unused < tierStarts.length ? [[holder, packFilterList([doNothing(tierName(part, unused))])]] : [];
+      const firstUnusedTier = usedTiersOf(part).length;
+      const holder = firstUnusedTier === 0 ? part.name : tierName(part, firstUnusedTier - 1);
+      return firstUnusedTier < tierStarts.length
+        ? [[holder, packFilterList([noOpFilter(tierName(part, firstUnusedTier))])]]
+        : [];
     }),
   );
 }
 
 /** Divides the steps among the parts of a section. Without a limit, `first` gets them all. */
-function divide(section: ChainSection, steps: readonly FilterStep[], endsLast = false) {
+function divideAmongParts(section: ChainSection, steps: readonly FilterStep[], endsLast = false) {
   const { parts, ...split } = splitAtBackstops(section.last.name, steps, endsLast);
   const [first = [], ...rest] = parts;
   return { ...split, first, middle: rest.at(-2) ?? [], last: rest.at(-1) ?? [] };
@@ -194,95 +223,113 @@ function divide(section: ChainSection, steps: readonly FilterStep[], endsLast = 
  * Puts steps into a route's lists. This works only if requests keep their route, since Envoy takes a list from the
  * route that it selects first.
  */
-export function inLists(steps: readonly FilterStep[]): PlacedFilters {
-  const { first, middle, last, used } = divide(routeLists, steps);
-  if (last.length === 0) return listOf(routeLists.first, first);
-  const cuts = noOpsFor([...(middle.length === 0 ? [routeLists.middle.name] : []), ...idleBackstops(used)]);
-  return listsOf(routeLists, { first, middle, last: [cuts, ...last] });
+export function placeInRouteLists(steps: readonly FilterStep[]): PlacedFilters {
+  const { first, middle, last, used: usedNames } = divideAmongParts(routeListSection, steps);
+  if (last.length === 0) return placeInList(routeListSection.first, first);
+  const noOpStep = noOpsFor([
+    ...(middle.length === 0 ? [routeListSection.middle.name] : []),
+    ...unusedBackstopNames(usedNames),
+  ]);
+  return placeInSectionLists(routeListSection, { first, middle, last: [noOpStep, ...last] });
 }
 
-/** `hasBackstops` says whether the listener's entry has any. Its parts cost nothing while empty, so they stay. */
-export function inListsOfListener(steps: readonly FilterStep[], hasBackstops: boolean): PlacedFilters {
-  const isSkipping = steps.some(({ exception }) => exception);
-  const { used, ...divided } = divide(listenerSection, steps, isSkipping);
-  const { last, ...parts } = isSkipping
-    ? skipping(divided)
-    : used.length > 0
+/**
+ * Places steps in the lists of a listener. `hasBackstops` says whether the listener's entry has any. Its parts cost
+ * nothing while empty, so they stay.
+ */
+export function placeInListenerLists(steps: readonly FilterStep[], hasBackstops: boolean): PlacedFilters {
+  const hasExceptions = steps.some(({ exception }) => exception);
+  const { used: usedNames, ...divided } = divideAmongParts(listenerSection, steps, hasExceptions);
+  const { last, ...parts } = hasExceptions
+    ? withSkipSwitchesByPart(divided)
+    : usedNames.length > 0
       ? divided
       : { ...divided, first: [], last: steps };
-  return mergePlaced(
-    enabled(listenerEntryName),
-    listsOf(listenerSection, { ...parts, last: [noOpsFor(hasBackstops ? idleBackstops(used) : []), ...last] }),
-    { configs: isSkipping ? switchConfigs : {}, limits: [] },
+  return mergePlacedFilters(
+    enableEntry(listenerEntryName),
+    placeInSectionLists(listenerSection, {
+      ...parts,
+      last: [noOpsFor(hasBackstops ? unusedBackstopNames(usedNames) : []), ...last],
+    }),
+    { configs: hasExceptions ? skipSwitchConfigs : {}, limits: [] },
   );
 }
 
 type StepsByPart = { readonly [part in keyof ChainSection]: readonly FilterStep[] };
 
 /** Only the filters of `first` and `middle` can be skipped, so `last` gets no step with an exception. */
-function skipping({ first, middle, last }: StepsByPart): StepsByPart {
-  const moves = last.some(({ exception }) => exception);
-  return { first: withSwitches(first), middle: withSwitches(moves ? last : middle), last: moves ? [] : last };
+function withSkipSwitchesByPart({ first, middle, last }: StepsByPart): StepsByPart {
+  const mustMoveLast = last.some(({ exception }) => exception);
+  return {
+    first: withSkipSwitches(first),
+    middle: withSkipSwitches(mustMoveLast ? last : middle),
+    last: mustMoveLast ? [] : last,
+  };
 }
 
-const idleBackstops = (used: readonly string[]) => backstopNames.filter((name) => !used.includes(name));
+const unusedBackstopNames = (usedNames: readonly string[]) => backstopNames.filter((name) => !usedNames.includes(name));
 
-const noOpsFor = (names: readonly string[]): FilterStep => ({ filters: names.map((name) => doNothing(name)) });
+const noOpsFor = (names: readonly string[]): FilterStep => ({ filters: names.map((name) => noOpFilter(name)) });
 
-const listsOf = (section: ChainSection, parts: StepsByPart): PlacedFilters =>
-  mergePlaced(...partNames.map((part) => listOf(section[part], parts[part])));
+const placeInSectionLists = (section: ChainSection, parts: StepsByPart): PlacedFilters =>
+  mergePlacedFilters(...partNames.map((part) => placeInList(section[part], parts[part])));
 
-function listOf(entry: SectionPart, steps: readonly FilterStep[]): PlacedFilters {
-  const filters = steps.flatMap(({ filters: own, limit }) =>
-    limit ? own.map((filter) => ({ ...filter, name: nameInList(limit.counter) })) : own,
+function placeInList(entry: SectionPart, steps: readonly FilterStep[]): PlacedFilters {
+  const filters = steps.flatMap(({ filters: stepFilters, limit }) =>
+    limit ? stepFilters.map((filter) => ({ ...filter, name: limitFilterName(limit.counter) })) : stepFilters,
   );
-  if (filters.length === 0) return mergePlaced();
+  if (filters.length === 0) return mergePlacedFilters();
   return {
     configs: {
-      [entry.name]: packFilterList([...(entry.slots.length > 0 ? [doNothing(tierName(entry, 0))] : []), ...filters]),
+      [entry.name]: packFilterList([...(entry.slots.length > 0 ? [noOpFilter(tierName(entry, 0))] : []), ...filters]),
     },
     limits: steps.flatMap(({ filters: [filter], limit }) =>
-      limit ? { ...limit, place: nameInList(limit.counter), action: create(AnySchema, filter?.typedConfig) } : [],
+      limit ? { ...limit, place: limitFilterName(limit.counter), action: create(AnySchema, filter?.typedConfig) } : [],
     ),
   };
 }
 
-export const inListEntry = (filters: readonly NamedFilter[]): FilterConfigs =>
-  listOf(routeLists.first, [{ filters }]).configs;
+export const listEntryConfigs = (filters: readonly NamedFilter[]): FilterConfigs =>
+  placeInList(routeListSection.first, [{ filters }]).configs;
 
-/** A list in place of the slots. It runs after the one of `inListEntry`. */
-export const inSlotEntry = (filters: readonly NamedFilter[]): FilterConfigs =>
-  listOf(routeSection.first, [{ filters }]).configs;
+/** Configures a list in place of the slots. It runs after the one of `listEntryConfigs`. */
+export const slotEntryListConfigs = (filters: readonly NamedFilter[]): FilterConfigs =>
+  placeInList(routeSlotSection.first, [{ filters }]).configs;
 
 /**
  * Puts the filters of a route into slots. Filters beyond the last slot are left out, so the caller must first check
- * with `whyTooMany` that there are none.
+ * with `capacityError` that there are none.
  */
-export function inSlots(steps: readonly FilterStep[]): PlacedFilters {
-  const parts = divide(routeSection, steps);
-  const groups = partNames.map((part) => usedGroups(parts[part]).slice(0, maxSlots));
-  const slots = partNames.flatMap((part, index) => routeSection[part].slots.slice(0, groups[index]?.length));
-  if (slots.length === 0) return mergePlaced();
-  const entries = [routeSection.first, ...(parts.used.length > 0 ? [routeSection.last] : [])];
-  return mergePlaced(...entries.map(({ name }) => enabled(name)), fillSlots(slots, groups.flat(), earlySlot));
+export function placeInCompositeSlots(steps: readonly FilterStep[]): PlacedFilters {
+  const parts = divideAmongParts(routeSlotSection, steps);
+  const groups = partNames.map((part) => nonEmptySlotGroups(parts[part]).slice(0, maxSlots));
+  const slots = partNames.flatMap((part, index) => routeSlotSection[part].slots.slice(0, groups[index]?.length));
+  if (slots.length === 0) return mergePlacedFilters();
+  const entries = [routeSlotSection.first, ...(parts.used.length > 0 ? [routeSlotSection.last] : [])];
+  return mergePlacedFilters(
+    ...entries.map(({ name }) => enableEntry(name)),
+    fillSlots(slots, groups.flat(), earlyAuthSlotName),
+  );
 }
 
 const partNames = ["first", "middle", "last"] as const;
 
 /** This many filters without exceptions always fit, since none takes more than six slots, or counts in more than two buckets. */
-export const alwaysFit = 6;
+export const guaranteedFilterCapacity = 6;
 
-/** Says what these steps have too many of, such as rate limits, if Envoy cannot run them all. */
-export function whyTooMany(steps: readonly FilterStep[], isInSlots: boolean): string | undefined {
-  const parts = divide(routeSection, steps);
+/** Returns what these steps have too many of, such as rate limits. Undefined if Envoy can run them all. */
+export function capacityError(steps: readonly FilterStep[], isInSlots: boolean): string | undefined {
+  const parts = divideAmongParts(routeSlotSection, steps);
   if (!parts.fits) return `more rate limits than the ${maxCharges.enforce} that Envoy can count for a request`;
-  if (earlyExceptionsIn(steps) > maxEarlyExceptions)
+  if (countEarlyExceptions(steps) > maxEarlyExceptions)
     return `more filters with exceptions than the ${maxEarlyExceptions} that can run before TrafficExtensions of phase AUTHZ`;
-  const isFull = isInSlots && partNames.some((part) => usedGroups(parts[part]).length > maxSlots);
+  const isFull = isInSlots && partNames.some((part) => nonEmptySlotGroups(parts[part]).length > maxSlots);
   return isFull ? `more filters than fit in the ${maxSlots} slots of Envoy's filter chain` : undefined;
 }
 
-const usedGroups = (steps: readonly FilterStep[]): readonly SlotGroup[] =>
-  groupsOf(steps).filter((group, index) => group.length > 0 || (index === 0 && steps.some(({ limit }) => limit)));
+const nonEmptySlotGroups = (steps: readonly FilterStep[]): readonly SlotGroup[] =>
+  groupStepsIntoSlots(steps).filter(
+    (group, index) => group.length > 0 || (index === 0 && steps.some(({ limit }) => limit)),
+  );
 
-const enabled = (name: string): PlacedFilters => ({ configs: { [name]: enabledEntryConfig }, limits: [] });
+const enableEntry = (name: string): PlacedFilters => ({ configs: { [name]: enabledEntryConfig }, limits: [] });

@@ -9,11 +9,11 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/composite/v3/composite_pb";
 import { packAny } from "../../core/proto/index.ts";
 import { type NamedFilter, storeFilterState } from "../../filters/index.ts";
-import { doNothing, enabledEntryConfig, type PlacedFilters } from "./chain.ts";
-import { markFilter } from "./exceptions.ts";
+import { enabledEntryConfig, noOpFilter, type PlacedFilters } from "./chain.ts";
+import { setSkipFlagFilter } from "./exceptions.ts";
 import { matcherAction, type MatcherInit, matcherWhen, nestedMatcher, stateMatcher } from "./predicates.ts";
 import type { FilterStep } from "./step.ts";
-import { forUpgrades } from "./upgrades.ts";
+import { upgradeMatcher } from "./upgrades.ts";
 
 export const emptySlot = packAny(CompositeSchema, {});
 
@@ -24,19 +24,19 @@ export type SlotGroup = readonly FilterStep[];
  * so a step that waits is a group by itself. The groups before and after it may be empty. Steps that some requests
  * skip share a slot only with those of the same filter.
  */
-export function groupsOf(steps: readonly FilterStep[]): readonly SlotGroup[] {
+export function groupStepsIntoSlots(steps: readonly FilterStep[]): readonly SlotGroup[] {
   const groups: FilterStep[][] = [[]];
   for (const step of steps) {
     if (step.waits) groups.push([step], []);
     else if (step.filters.length === 0) continue;
-    else if (mayJoin(step, groups)) groups.at(-1)?.push(step);
+    else if (canJoinLastGroup(step, groups)) groups.at(-1)?.push(step);
     else groups.push([step]);
   }
   return groups;
 }
 
 /** No request may skip the first group, which selects the route's limits. */
-function mayJoin({ exception }: FilterStep, groups: readonly SlotGroup[]): boolean {
+function canJoinLastGroup({ exception }: FilterStep, groups: readonly SlotGroup[]): boolean {
   const [head] = groups.at(-1) ?? [];
   return head === undefined ? groups.length > 1 || !exception : head.exception?.mark === exception?.mark;
 }
@@ -47,30 +47,38 @@ function mayJoin({ exception }: FilterStep, groups: readonly SlotGroup[]): boole
  */
 export function fillSlots(slots: readonly string[], groups: readonly SlotGroup[], earlySlot: string): PlacedFilters {
   const limits = slots.flatMap((place, index) =>
-    (groups[index] ?? []).flatMap(({ limit, filters }) => (limit ? { ...limit, place, action: execute(filters) } : [])),
+    (groups[index] ?? []).flatMap(({ limit, filters }) =>
+      limit ? { ...limit, place, action: executeFiltersAction(filters) } : [],
+    ),
   );
-  const selection = { filters: limits.map(({ place, counter }) => storeFilterState(place, counter)) };
+  const limitSelection = { filters: limits.map(({ place, counter }) => storeFilterState(place, counter)) };
   // The steps that also run early, before extensions of phase AUTHZ. A limit among them gets a separate instance there,
   // which counts failed authentication attempts, and still runs in its usual slot.
   const early = groups.flat().filter((step) => step.early);
-  const record = recordOf(early);
+  const record = earlyAuthRecordOf(early);
   const configs: Record<string, Any> = {};
-  if (early.length > 0 && earlyExceptionsIn(early) <= maxEarlyExceptions)
-    configs[earlySlot] = asPerRoute(earlyMatcher([...early, { filters: [storeFilterState(recordKey, record)] }]));
+  if (early.length > 0 && countEarlyExceptions(early) <= maxEarlyExceptions)
+    configs[earlySlot] = asPerRoute(
+      earlyMatcher([...early, { filters: [storeFilterState(earlyAuthRecordKey, record)] }]),
+    );
   for (const [index, slot] of slots.entries()) {
-    const group: SlotGroup = [...(groups[index] ?? []), ...(index === 0 ? [selection] : [])];
+    const group: SlotGroup = [...(groups[index] ?? []), ...(index === 0 ? [limitSelection] : [])];
     // The route table fills the slot of a limit.
     if (group[0]?.limit) configs[slot] = enabledEntryConfig;
     else if (filtersIn(group).length > 0) {
-      const usual = runMatcher(filtersIn(group), variantsOf(group, record));
+      const defaultMatcher = runMatcher(filtersIn(group), slotVariantMatcher(group, record));
       const exception = group[0]?.exception;
-      const instead = exception?.instead
-        ? [markFilter(exception.mark), ...exception.instead, ...deselectLimits(exception.mark, slots, groups)]
+      const skipFilters = exception?.instead
+        ? [setSkipFlagFilter(exception.mark), ...exception.instead, ...deselectLimits(exception.mark, slots, groups)]
         : [];
       configs[slot] = asPerRoute(
         exception
-          ? matcherWhen(exception.predicate, matcherAction("except", execute(instead)), nestedMatcher(usual))
-          : usual,
+          ? matcherWhen(
+              exception.predicate,
+              matcherAction("except", executeFiltersAction(skipFilters)),
+              nestedMatcher(defaultMatcher),
+            )
+          : defaultMatcher,
       );
     }
   }
@@ -79,7 +87,7 @@ export function fillSlots(slots: readonly string[], groups: readonly SlotGroup[]
 
 const filtersIn = (group: SlotGroup): readonly NamedFilter[] => group.flatMap(({ filters }) => filters);
 
-/** Deselects the limit for the requests that have this mark, and so skip it. */
+/** Deselects the limit for the requests that have this skip flag, and so skip it. */
 const deselectLimits = (mark: string, slots: readonly string[], groups: readonly SlotGroup[]): readonly NamedFilter[] =>
   slots.flatMap((place, index) => {
     const [step] = groups[index] ?? [];
@@ -89,55 +97,59 @@ const deselectLimits = (mark: string, slots: readonly string[], groups: readonly
 /** The early slot has a list of filters for each combination of exceptions, so their number is limited. */
 export const maxEarlyExceptions = 4;
 
-export const earlyExceptionsIn = (steps: readonly FilterStep[]): number =>
+export const countEarlyExceptions = (steps: readonly FilterStep[]): number =>
   steps.filter(({ early, exception }) => early && exception?.instead).length;
 
 /** Chooses the filters of the early slot, which all steps must share. `chosen` run before `steps`. */
 function earlyMatcher([step, ...rest]: readonly FilterStep[], chosen: readonly NamedFilter[] = []): MatcherInit {
   if (step === undefined) return runMatcher(chosen);
-  const usual = earlyMatcher(rest, [...chosen, ...step.filters]);
-  if (step.exception?.instead === undefined) return usual;
-  const { mark, predicate, instead } = step.exception;
+  const defaultMatcher = earlyMatcher(rest, [...chosen, ...step.filters]);
+  if (step.exception?.instead === undefined) return defaultMatcher;
+  const { mark, predicate, instead: skipFilters } = step.exception;
   const others = rest.filter(({ exception }) => exception?.mark !== mark);
-  const skipping = earlyMatcher(others, [...chosen, markFilter(mark), ...instead]);
-  return matcherWhen(predicate, nestedMatcher(skipping), nestedMatcher(usual));
+  const skipping = earlyMatcher(others, [...chosen, setSkipFlagFilter(mark), ...skipFilters]);
+  return matcherWhen(predicate, nestedMatcher(skipping), nestedMatcher(defaultMatcher));
 }
 
 /** Matches the requests that get other filters in a slot: upgrades, and those that have passed some filters early. */
-function variantsOf(group: SlotGroup, record: string) {
-  if (group[0]?.forUpgrades) return forUpgrades(execute(group[0].forUpgrades));
+function slotVariantMatcher(group: SlotGroup, record: string) {
+  if (group[0]?.forUpgrades) return upgradeMatcher(executeFiltersAction(group[0].forUpgrades));
   const rest = group.filter(({ early }) => !early);
   if (rest.length === group.length) return undefined;
-  return stateMatcher(recordKey, [record], matcherAction("rest", execute(filtersIn(rest)))).matcherType;
+  return stateMatcher(earlyAuthRecordKey, [record], matcherAction("rest", executeFiltersAction(filtersIn(rest))))
+    .matcherType;
 }
 
 /**
  * The action that runs these filters in a slot. Without filters, it runs one that does nothing, because with the action
  * `SkipFilter` Envoy would log an error with each request.
  */
-const execute = (filters: readonly NamedFilter[]): Any =>
+const executeFiltersAction = (filters: readonly NamedFilter[]): Any =>
   packAny(ExecuteFilterActionSchema, {
-    filterChain: { typedConfig: filters.length > 0 ? [...filters] : [doNothing()] },
+    filterChain: { typedConfig: filters.length > 0 ? [...filters] : [noOpFilter()] },
   });
 
-const runMatcher = (filters: readonly NamedFilter[], matcherType?: ReturnType<typeof variantsOf>): MatcherInit => ({
+const runMatcher = (
+  filters: readonly NamedFilter[],
+  matcherType?: ReturnType<typeof slotVariantMatcher>,
+): MatcherInit => ({
   ...(matcherType && { matcherType }),
-  onNoMatch: matcherAction("filters", execute(filters)),
+  onNoMatch: matcherAction("filters", executeFiltersAction(filters)),
 });
 
 const asPerRoute = (matcher: MatcherInit): Any => packAny(CompositePerRouteSchema, { matcher });
 
 /** Keeps a slot empty for a route, although its virtual host fills it. */
-export const idleSlot = asPerRoute({});
+export const emptySlotOverride = asPerRoute({});
 
 // Filters that authenticate run early, before extensions of phase AUTHZ, and leave a record of their names in filter
 // state. They are also in their usual slots, which skip them only if the request has that record. So a request that an
 // extension moves to another rule still passes that rule's authentication.
 
 /** The key of the record in filter state. */
-const recordKey = "gatewright.authentication";
+const earlyAuthRecordKey = "gatewright.authentication";
 
-const recordOf = (steps: readonly FilterStep[]): string =>
+const earlyAuthRecordOf = (steps: readonly FilterStep[]): string =>
   steps
     .flatMap(({ early, exception }) => (early ? `${early.namespace}/${early.name}${exception?.mark ?? ""}` : []))
     .join(" ");

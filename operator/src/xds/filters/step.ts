@@ -27,7 +27,7 @@ export type FilterStep = {
 
 /** The requests that skip a step. */
 export type StepException = {
-  /** The same for all steps of one filter. */
+  /** The key of the filter state that flags a request as skipping. It is the same for all steps of one filter. */
   readonly mark: string;
   readonly predicate: Predicate;
   /**

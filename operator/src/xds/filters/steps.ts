@@ -9,23 +9,23 @@ import {
 import { corsStep } from "./cors.ts";
 import { withExceptions } from "./exceptions.ts";
 import { withoutRepeatedLogins } from "./logins.ts";
-import { corsFilter, skippableCors } from "./names.ts";
+import { corsFilter, skippableCorsName } from "./names.ts";
 import type { FilterStep } from "./step.ts";
 import {
-  asksForKeys,
   buildFilter,
-  formatFilterState,
-  gateName,
-  markPrefix,
-  mayWait,
+  buildSetFilterState,
+  exceptionGateName,
+  mayPauseStream,
   type NamedFilter,
+  refetchesJwks,
+  skipFlagPrefix,
   traitsOf,
 } from "../../filters/index.ts";
 import { flagCopySteps } from "./route-flags.ts";
 
 /** The steps for a rule, a backendRef or a Service. CORS is left out, since the chain has an entry for it. */
-export const stepsOf = (filters: readonly RequestFilter[]): readonly FilterStep[] =>
-  filters.filter((filter) => !hasOwnEntry(filter)).flatMap(stepsOfFilter);
+export const stepsOfFilters = (filters: readonly RequestFilter[]): readonly FilterStep[] =>
+  filters.filter((filter) => !isCorsFilter(filter)).flatMap(stepsOfFilter);
 
 /** The steps for a listener. Unlike on a rule, CORS is one of them, and runs at its written position. */
 export function stepsOfListener(
@@ -33,24 +33,24 @@ export function stepsOfListener(
   adapt: (steps: readonly FilterStep[], filter: RequestFilter) => readonly FilterStep[] = (steps) => steps,
 ): readonly FilterStep[] {
   const skippable = skippableCorsOf(filters);
-  const corsSteps = skippable ? withExceptions(skippable, [corsStep(skippableCors)]) : [corsStep(corsFilter)];
+  const corsSteps = skippable ? withExceptions(skippable, [corsStep(skippableCorsName)]) : [corsStep(corsFilter)];
   const steps = withoutRepeatedLogins(filters).flatMap((filter, index, all) => {
-    if (hasOwnEntry(filter)) return corsSteps;
-    const isBeforeCors = filter.filter === gateName && all.slice(index).some(hasOwnEntry);
-    return [...adapt(stepsOfFilter(filter), filter), ...(isBeforeCors ? [followMarks] : [])];
+    if (isCorsFilter(filter)) return corsSteps;
+    const isBeforeCors = filter.filter === exceptionGateName && all.slice(index).some(isCorsFilter);
+    return [...adapt(stepsOfFilter(filter), filter), ...(isBeforeCors ? [reselectRouteStep] : [])];
   });
   return [...flagCopySteps(filters), ...steps];
 }
 
 /** The CORS filter whose policy a listener has, if it has exceptions. Of several, the last one applies. */
 export function skippableCorsOf(filters: readonly RequestFilter[]): RequestFilter | undefined {
-  const last = filters.findLast(hasOwnEntry);
+  const last = filters.findLast(isCorsFilter);
   return last?.except && last;
 }
 
 /** Selects the route again, so that a request which skips the CORS policy of its rule gets that of the listener. */
-const followMarks: FilterStep = {
-  filters: [{ ...formatFilterState({}, { clearRouteCache: true }), name: `${markPrefix}route` }],
+const reselectRouteStep: FilterStep = {
+  filters: [{ ...buildSetFilterState({}, { clearRouteCache: true }), name: `${skipFlagPrefix}route` }],
 };
 
 function stepsOfFilter(filter: RequestFilter): readonly FilterStep[] {
@@ -60,7 +60,7 @@ function stepsOfFilter(filter: RequestFilter): readonly FilterStep[] {
   const early = origin && isEarly && { early: origin };
   const step: FilterStep = {
     ...built,
-    ...(mayWait(filter) && { waits: true }),
+    ...(mayPauseStream(filter) && { waits: true }),
     ...backendFlag,
     ...(traitsOf(filter).authenticates && { authenticates: true }),
     ...(origin && counter !== undefined && { limit: { counter, origin } }),
@@ -71,7 +71,7 @@ function stepsOfFilter(filter: RequestFilter): readonly FilterStep[] {
     ...(before ? [{ filters: before, ...(beforeWaits && { waits: beforeWaits }), ...backendFlag, ...early }] : []),
     step,
     ...(after ? [{ filters: after, ...(afterWaits && { waits: afterWaits }), ...backendFlag }] : []),
-    ...(last ? [{ filters: [last], ...backendFlag, ...(asksForKeys(filter) && { waits: true as const }) }] : []),
+    ...(last ? [{ filters: [last], ...backendFlag, ...(refetchesJwks(filter) && { waits: true as const }) }] : []),
   ]);
 }
 
@@ -81,7 +81,7 @@ export function buildRequestFilter(filter: RequestFilter): readonly NamedFilter[
   return [...filters, ...after, ...(last ? [last] : [])];
 }
 
-export const hasOwnEntry = (filter: RequestFilter): boolean => traitsOf(filter).isCors === true;
+export const isCorsFilter = (filter: RequestFilter): boolean => traitsOf(filter).isCors === true;
 
 export const backendFiltersOf = (route: Route): readonly (BackendFilters | undefined)[] =>
   routeBackendsOf(route).map(({ filters }) => filters);

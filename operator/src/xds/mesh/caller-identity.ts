@@ -10,28 +10,29 @@ import {
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/set_filter_state/v3/set_filter_state_pb";
 import { CelSchema } from "@gatewright/crd-types/proto/envoy/extensions/formatter/cel/v3/cel_pb";
 import { RawBufferSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/raw_buffer/v3/raw_buffer_pb";
-import { callerFilter, clientHeader, type NodePod } from "../../core/ir/index.ts";
+import { callerIdentityFilterName, meshClientAddressHeader, type NodePod } from "../../core/ir/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
-import { mutatingRequest, removeHeader, textFormat, writeHeader } from "../../filters/index.ts";
-import { discoveredEntry } from "../filters/index.ts";
+import { buildRequestHeaderMutation, removeHeader, textFormat, writeHeader } from "../../filters/index.ts";
+import { ecdsEntry } from "../filters/index.ts";
 import { typedFilter } from "../typed-config.ts";
 
 /**
  * The entry of the network filter that identifies the calling pod. Each node gets its configuration by ECDS, so that
  * the start of a pod drains no filter chain.
  */
-export const callerEntry: Init<typeof FilterSchema> = discoveredEntry(callerFilter, ConfigSchema);
+export const callerEntry: Init<typeof FilterSchema> = ecdsEntry(callerIdentityFilterName, ConfigSchema);
 
 /** A name that no secret has, for pods without an identity. */
-const noKey = "-";
+const noIdentitySecretName = "-";
 
 /** A pod as an entry of the CEL map from addresses to the names of keys. */
-export const callerText = ({ address, account = noKey }: NodePod): string => `'${address}':'${account}'`;
+export const podCelMapEntry = ({ address, account = noIdentitySecretName }: NodePod): string =>
+  `'${address}':'${account}'`;
 
-const source = "gatewright.source";
+const sourceIpStateKey = "gatewright.source";
 const peerAddress = "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%";
 
-const formatted = (
+const formatStringValue = (
   text: string,
   formatters: readonly { name: string; typedConfig: Any }[] = [],
 ): NonNullable<Init<typeof FilterStateValueSchema>["value"]> => ({
@@ -49,11 +50,11 @@ const podsPerMap = 64;
  * A format string that looks up the key of the pod with the connection's source address. It has one CEL expression for
  * each range of addresses, which is empty for addresses outside of that range. `pods` must be sorted by address.
  */
-function lookUpAmong(pods: readonly NodePod[]): string {
-  const address = `string(filter_state['${source}'])`;
+function secretNameLookupFormat(pods: readonly NodePod[]): string {
+  const address = `string(filter_state['${sourceIpStateKey}'])`;
   const expressions = Array.from({ length: Math.ceil(pods.length / podsPerMap) }, (_, index) => {
     const [start, end] = [index * podsPerMap, (index + 1) * podsPerMap];
-    const lookUp = `{${pods.slice(start, end).map(callerText).join()}}[${address}]`;
+    const lookUp = `{${pods.slice(start, end).map(podCelMapEntry).join()}}[${address}]`;
     const bounds = [
       ...(start > 0 ? [`${address} >= '${pods[start]?.address}'`] : []),
       ...(end < pods.length ? [`${address} < '${pods[end]?.address}'`] : []),
@@ -64,21 +65,28 @@ function lookUpAmong(pods: readonly NodePod[]): string {
 }
 
 /**
- * The filter that notes, for each connection, the name of the secret with its pod's key. For an unknown address, it
- * notes `noKey`.
+ * The filter that records, for each connection, the name of the secret with its pod's key. For an unknown address, it
+ * records `noIdentitySecretName`.
  */
 export function buildCallerIdentity(pods: readonly NodePod[]): Any {
-  const lookUp = lookUpAmong(pods);
+  const lookUp = secretNameLookupFormat(pods);
   const typedConfig = packAny(CelSchema, { celConfig: { enableStringConversion: true } });
   return packAny(ConfigSchema, {
     onNewConnection: [
-      { key: { case: "objectKey", value: source }, factoryKey: "envoy.string", value: formatted(peerAddress) },
+      {
+        key: { case: "objectKey", value: sourceIpStateKey },
+        factoryKey: "envoy.string",
+        value: formatStringValue(peerAddress),
+      },
       {
         key: { case: "objectKey", value: "envoy.tls.certificate_mappers.on_demand_secret" },
         // Only a hashable value gives each identity its own connections.
         factoryKey: "envoy.hashable_string",
         sharedWithUpstream: Sharing.ONCE,
-        value: pods.length === 0 ? formatted(noKey) : formatted(lookUp, [{ name: "envoy.formatter.cel", typedConfig }]),
+        value:
+          pods.length === 0
+            ? formatStringValue(noIdentitySecretName)
+            : formatStringValue(lookUp, [{ name: "envoy.formatter.cel", typedConfig }]),
       },
     ],
   });
@@ -88,8 +96,8 @@ export function buildCallerIdentity(pods: readonly NodePod[]): Any {
  * Tells the receiver the client's address in a header. It runs last in the cluster, so that no route, filter or client
  * can choose the value.
  */
-export const clientAddressFilter = mutatingRequest(
-  [removeHeader(clientHeader), writeHeader(clientHeader, peerAddress)],
+export const clientAddressFilter = buildRequestHeaderMutation(
+  [removeHeader(meshClientAddressHeader), writeHeader(meshClientAddressHeader, peerAddress)],
   "gatewright.client",
 );
 
@@ -97,12 +105,12 @@ export const clientAddressFilter = mutatingRequest(
  * The criteria by which a health check selects the socket without mTLS. A check on a port of its own needs that, since
  * it reaches no receiver.
  */
-export const plainCheck = { plaintext: true };
+export const plaintextCheckCriteria = { plaintext: true };
 
-export const plainCheckSockets: Init<typeof ClusterSchema>["transportSocketMatches"] & object = [
+export const plaintextCheckSockets: Init<typeof ClusterSchema>["transportSocketMatches"] & object = [
   {
     name: "health check",
-    match: plainCheck,
+    match: plaintextCheckCriteria,
     transportSocket: typedFilter("envoy.transport_sockets.raw_buffer", packAny(RawBufferSchema, {})),
   },
 ];

@@ -8,11 +8,11 @@ import {
 import type { BindConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/address_pb";
 import type { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { OriginalSrcSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/listener/original_src/v3/original_src_pb";
-import { originalDestination, passedOnChain } from "../../core/ir/index.ts";
+import { originalDstClusterName, passthroughChainName } from "../../core/ir/index.ts";
 import { boundAddress } from "../bound-address.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { buildTcpProxy } from "../tcp-proxy.ts";
-import { speakingHttp, typedFilter } from "../typed-config.ts";
+import { packHttpProtocolOptions, typedFilter } from "../typed-config.ts";
 
 /** Where a node's Envoy receives captured connections: one address for each IP family that the node has. */
 export type CapturePoint = {
@@ -45,12 +45,12 @@ export const captureListener = ({
       : [typedFilter("envoy.filters.listener.original_src", packAny(OriginalSrcSchema, { mark }))],
   filterChains: [
     {
-      name: passedOnChain,
+      name: passthroughChainName,
       filters: [
         typedFilter(
           "envoy.filters.network.tcp_proxy",
           buildTcpProxy(
-            { backends: [{ cluster: originalDestination, weight: 1 }], failingWeight: 0 },
+            { backends: [{ cluster: originalDstClusterName, weight: 1 }], failingWeight: 0 },
             { statPrefix: "captured", accessLog: undefined, clients: undefined },
           ),
         ),
@@ -60,13 +60,13 @@ export const captureListener = ({
 });
 
 export const originalDestinationCluster = (): Init<typeof ClusterSchema> => ({
-  name: originalDestination,
+  name: originalDstClusterName,
   connectTimeout: durationFromMs(5_000),
   clusterDiscoveryType: { case: "type", value: Cluster_DiscoveryType.ORIGINAL_DST },
   lbPolicy: Cluster_LbPolicy.CLUSTER_PROVIDED,
   // This cluster takes the last requests of draining connections. Each gets a new connection, for which kube-proxy
   // chooses a current endpoint.
-  typedExtensionProtocolOptions: speakingHttp({
+  typedExtensionProtocolOptions: packHttpProtocolOptions({
     commonHttpProtocolOptions: { maxRequestsPerConnection: 1 },
     upstreamProtocolOptions: {
       case: "useDownstreamProtocolConfig",
@@ -80,7 +80,7 @@ export const originalDestinationCluster = (): Init<typeof ClusterSchema> => ({
  * own connection to that backend time out. Linux prefers ports of one parity in `connect` and of the other in `bind`.
  * So this undoes the option with which original_src leaves the choice to `connect`.
  */
-export const portsApartFromClients: Init<typeof BindConfigSchema> = {
+export const portCollisionBindConfig: Init<typeof BindConfigSchema> = {
   socketOptions: [
     { description: "IP_BIND_ADDRESS_NO_PORT", level: 0n, name: 24n, value: { case: "intValue", value: 0n } },
   ],

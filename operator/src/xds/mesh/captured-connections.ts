@@ -4,20 +4,20 @@ import { StringValueSchema } from "@bufbuild/protobuf/wkt";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { SourceIPInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import {
-  capturedMetadata,
-  consumerChain,
-  consumerOf,
-  filteredAction,
+  capturedListenerMetadataKey,
+  consumerChainName,
+  filteredActionName,
   type Listener,
-  passedOnChain,
+  namespaceOfConsumerChain,
   nodesConfiguration,
+  passthroughChainName,
   type PodAddress,
 } from "../../core/ir/index.ts";
 import { type Adaptation, memoize, type XdsResource } from "../../core/lib/index.ts";
 import { boundAddress } from "../bound-address.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
-import { byValue, matcherAction, type OnMatch } from "../filters/index.ts";
-import { withFields } from "../resource.ts";
+import { exactOrPrefixMatcher, matcherAction, type OnMatch } from "../filters/index.ts";
+import { appendFields } from "../resource.ts";
 
 /**
  * The fields that all nodes share. A matcher selects the filter chain. With a `filter_chain_match` instead, Envoy would
@@ -25,15 +25,16 @@ import { withFields } from "../resource.ts";
  */
 export function captureSettings({ captures, bind, extensions }: Listener): Init<typeof ListenerSchema> {
   if (captures === undefined) return {};
-  const { furtherAddresses, others = passedOnChain, isFiltered, failureMode } = captures;
-  const actionName = others !== passedOnChain && (isFiltered ?? extensions) ? filteredAction : others;
+  const { furtherAddresses, others: defaultChain = passthroughChainName, isFiltered, failureMode } = captures;
+  const actionName =
+    defaultChain !== passthroughChainName && (isFiltered ?? extensions) ? filteredActionName : defaultChain;
   return {
     bindToPort: false,
     additionalAddresses: furtherAddresses.map((address) => ({
       address: boundAddress({ address, port: bind.port }),
     })),
-    metadata: { filterMetadata: { [capturedMetadata]: { failureMode } } },
-    filterChainMatcher: { onNoMatch: toChain(others, actionName) },
+    metadata: { filterMetadata: { [capturedListenerMetadataKey]: { failureMode } } },
+    filterChainMatcher: { onNoMatch: selectChainAction(defaultChain, actionName) },
   };
 }
 
@@ -42,22 +43,25 @@ export function captureSettings({ captures, bind, extensions }: Listener): Init<
  * namespace), and returns other listeners unchanged. It lists the pods of all namespaces, because the node holds back
  * connections from addresses that are not listed.
  */
-export function withPods(listener: XdsResource, pods: readonly PodAddress[]): XdsResource {
+export function withPodChainMatcher(listener: XdsResource, pods: readonly PodAddress[]): XdsResource {
   const chains = chainNamesOf(listener);
-  if (pods.length === 0 || !chains.some((chain) => consumerOf(chain) !== undefined)) return listener;
-  const others = chains.find((chain) => consumerOf(chain) === undefined) ?? passedOnChain;
+  if (pods.length === 0 || !chains.some((chain) => namespaceOfConsumerChain(chain) !== undefined)) return listener;
+  const defaultChain = chains.find((chain) => namespaceOfConsumerChain(chain) === undefined) ?? passthroughChainName;
   const entries = pods.map(({ address, namespace, incarnation }) => {
-    const own = consumerChain(namespace);
-    return [address, toChain(chains.includes(own) ? own : others, `pod ${incarnation}`)] as const;
+    const namespaceChain = consumerChainName(namespace);
+    return [
+      address,
+      selectChainAction(chains.includes(namespaceChain) ? namespaceChain : defaultChain, `pod ${incarnation}`),
+    ] as const;
   });
-  const filterChainMatcher = byValue("source-ip", packAny(SourceIPInputSchema, {}), entries);
-  return { name: listener.name, ...withFields(listener, ListenerSchema, { filterChainMatcher }) };
+  const filterChainMatcher = exactOrPrefixMatcher("source-ip", packAny(SourceIPInputSchema, {}), entries);
+  return { name: listener.name, ...appendFields(listener, ListenerSchema, { filterChainMatcher }) };
 }
 
-export const addingPods = (pods: readonly PodAddress[]): Adaptation => ({
+export const podMatcherAdaptation = (pods: readonly PodAddress[]): Adaptation => ({
   proxy: nodesConfiguration,
   type: "listener",
-  apply: (listener) => withPods(listener, pods),
+  apply: (listener) => withPodChainMatcher(listener, pods),
 });
 
 /** Caches the names of a listener's filter chains, so that it is decoded once for all nodes. */
@@ -65,5 +69,5 @@ const chainNamesOf = memoize((listener: XdsResource) =>
   fromBinary(ListenerSchema, listener.body).filterChains.map(({ name }) => name),
 );
 
-export const toChain = (chain: string, name: string): OnMatch =>
+export const selectChainAction = (chain: string, name: string): OnMatch =>
   matcherAction(name, packAny(StringValueSchema, { value: chain }));

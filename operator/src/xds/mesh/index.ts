@@ -1,20 +1,26 @@
 export {
-  type CapturePoint,
   captureListener,
+  type CapturePoint,
   originalDestinationCluster,
-  portsApartFromClients,
+  portCollisionBindConfig,
 } from "./capture-listener.ts";
-export { addingPods, captureSettings, withPods } from "./captured-connections.ts";
-export { callerEntry, callerText, clientAddressFilter, plainCheck, plainCheckSockets } from "./caller-identity.ts";
+export { captureSettings, podMatcherAdaptation, withPodChainMatcher } from "./captured-connections.ts";
+export {
+  callerEntry,
+  clientAddressFilter,
+  plaintextCheckCriteria,
+  plaintextCheckSockets,
+  podCelMapEntry,
+} from "./caller-identity.ts";
 export { callerSocket, receiverSocket } from "./mtls-sockets.ts";
-export { buildAmendments, createBlankResources } from "./node-amendments.ts";
+export { buildAmendments, createMeshBaseResources } from "./node-amendments.ts";
 export {
   admittedCallersConfig,
   callersEntry,
   callersFilter,
   podClusterSettings,
-  receivedMark,
+  receivedFirewallMark,
   receiverListenerSettings,
   receiverSettings,
 } from "./receiver.ts";
-export { closeMtls } from "./static-mtls.ts";
+export { removeMeshMtls } from "./static-mtls.ts";

@@ -12,19 +12,24 @@ import {
   DownstreamTlsContextSchema,
   UpstreamTlsContextSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
-import { type CallerMatch, type DownstreamMtls, ownKeyName, type UpstreamMtls } from "../../core/ir/index.ts";
+import {
+  type CallerMatch,
+  type DownstreamMtls,
+  ownIdentitySecretName,
+  type UpstreamMtls,
+} from "../../core/ir/index.ts";
 import { adsConfigSource, packAny } from "../../core/proto/index.ts";
-import { validatedBy } from "../trust-bundle.ts";
+import { validationContextFor } from "../trust-bundle.ts";
 import { typedFilter } from "../typed-config.ts";
 
 const tlsParams = { tlsMinimumProtocolVersion: TlsProtocol.TLSv1_3, tlsMaximumProtocolVersion: TlsProtocol.TLSv1_3 };
 
-const socketOf = (value: Any) => typedFilter("envoy.transport_sockets.tls", value);
+const tlsSocketOf = (value: Any) => typedFilter("envoy.transport_sockets.tls", value);
 
-export const onDemandSelector = "envoy.tls.certificate_selectors.on_demand_secret";
+export const onDemandSelectorName = "envoy.tls.certificate_selectors.on_demand_secret";
 
-const onDemand = (mapper: Any, prefetched: readonly string[] = []) => ({
-  name: onDemandSelector,
+const buildOnDemandSelector = (mapper: Any, prefetched: readonly string[] = []) => ({
+  name: onDemandSelectorName,
   typedConfig: packAny(OnDemandSchema, {
     configSource: adsConfigSource(),
     certificateMapper: { name: "identity", typedConfig: mapper },
@@ -36,10 +41,10 @@ const onDemand = (mapper: Any, prefetched: readonly string[] = []) => ({
  * Selects the key of the calling pod, which `caller-identity.ts` names. If no pod calls, it selects the Envoy's own
  * key.
  */
-const keyOfCaller = (trustDomain: string, further: readonly string[] = []) =>
-  onDemand(packAny(ByFilterStateSchema, { defaultValue: ownKeyName(trustDomain) }), [
-    ownKeyName(trustDomain),
-    ...further,
+const callerCertSelector = (trustDomain: string, extraPrefetched: readonly string[] = []) =>
+  buildOnDemandSelector(packAny(ByFilterStateSchema, { defaultValue: ownIdentitySecretName(trustDomain) }), [
+    ownIdentitySecretName(trustDomain),
+    ...extraPrefetched,
   ]);
 
 export const stringMatcherOf = ({ kind, value }: CallerMatch) => ({ matchPattern: { case: kind, value } });
@@ -48,30 +53,30 @@ export const stringMatcherOf = ({ kind, value }: CallerMatch) => ({ matchPattern
  * A matcher that no SPIFFE ID matches. It replaces an empty list of matchers, with which Envoy would accept every
  * certificate.
  */
-const nobody: CallerMatch = { kind: "exact", value: "nobody" };
+const noCallerMatch: CallerMatch = { kind: "exact", value: "nobody" };
 
 /**
  * Accepts a peer whose certificate has one of these SPIFFE IDs. Without roots, it names a secret that does not exist,
  * so Envoy opens no connection.
  */
-const peerAmong = (matches: readonly CallerMatch[], roots = "") =>
-  validatedBy(roots, {
-    matchTypedSubjectAltNames: (matches.length > 0 ? matches : [nobody]).map((match) => ({
+const spiffeValidationContext = (matches: readonly CallerMatch[], roots = "") =>
+  validationContextFor(roots, {
+    matchTypedSubjectAltNames: (matches.length > 0 ? matches : [noCallerMatch]).map((match) => ({
       sanType: SubjectAltNameMatcher_SanType.URI,
       matcher: stringMatcherOf(match),
     })),
   });
 
 export const callerSocket = ({ trustDomain, roots, serverName, serviceId }: UpstreamMtls) =>
-  socketOf(
+  tlsSocketOf(
     packAny(UpstreamTlsContextSchema, {
       sni: serverName,
       // Sessions are not resumed, because a resumed one could have the identity of another caller.
       maxSessionKeys: 0,
       commonTlsContext: {
         tlsParams,
-        customTlsCertificateSelector: keyOfCaller(trustDomain),
-        validationContextType: peerAmong([{ kind: "exact", value: serviceId }], roots),
+        customTlsCertificateSelector: callerCertSelector(trustDomain),
+        validationContextType: spiffeValidationContext([{ kind: "exact", value: serviceId }], roots),
       },
     }),
   );
@@ -81,15 +86,15 @@ export const callerSocket = ({ trustDomain, roots, serverName, serviceId }: Upst
  * while the operator is down.
  */
 export const prefetchingSocket = (trustDomain: string, keys: readonly string[]) =>
-  socketOf(
+  tlsSocketOf(
     packAny(UpstreamTlsContextSchema, {
       maxSessionKeys: 0,
-      commonTlsContext: { tlsParams, customTlsCertificateSelector: keyOfCaller(trustDomain, keys) },
+      commonTlsContext: { tlsParams, customTlsCertificateSelector: callerCertSelector(trustDomain, keys) },
     }),
   );
 
 export const receiverSocket = ({ roots, serviceId, callers }: DownstreamMtls) =>
-  socketOf(
+  tlsSocketOf(
     packAny(DownstreamTlsContextSchema, {
       requireClientCertificate: true,
       // Envoy accepts the certificate selector only if session resumption is off.
@@ -97,8 +102,8 @@ export const receiverSocket = ({ roots, serviceId, callers }: DownstreamMtls) =>
       disableStatefulSessionResumption: true,
       commonTlsContext: {
         tlsParams,
-        customTlsCertificateSelector: onDemand(packAny(StaticNameSchema, { name: serviceId })),
-        validationContextType: peerAmong(callers, roots),
+        customTlsCertificateSelector: buildOnDemandSelector(packAny(StaticNameSchema, { name: serviceId })),
+        validationContextType: spiffeValidationContext(callers, roots),
       },
     }),
   );

@@ -18,19 +18,19 @@ import {
 import { CustomHeaderConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/original_ip_detection/custom_header/v3/custom_header_pb";
 import {
   type AdmittedCallers,
-  clientHeader,
-  closingChain,
   type Listener,
+  meshClientAddressHeader,
   meshPort,
-  nodeId,
-  unreachedHeader,
+  nodeSpiffeId,
+  podUnreachedHeader,
+  rejectingChainName,
 } from "../../core/ir/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
-import { headerByRegex } from "../../filters/index.ts";
+import { regexHeaderMatcher } from "../../filters/index.ts";
 import { boundAddress } from "../bound-address.ts";
 import { withoutForgedCertificates } from "../forwarding.ts";
 import { typedFilter } from "../typed-config.ts";
-import { toChain } from "./captured-connections.ts";
+import { selectChainAction } from "./captured-connections.ts";
 import { stringMatcherOf } from "./mtls-sockets.ts";
 
 /** The fields of the listener that all nodes share. It closes every connection until `node-amendments.ts` has added the node's pods. */
@@ -40,11 +40,11 @@ export const receiverListenerSettings = ({ receives }: Listener): Init<typeof Li
     : {
         bindToPort: false,
         additionalAddresses: [{ address: boundAddress({ address: "::", port: meshPort }) }],
-        filterChainMatcher: { onNoMatch: toChain(closingChain, closingChain) },
+        filterChainMatcher: { onNoMatch: selectChainAction(rejectingChainName, rejectingChainName) },
       };
 
 /** The firewall mark of connections that have passed the receiver. The node lets no others reach an mTLS port. */
-export const receivedMark = 0x08;
+export const receivedFirewallMark = 0x08;
 
 /** The fields of a cluster that leads to one port of the pod that the caller has dialled. */
 export const podClusterSettings = (port: number): Init<typeof ClusterSchema> => ({
@@ -52,7 +52,12 @@ export const podClusterSettings = (port: number): Init<typeof ClusterSchema> => 
   lbConfig: { case: "originalDstLbConfig", value: { upstreamPortOverride: port } },
   upstreamBindConfig: {
     socketOptions: [
-      { description: "SO_MARK", level: 1n, name: 36n, value: { case: "intValue", value: BigInt(receivedMark) } },
+      {
+        description: "SO_MARK",
+        level: 1n,
+        name: 36n,
+        value: { case: "intValue", value: BigInt(receivedFirewallMark) },
+      },
     ],
   },
 });
@@ -66,7 +71,7 @@ export const receiverSettings: Init<typeof HttpConnectionManagerSchema> = {
   originalIpDetectionExtensions: [
     {
       name: "envoy.http.original_ip_detection.custom_header",
-      typedConfig: packAny(CustomHeaderConfigSchema, { headerName: clientHeader }),
+      typedConfig: packAny(CustomHeaderConfigSchema, { headerName: meshClientAddressHeader }),
     },
   ],
   // The caller's Envoy has already appended to `x-forwarded-for`.
@@ -77,7 +82,7 @@ export const receiverSettings: Init<typeof HttpConnectionManagerSchema> = {
     mappers: [
       {
         filter: { filterSpecifier: { case: "responseFlagFilter", value: { flags: ["UF"] } } },
-        headersToAdd: [{ header: { key: unreachedHeader, value: "true" } }],
+        headersToAdd: [{ header: { key: podUnreachedHeader, value: "true" } }],
       },
     ],
   },
@@ -93,7 +98,7 @@ export const callersEntry: Init<typeof HttpFilterSchema> = typedFilter(
 
 type Principal = Init<typeof PrincipalSchema>;
 
-const provenAs = (match: AdmittedCallers["matches"][number]): Principal => ({
+const authenticatedPrincipal = (match: AdmittedCallers["matches"][number]): Principal => ({
   identifier: { case: "authenticated", value: { principalName: stringMatcherOf(match) } },
 });
 
@@ -102,7 +107,7 @@ const provenAs = (match: AdmittedCallers["matches"][number]): Principal => ({
  * enough: it keeps open connections, and Envoy may get a listener that accepts new ones before it gets the host's new
  * guards.
  */
-function toPodsBut(addresses: readonly string[]): Init<typeof PermissionSchema> {
+function allPodsExceptPermission(addresses: readonly string[]): Init<typeof PermissionSchema> {
   if (addresses.length === 0) return { rule: { case: "any", value: true } };
   const rules = addresses.map((addressPrefix) => {
     const value = { addressPrefix, prefixLen: addressPrefix.includes(":") ? 128 : 32 };
@@ -113,24 +118,29 @@ function toPodsBut(addresses: readonly string[]): Init<typeof PermissionSchema> 
 
 /** The fields of a receiver's virtual host that admit only these callers. */
 export function admittedCallersConfig({ trustDomain, matches, unservedPods = [] }: AdmittedCallers) {
-  const hasClient: Principal = { identifier: { case: "header", value: headerByRegex(clientHeader, ".*[.:].*") } };
+  const hasClientHeader: Principal = {
+    identifier: { case: "header", value: regexHeaderMatcher(meshClientAddressHeader, ".*[.:].*") },
+  };
   // Matches a pod's request that arrives with the identity of the pod's node, which must not pass. That happens if the
   // pod's connection is older than the `callerEntry` of its chain. A node's own requests differ in that they lack the
   // header with the client's address.
-  const isBorrowed = all(provenAs({ kind: "prefix", value: nodeId(trustDomain, "") }), hasClient);
-  const isListed: Principal = { identifier: { case: "orIds", value: { ids: matches.map(provenAs) } } };
+  const podWithNodeIdentity = allPrincipals(
+    authenticatedPrincipal({ kind: "prefix", value: nodeSpiffeId(trustDomain, "") }),
+    hasClientHeader,
+  );
+  const isListed: Principal = { identifier: { case: "orIds", value: { ids: matches.map(authenticatedPrincipal) } } };
   const callers = {
-    permissions: [toPodsBut(unservedPods)],
-    principals: [all(isListed, { identifier: { case: "notId", value: isBorrowed } })],
+    permissions: [allPodsExceptPermission(unservedPods)],
+    principals: [allPrincipals(isListed, { identifier: { case: "notId", value: podWithNodeIdentity } })],
   };
   const rules = { policies: matches.length === 0 ? {} : { callers } };
   return {
     configs: { [callersFilter]: packAny(RBACPerRouteSchema, { rbac: { rules } }) },
-    requestHeadersToRemove: [clientHeader],
+    requestHeadersToRemove: [meshClientAddressHeader],
     // Only the receiver may report that it could not reach the pod, but a pod could pass this header on from a call of
     // its own. So it is removed, and the receiver adds its own afterwards.
-    responseHeadersToRemove: [unreachedHeader],
+    responseHeadersToRemove: [podUnreachedHeader],
   };
 }
 
-const all = (...ids: Principal[]): Principal => ({ identifier: { case: "andIds", value: { ids } } });
+const allPrincipals = (...ids: Principal[]): Principal => ({ identifier: { case: "andIds", value: { ids } } });

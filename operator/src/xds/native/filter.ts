@@ -7,7 +7,7 @@ import { packAny } from "../../core/proto/index.ts";
 import { buildModuleFile } from "./module-file.ts";
 
 /** The fields that HTTP filters, network filters and routes have in common. */
-export const buildNative = ({ file, filterName, config, doNotClose, loadGlobally }: NativeCode) => ({
+export const dynamicModuleFields = ({ file, filterName, config, doNotClose, loadGlobally }: NativeCode) => ({
   // Without nackOnCacheMiss, Envoy accepts a module that it does not have and serves without it.
   dynamicModuleConfig: { module: buildModuleFile(file), nackOnCacheMiss: true, doNotClose, loadGlobally },
   filterName,
@@ -15,4 +15,4 @@ export const buildNative = ({ file, filterName, config, doNotClose, loadGlobally
 });
 
 export const buildNativeFilter = (code: NativeCode, use: "http" | "network" = "http"): Any =>
-  packAny(use === "http" ? DynamicModuleFilterSchema : DynamicModuleNetworkFilterSchema, buildNative(code));
+  packAny(use === "http" ? DynamicModuleFilterSchema : DynamicModuleNetworkFilterSchema, dynamicModuleFields(code));

@@ -1,4 +1,4 @@
 // An entry point of its own: the agent builds these filters too, and needs nothing else of `xds`.
-export { buildNative, buildNativeFilter } from "./filter.ts";
+export { buildNativeFilter, dynamicModuleFields } from "./filter.ts";
 export { buildModuleFile } from "./module-file.ts";
 export { buildCapabilities } from "./wasm-capabilities.ts";

@@ -11,46 +11,46 @@ import { maxPageBytes } from "../filters/index.ts";
 import type { RouteInit } from "./route-init.ts";
 
 /** The largest buffer that one of these filters asks for, or 0. */
-const bufferOf = (filters: readonly RequestFilter[] = []): number =>
+const requiredBufferBytes = (filters: readonly RequestFilter[] = []): number =>
   Math.max(0, ...filters.map((filter) => traitsOf(filter).bufferBytes ?? 0));
 
-function withAtLeast(bytes: number, route: RouteInit): RouteInit {
+function withMinBufferLimit(bytes: number, route: RouteInit): RouteInit {
   const isEnough = route.action?.case !== "route" || bytes <= Number(route.requestBodyBufferLimit ?? 0);
   return isEnough ? route : { ...route, requestBodyBufferLimit: BigInt(bytes) };
 }
 
 export const withBufferOfRule = (route: Route, built: RouteInit): RouteInit =>
-  withAtLeast(Math.max(bufferOf(filtersOfRoute(route)), route.bufferBytes ?? 0), built);
+  withMinBufferLimit(Math.max(requiredBufferBytes(filtersOfRoute(route)), route.bufferBytes ?? 0), built);
 
 /**
  * Gives a listener's filters their buffer also on routes that respond by themselves. Those filters run on the request's
- * first route, and only a route that forwards can set a buffer. So a forwarding copy, made by `standIn`, comes before
- * each such route. Once the listener's filters have run, no request matches the copy.
+ * first route, and only a route that forwards can set a buffer. So a forwarding copy, made by `toForwardingCopy`, comes
+ * before each such route. Once the listener's filters have run, no request matches the copy.
  */
 export function withBufferOfListener(
   { filters }: VirtualHost,
   routes: readonly RouteInit[],
-  standIn: (route: RouteInit) => RouteInit,
+  toForwardingCopy: (route: RouteInit) => RouteInit,
 ): readonly RouteInit[] {
-  const bytes = bufferOf(filters);
+  const bytes = requiredBufferBytes(filters);
   if (bytes === 0) return routes;
   return routes
-    .flatMap((route) => (route.action?.case === "route" ? [route] : [standIn(route), route]))
-    .map((route) => withAtLeast(bytes, route));
+    .flatMap((route) => (route.action?.case === "route" ? [route] : [toForwardingCopy(route), route]))
+    .map((route) => withMinBufferLimit(bytes, route));
 }
 
 /**
  * Makes room for error pages. Envoy buffers a page that replaces an empty body, so routes that forward get a buffer. A
  * direct response cannot have a buffer, so it gets a newline as its body, which is then not empty.
  */
-export function withRoomForPages(host: VirtualHost, routes: readonly RouteInit[]): RouteInit[] {
+export function withErrorPageBuffers(host: VirtualHost, routes: readonly RouteInit[]): RouteInit[] {
   const hasPages = [host, ...host.routes].some(({ filters }) =>
     filters?.some((filter) => traitsOf(filter).replacesResponses),
   );
-  return hasPages ? routes.map(withRoom) : [...routes];
+  return hasPages ? routes.map(withErrorPageBuffer) : [...routes];
 }
 
-function withRoom(route: RouteInit): RouteInit {
+function withErrorPageBuffer(route: RouteInit): RouteInit {
   if (route.action?.case !== "directResponse") return { requestBodyBufferLimit: maxPageBytes, ...route };
   const { status = 0, bodyFormat } = route.action.value;
   const body = { specifier: { case: "inlineString", value: "\n" } } as const;

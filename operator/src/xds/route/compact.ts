@@ -1,6 +1,6 @@
-// Shrinks RDS and VHDS resources. In their compact form, a list of HTTP filters that many virtual hosts have is stored
-// once, in the route table. Each host offers its lists, and the table chooses:
-// docs/adr/0131-shared-filters-stand-once.md
+// Shrinks RDS and VHDS resources. In their compact variant, a list of HTTP filters that many virtual hosts have is
+// stored once, in the route table. Each host reports the lists that it could move there (its offers), and the table
+// chooses those that save most: docs/adr/0131-shared-filters-stand-once.md
 import { create } from "@bufbuild/protobuf";
 import {
   RouteMatchSchema,
@@ -10,14 +10,17 @@ import {
 import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import { compareText, deepEqual } from "../../core/lib/index.ts";
 import { encode, typeUrl } from "../../core/proto/index.ts";
-import { inTable, listEntry, movableLists, type NamedFilter } from "../filters/index.ts";
+import { listFilterName, movableLists, type NamedFilter, sharedListConfigs } from "../filters/index.ts";
 import { type EncodedResource, encodeResource } from "../resource.ts";
 import { concatBytes, decodeHost, HostBytes, type HostParts, splitEncodedHost } from "./host-bytes.ts";
-import { catchAllRoute } from "./listener-filters.ts";
-import { methodCaseFilter, methodCaseRoute } from "./method-case.ts";
+import { catchAllRouteName } from "./listener-filters.ts";
+import { methodCaseFilter, methodCaseRouteName } from "./method-case.ts";
 import { everyPath } from "./route-init.ts";
 
-/** What the compact form must know of a host's routes. They are most of its bytes, and so are decoded only to be changed. */
+/**
+ * What the compact variant must know of a host's routes. They are most of its bytes, and so are decoded only to be
+ * changed.
+ */
 type RoutesOutline = {
   /** Whether no filter can make Envoy select the route again. Released programs can read it. */
   readonly keepsRoute: boolean;
@@ -45,17 +48,20 @@ const everyRequest = create(RouteMatchSchema, everyPath);
  * Compiling the regex that refuses lower-case methods would be half of a host's cost, so a shared list refuses them
  * instead. But if a filter can make Envoy select the route again, only the route sees the request's final method.
  */
-const outlineOf = ({ routes, typedPerFilterConfig }: VirtualHost, keepsRoute: boolean): RoutesOutline => ({
+const outlineRoutes = ({ routes, typedPerFilterConfig }: VirtualHost, keepsRoute: boolean): RoutesOutline => ({
   keepsRoute,
-  methodRoute: keepsRoute ? routes.findIndex(({ name }) => name === methodCaseRoute) : -1,
-  endsInVain: routes.at(-1)?.name === catchAllRoute && deepEqual(routes.at(-2)?.match, everyRequest),
-  hasListOfRules: listEntry in typedPerFilterConfig,
+  methodRoute: keepsRoute ? routes.findIndex(({ name }) => name === methodCaseRouteName) : -1,
+  endsInVain: routes.at(-1)?.name === catchAllRouteName && deepEqual(routes.at(-2)?.match, everyRequest),
+  hasListOfRules: listFilterName in typedPerFilterConfig,
 });
 
-const listsOf = (host: VirtualHost, { methodRoute }: RoutesOutline) =>
+const movableListsOf = (host: VirtualHost, { methodRoute }: RoutesOutline) =>
   movableLists(host, methodRoute === -1 ? undefined : methodCaseFilter);
 
-/** A compact form, whose bytes are built only when an Envoy is to get them. Forms with the same lists are equal. */
+/**
+ * A compact variant, whose bytes are built only when an Envoy is to get them. Variants with the same `lists` (IDs) are
+ * equal.
+ */
 export class CompactForm {
   readonly lists: readonly string[];
   readonly #build: (ids: readonly string[]) => Uint8Array;
@@ -72,18 +78,21 @@ export class CompactForm {
   }
 }
 
-/** Encodes a host that may have a compact form. It keeps its bytes and shared lists, and not its message. */
+/** Encodes a host that may have a compact variant. It keeps its bytes and shared lists, and not its message. */
 export function encodeWithOffers(message: VirtualHost, keepsRoute: boolean): EncodedResource & EncodedHost {
-  const outline = outlineOf(message, keepsRoute);
-  const found = listsOf(message, outline);
-  if (found.length === 0) return encodeResource(VirtualHostSchema, message);
+  const outline = outlineRoutes(message, keepsRoute);
+  const movable = movableListsOf(message, outline);
+  if (movable.length === 0) return encodeResource(VirtualHostSchema, message);
   const host = Object.assign(new HostBytes(message), outline);
-  const offers = found.map(({ ids, savedBytes }, index) => ({ ids, savedBytes, host, index }));
-  return lazyHost(host, offers);
+  const offers = movable.map(({ ids, savedBytes }, index) => ({ ids, savedBytes, host, index }));
+  return lazyEncodedHost(host, offers);
 }
 
 /** A function of its own, so that its closures do not keep the message alive. */
-function lazyHost(host: HostBytes & ListOffer["host"], offers: readonly ListOffer[]): EncodedResource & EncodedHost {
+function lazyEncodedHost(
+  host: HostBytes & ListOffer["host"],
+  offers: readonly ListOffer[],
+): EncodedResource & EncodedHost {
   const lists = offers.flatMap(({ ids }) => ids);
   return {
     version: host.version,
@@ -96,23 +105,23 @@ function lazyHost(host: HostBytes & ListOffer["host"], offers: readonly ListOffe
   };
 }
 
-const filtersOf = ({ host, index }: ListOffer): readonly NamedFilter[] =>
-  listsOf(decodeHost(host), host)[index]?.filters ?? [];
+const filtersOfOffer = ({ host, index }: ListOffer): readonly NamedFilter[] =>
+  movableListsOf(decodeHost(host), host)[index]?.filters ?? [];
 
-function compactHost(encoded: ListOffer["host"], inItsTable: readonly string[]): Uint8Array {
+function compactHost(encoded: ListOffer["host"], sharedListIds: readonly string[]): Uint8Array {
   // Only moving the list of rules changes routes.
   const { host, routes } = encoded.hasListOfRules
     ? { host: decodeHost(encoded), routes: [] }
     : splitEncodedHost(encoded);
   // Envoy rebuilds each route at any edit, even the catch-all after a rule that already takes every request.
-  const needless = encoded.endsInVain ? [host.routes.length + routes.length - 1] : [];
-  for (const { ids, hasFirst, move } of listsOf(host, encoded)) {
-    const id = ids.find((each) => inItsTable.includes(each));
+  const droppedRouteIndexes = encoded.endsInVain ? [host.routes.length + routes.length - 1] : [];
+  for (const { ids, hasFirst, move } of movableListsOf(host, encoded)) {
+    const id = ids.find((each) => sharedListIds.includes(each));
     if (id === undefined) continue;
     move(id);
-    if (hasFirst) needless.push(encoded.methodRoute);
+    if (hasFirst) droppedRouteIndexes.push(encoded.methodRoute);
   }
-  const isNeeded = (_: unknown, index: number) => !needless.includes(index);
+  const isNeeded = (_: unknown, index: number) => !droppedRouteIndexes.includes(index);
   host.routes = host.routes.filter(isNeeded);
   return concatBytes([encode(VirtualHostSchema, host), ...routes.filter(isNeeded)]);
 }
@@ -121,7 +130,7 @@ function compactHost(encoded: ListOffer["host"], inItsTable: readonly string[]):
  * A list must save a table at least this many bytes, since the checks of a shared list make each of its requests
  * slightly more expensive.
  */
-const leastSavedBytes = 32_768;
+const minSavedBytes = 32_768;
 
 /**
  * An offer that enough hosts make. Its rank grows only when the saving doubles, so that edits rarely change a table's
@@ -131,7 +140,7 @@ export type ListCandidate = { readonly offer: ListOffer; readonly rank: number }
 
 export function listCandidateOf(offer: ListOffer | undefined, hosts: number): ListCandidate | undefined {
   const saved = (hosts - 1) * (offer?.savedBytes ?? 0);
-  return offer && saved >= leastSavedBytes ? { offer, rank: Math.floor(Math.log2(saved)) } : undefined;
+  return offer && saved >= minSavedBytes ? { offer, rank: Math.floor(Math.log2(saved)) } : undefined;
 }
 
 export const keyOfOffer = ({ ids }: ListOffer): string => ids.join();
@@ -142,10 +151,10 @@ export const candidatesAmong = (hosts: readonly EncodedHost[]): readonly ListCan
       hosts.flatMap(({ offers = [] }) => offers),
       keyOfOffer,
     ).values(),
-  ].flatMap((same) => listCandidateOf(same[0], same.length) ?? []);
+  ].flatMap((equalOffers) => listCandidateOf(equalOffers[0], equalOffers.length) ?? []);
 
 /** Gives each entry of the chain to the list that saves most. Returns their IDs, and the bytes that add them to an encoded table. */
-export function chooseLists(candidates: readonly ListCandidate[]) {
+export function chooseSharedLists(candidates: readonly ListCandidate[]) {
   const chosen = new Map<string, ListOffer>();
   const ranked = candidates.toSorted(
     (left, right) => right.rank - left.rank || compareText(keyOfOffer(left.offer), keyOfOffer(right.offer)),
@@ -155,7 +164,7 @@ export function chooseLists(candidates: readonly ListCandidate[]) {
     if (id !== undefined) chosen.set(id, offer);
   }
   const encodeLists = () => {
-    const configs = [...chosen].flatMap(([id, offer]) => Object.entries(inTable(id, filtersOf(offer))));
+    const configs = [...chosen].flatMap(([id, offer]) => Object.entries(sharedListConfigs(id, filtersOfOffer(offer))));
     const typedPerFilterConfig = Object.fromEntries(configs);
     return encode(RouteConfigurationSchema, create(RouteConfigurationSchema, { typedPerFilterConfig }));
   };

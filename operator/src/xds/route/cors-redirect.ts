@@ -1,7 +1,7 @@
 import type { Route } from "../../core/ir/index.ts";
 import { exposedHeaders, originMatch } from "./cors.ts";
 import { escapePercent, type HeaderOptionInit } from "./headers.ts";
-import { buildMatch, ofOrigin } from "./match.ts";
+import { buildMatch, narrowToOrigin } from "./match.ts";
 import type { RouteInit } from "./route-init.ts";
 
 // Adds CORS to redirects and direct responses. Envoy's CORS filter works only on requests that are to be forwarded.
@@ -16,13 +16,13 @@ export const preflightAction: NonNullable<RouteInit["action"]> = {
  * Copies a redirect or direct response for each origin that the route's CORS allows, and adds the headers that let a
  * browser follow it.
  */
-export function redirectOrigins(
+export function corsCopiesByOrigin(
   redirect: RouteInit,
   { match, cors }: Pick<Route, "match" | "cors">,
 ): readonly RouteInit[] {
   if (cors === undefined) return [];
   const exposed = exposedHeaders(cors);
-  const added: readonly HeaderOptionInit[] = [
+  const corsHeaders: readonly HeaderOptionInit[] = [
     { header: { key: "access-control-allow-origin", value: "%REQ(ORIGIN)%" } },
     ...(cors.allowCredentials ? [{ header: { key: "access-control-allow-credentials", value: "true" } }] : []),
     ...(exposed.length > 0
@@ -31,7 +31,7 @@ export function redirectOrigins(
   ];
   return cors.allowOrigins.map((origin) => ({
     ...redirect,
-    match: ofOrigin(buildMatch(match), originMatch(origin)),
-    responseHeadersToAdd: [...(redirect.responseHeadersToAdd ?? []), ...added],
+    match: narrowToOrigin(buildMatch(match), originMatch(origin)),
+    responseHeadersToAdd: [...(redirect.responseHeadersToAdd ?? []), ...corsHeaders],
   }));
 }

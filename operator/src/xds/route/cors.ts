@@ -4,7 +4,7 @@ import { CorsPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/f
 import type { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import type { CorsPolicy, RequestFilter } from "../../core/ir/index.ts";
 import { escapeRegex, memoize } from "../../core/lib/index.ts";
-import { isEnvoyFilter, mutatingResponse, removeHeader, traitsOf } from "../../filters/index.ts";
+import { buildResponseHeaderMutation, isEnvoyFilter, removeHeader, traitsOf } from "../../filters/index.ts";
 import { corsFilter } from "../filters/names.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 
@@ -34,12 +34,12 @@ export const varyByOrigin = { header: { key: "vary", value: "Origin" } };
 
 export const variesByOrigin = (filter: RequestFilter): boolean => traitsOf(filter).isCors === true;
 
-const policyIn = memoize((bytes: Uint8Array) => fromBinary(CorsPolicySchema, bytes));
+const decodeCorsPolicy = memoize((bytes: Uint8Array) => fromBinary(CorsPolicySchema, bytes));
 
 /** Whether a filter is a CORS policy that does not allow credentials. */
 export function forbidsCredentials(filter: RequestFilter): boolean {
   if (!isEnvoyFilter(filter) || filter.filter !== corsFilter) return false;
-  const { allowCredentials, filterEnabled } = policyIn(filter.config.value);
+  const { allowCredentials, filterEnabled } = decodeCorsPolicy(filter.config.value);
   return allowCredentials !== true && filterEnabled?.defaultValue?.numerator !== 0;
 }
 
@@ -53,7 +53,7 @@ export const credentialsHeader = "access-control-allow-credentials";
  * Removes the CORS header for credentials from responses. It must be a filter, because a route removes no headers from
  * a response that a filter takes from its server, such as a denial.
  */
-export const removeCredentialsHeader = mutatingResponse(removeHeader(credentialsHeader));
+export const removeCredentialsHeader = buildResponseHeaderMutation(removeHeader(credentialsHeader));
 
 /**
  * The headers that CORS exposes. With credentials, `*` would mean a header of that name, so the Gateway API requires
@@ -76,8 +76,8 @@ export const echoesHeaders = ({ allowCredentials, allowHeaders }: CorsPolicy): b
 export function originMatch(origin: string): Init<typeof StringMatcherSchema> {
   if (origin === "*") return { matchPattern: { case: "safeRegex", value: { regex: ".*" } } };
   // Browsers do not name the default port.
-  const sent = origin.replace(/^(http:.*):80$|^(https:.*):443$/, "$1$2");
-  if (!sent.includes("*")) return { matchPattern: { case: "exact", value: sent }, ignoreCase: true };
-  const pattern = sent.split("*").map(escapeRegex).join("[^/:]+");
+  const browserOrigin = origin.replace(/^(http:.*):80$|^(https:.*):443$/, "$1$2");
+  if (!browserOrigin.includes("*")) return { matchPattern: { case: "exact", value: browserOrigin }, ignoreCase: true };
+  const pattern = browserOrigin.split("*").map(escapeRegex).join("[^/:]+");
   return { matchPattern: { case: "safeRegex", value: { regex: `(?i)${pattern}` } } };
 }

@@ -8,27 +8,32 @@
 // get it. It arrives in one resource with their guards. The filter is on by default, and stays on under filters and
 // extensions of the listener, which can move a request that has matched no route.
 import { filtersOfRoute, type Route, type VirtualHost } from "../../core/ir/index.ts";
-import { disabledEntryConfig, dotSegments, dotSegmentsFilter, type FilterConfigs } from "../filters/index.ts";
+import {
+  disabledEntryConfig,
+  dotSegmentMatchers,
+  dotSegmentsFilterName,
+  type FilterConfigs,
+} from "../filters/index.ts";
 import { everyPath, type RouteInit, statusRoute } from "./route-init.ts";
 
-export const ambiguousPathRoute = "ambiguous-path";
+export const ambiguousPathRouteName = "ambiguous-path";
 
 type DotSegmentsCheck = { readonly configs: FilterConfigs; readonly routes: readonly RouteInit[] };
 
-const byFilter: DotSegmentsCheck = { configs: {}, routes: [] };
-const none: DotSegmentsCheck = { configs: { [dotSegmentsFilter]: disabledEntryConfig }, routes: [] };
-const byRoute: DotSegmentsCheck = {
-  ...none,
-  routes: [statusRoute(ambiguousPathRoute, { ...everyPath, headers: dotSegments }, 400)],
+const checkByFilter: DotSegmentsCheck = { configs: {}, routes: [] };
+const noCheck: DotSegmentsCheck = { configs: { [dotSegmentsFilterName]: disabledEntryConfig }, routes: [] };
+const checkByRoute: DotSegmentsCheck = {
+  ...noCheck,
+  routes: [statusRoute(ambiguousPathRouteName, { ...everyPath, headers: dotSegmentMatchers }, 400)],
 };
 
 /** The check's routes go before those of the host's rules. */
 export function dotSegmentsCheck({ filters, rerouting, routes }: VirtualHost): DotSegmentsCheck {
   // Filters and extensions of the listener run before the route is final, and must not see such a path either.
-  if (filters !== undefined || rerouting !== undefined) return byFilter;
+  if (filters !== undefined || rerouting !== undefined) return checkByFilter;
   // A host with filters gets the route: compared with those filters, it adds little to the size of the route table.
-  if (routes.some((route) => filtersOfRoute(route).length > 0)) return byRoute;
-  return routes.every(forwardsEveryPath) ? none : byFilter;
+  if (routes.some((route) => filtersOfRoute(route).length > 0)) return checkByRoute;
+  return routes.every(forwardsEveryPath) ? noCheck : checkByFilter;
 }
 
 /**

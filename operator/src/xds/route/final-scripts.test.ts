@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { nodesConfiguration, type Route, type VirtualHost } from "../../core/ir/index.ts";
-import { currentLayout } from "../filters/index.ts";
+import { createFilterLayout } from "../filters/index.ts";
 import { finalScriptsOfHost, withFinalScripts } from "./final-scripts.ts";
 import { buildRoute } from "./route.ts";
 
@@ -28,7 +28,7 @@ const host: VirtualHost = {
 };
 
 function entriesOf(route: Route, of = host): readonly string[] {
-  const layout = currentLayout(of);
+  const layout = createFilterLayout(of);
   const routes = withFinalScripts(buildRoute(route, layout), route, of, layout);
   return [
     finalScriptsOfHost(of, layout),

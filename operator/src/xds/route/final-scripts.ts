@@ -26,40 +26,47 @@ import type { RouteInit } from "./route-init.ts";
 
 type ResponseEdits = Pick<RouteInit, "responseHeadersToAdd" | "responseHeadersToRemove">;
 
-const changesAny = (change: HeaderChange | undefined, names: readonly string[]): boolean =>
+const changesAnyHeader = (change: HeaderChange | undefined, names: readonly string[]): boolean =>
   change !== undefined &&
   [...change.remove, ...[...change.set, ...change.add].map(({ name }) => name)].some((name) =>
     names.includes(name.toLowerCase()),
   );
 
-const overwrite = (key: string, value: string): HeaderOptionInit => ({
+const overwriteHeader = (key: string, value: string): HeaderOptionInit => ({
   header: { key, value },
   appendAction: HeaderValueOption_HeaderAppendAction.OVERWRITE_IF_EXISTS_OR_ADD,
   keepEmptyValue: true,
 });
 
 /** `%RESP()%` would give only the first line of a header. */
-const copy = (name: string) =>
-  overwrite(`x-gatewright-sent-${name}`, `%CEL("${name}" in response.headers ? response.headers["${name}"] : "")%`);
+const copyOriginalHeader = (name: string) =>
+  overwriteHeader(
+    `x-gatewright-sent-${name}`,
+    `%CEL("${name}" in response.headers ? response.headers["${name}"] : "")%`,
+  );
 
 /**
  * Adds the copies to the first edits that a response passes. Envoy computes all values before it writes one, but after it
  * has removed headers. So these headers are emptied instead of removed.
  */
-function copyingOriginals(
+function withOriginalHeaderCopies(
   { responseHeadersToAdd = [], responseHeadersToRemove = [] }: ResponseEdits,
   names: readonly string[],
 ): ResponseEdits {
   const emptied = responseHeadersToRemove.filter((name) => names.includes(name.toLowerCase()));
   return {
-    responseHeadersToAdd: [...emptied.map((name) => overwrite(name, "")), ...responseHeadersToAdd, ...names.map(copy)],
+    responseHeadersToAdd: [
+      ...emptied.map((name) => overwriteHeader(name, "")),
+      ...responseHeadersToAdd,
+      ...names.map(copyOriginalHeader),
+    ],
     responseHeadersToRemove: responseHeadersToRemove.filter((name) => !emptied.includes(name)),
   };
 }
 
 type Scripts = ReturnType<typeof finalScriptsOf>;
 
-function listOf({ routeTable }: VirtualHost, scripts: Scripts): FilterConfigs {
+function scriptListConfigs({ routeTable }: VirtualHost, scripts: Scripts): FilterConfigs {
   if (scripts.length === 0) return {};
   const { port, httpsListener } = parseRouteTableKey(routeTable);
   const entry = stageName("last", listenerName(httpsListener === undefined ? "http" : "tls", port));
@@ -70,7 +77,7 @@ function listOf({ routeTable }: VirtualHost, scripts: Scripts): FilterConfigs {
   return { [entry]: packFilterList(filters) };
 }
 
-const settingOf = (filter: string, setting: Init<typeof LuaPerRouteSchema>) =>
+const perRouteScriptConfig = (filter: string, setting: Init<typeof LuaPerRouteSchema>) =>
   [finalScriptName(filter), packAny(LuaPerRouteSchema, setting)] as const;
 
 /**
@@ -79,8 +86,10 @@ const settingOf = (filter: string, setting: Init<typeof LuaPerRouteSchema>) =>
  */
 export function finalScriptsOfHost(host: VirtualHost, layout: FilterLayout): FilterConfigs {
   const scripts = layout.reroutes ? finalScriptsOf(host) : [];
-  const disabled = scripts.map(({ filter }) => settingOf(filter, { override: { case: "disabled", value: true } }));
-  return { ...listOf(host, scripts), ...Object.fromEntries(disabled) };
+  const disabled = scripts.map(({ filter }) =>
+    perRouteScriptConfig(filter, { override: { case: "disabled", value: true } }),
+  );
+  return { ...scriptListConfigs(host, scripts), ...Object.fromEntries(disabled) };
 }
 
 const addLabelHeader = {
@@ -90,8 +99,12 @@ const addLabelHeader = {
 
 type RouteDestination = Pick<RouteInit, "typedPerFilterConfig"> & ResponseEdits;
 
-const originalsFor = ({ originals = [] }: FinalScript, route: Route, backend: WeightedBackend): readonly string[] =>
-  [route, backend].some(({ responseHeaders }) => changesAny(responseHeaders, originals)) ? originals : [];
+const headersToPreserve = (
+  { originals = [] }: FinalScript,
+  route: Route,
+  backend: WeightedBackend,
+): readonly string[] =>
+  [route, backend].some(({ responseHeaders }) => changesAnyHeader(responseHeaders, originals)) ? originals : [];
 
 /** Adds the scripts to those Envoy routes, built for `route`, whose backend gives them a context. */
 export function withFinalScripts(
@@ -105,25 +118,28 @@ export function withFinalScripts(
   if (scripts.length === 0 || action.kind !== "forward") return built;
   const configs = action.backends.map((backend): FilterConfigs => {
     const used = scripts.flatMap((script) => {
-      const [context, originals] = [script.contextOf(route, backend), [...originalsFor(script, route, backend)]];
+      const [context, originals] = [script.contextOf(route, backend), [...headersToPreserve(script, route, backend)]];
       const filterContext = context && { ...context, ...(originals.length > 0 && { originals }) };
-      return filterContext ? { ...script, setting: settingOf(script.filter, { filterContext }) } : [];
+      return filterContext ? { ...script, setting: perRouteScriptConfig(script.filter, { filterContext }) } : [];
     });
-    return { ...(!layout.reroutes && listOf(host, used)), ...Object.fromEntries(used.map(({ setting }) => setting)) };
+    return {
+      ...(!layout.reroutes && scriptListConfigs(host, used)),
+      ...Object.fromEntries(used.map(({ setting }) => setting)),
+    };
   });
   // Adds the scripts only where the cluster is the backend's own. That leaves out the routes for upgrades and
   // preflights.
-  const adding = <T extends RouteDestination>(to: T, cluster: unknown, index: number): T => {
-    const [backend, own = {}] = [action.backends[index], configs[index]];
-    if (backend === undefined || backend.cluster !== cluster || Object.keys(own).length === 0) return to;
-    const edits = copyingOriginals(
+  const addScriptsTo = <T extends RouteDestination>(to: T, cluster: unknown, index: number): T => {
+    const [backend, backendConfigs = {}] = [action.backends[index], configs[index]];
+    if (backend === undefined || backend.cluster !== cluster || Object.keys(backendConfigs).length === 0) return to;
+    const edits = withOriginalHeaderCopies(
       to,
-      scripts.flatMap((script) => originalsFor(script, route, backend)),
+      scripts.flatMap((script) => headersToPreserve(script, route, backend)),
     );
     return {
       ...to,
       ...edits,
-      typedPerFilterConfig: { ...to.typedPerFilterConfig, ...own },
+      typedPerFilterConfig: { ...to.typedPerFilterConfig, ...backendConfigs },
       ...(backend.primaryLabel && { responseHeadersToAdd: [...(edits.responseHeadersToAdd ?? []), addLabelHeader] }),
     };
   };
@@ -131,10 +147,10 @@ export function withFinalScripts(
     if (each.action?.case !== "route") return each;
     const { $typeName: _, ...forward } = each.action.value;
     const to = forward.clusterSpecifier;
-    if (to?.case !== "weightedClusters") return adding(each, to?.value, 0);
-    const shares = to.value.clusters ?? [];
-    const served = shares.filter(({ name }) => name !== unresolvedCluster);
-    const clusters = shares.map((share) => adding(share, share.name, served.indexOf(share)));
+    if (to?.case !== "weightedClusters") return addScriptsTo(each, to?.value, 0);
+    const weightedClusters = to.value.clusters ?? [];
+    const resolvedClusters = weightedClusters.filter(({ name }) => name !== unresolvedCluster);
+    const clusters = weightedClusters.map((share) => addScriptsTo(share, share.name, resolvedClusters.indexOf(share)));
     const { $typeName: _weighted, ...weighted } = to.value;
     const clusterSpecifier = { case: to.case, value: { ...weighted, clusters } };
     return { ...each, action: { case: "route", value: { ...forward, clusterSpecifier } } };

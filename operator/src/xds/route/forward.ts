@@ -1,4 +1,4 @@
-// Builds Envoy's RouteAction: weighted clusters (shares), rewrites, timeouts and mirrors.
+// Builds Envoy's RouteAction: weighted clusters, rewrites, timeouts and mirrors.
 import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import {
   HeaderValueOption_HeaderAppendAction,
@@ -20,37 +20,37 @@ import {
   type Route,
   type WeightedBackend,
 } from "../../core/ir/index.ts";
-import { removeSpellings, writeHeader } from "../../filters/index.ts";
+import { removeHeaderVariants, writeHeader } from "../../filters/index.ts";
 import type { FilterConfigs } from "../filters/index.ts";
 import { hashPolicies } from "../traffic-policy.ts";
 import { unresolvedCluster } from "../typed-config.ts";
 import { composeChanges, headerEdit, separateHostChange } from "./headers.ts";
 import { pathEdit } from "./path-edit.ts";
-import { retries } from "./retries.ts";
+import { routeRetryPolicy } from "./retries.ts";
 import type { Init } from "../../core/proto/index.ts";
 
 type ActionInit = Init<typeof RouteActionSchema>;
 type WeightInit = Init<typeof WeightedCluster_ClusterWeightSchema>;
 
 /** Gives the `typed_per_filter_config` of one weighted cluster. */
-export type ShareConfigs = (backend?: BackendFilters) => FilterConfigs;
+export type BackendConfigsOf = (backend?: BackendFilters) => FilterConfigs;
 
 export function buildForward(
   action: ForwardAction,
   { match, requestHeaders }: Route,
-  shareConfigs: ShareConfigs,
+  backendConfigsOf: BackendConfigsOf,
 ): ActionInit {
   return {
-    ...destination(action, requestHeaders, shareConfigs),
+    ...clusterSelection(action, requestHeaders, backendConfigsOf),
     clusterNotFoundResponseCode:
       action.failing?.status === 503
         ? RouteAction_ClusterNotFoundResponseCode.SERVICE_UNAVAILABLE
         : RouteAction_ClusterNotFoundResponseCode.INTERNAL_SERVER_ERROR,
     ...(action.rewrite?.path === undefined ? {} : pathRewrite(match, action.rewrite.path)),
-    ...timeouts(action),
-    ...retries(action),
+    ...timeoutSettings(action),
+    ...routeRetryPolicy(action),
     requestMirrorPolicies: action.mirrors.map((each) =>
-      mirror(each, action.backendTimeoutMs ?? action.requestTimeoutMs ?? mirrorTimeoutMs),
+      buildMirrorPolicy(each, action.backendTimeoutMs ?? action.requestTimeoutMs ?? mirrorTimeoutMs),
     ),
   };
 }
@@ -59,14 +59,18 @@ export function buildForward(
  * Whether request header changes differ between backends. Envoy applies a backend's changes before the route's, and
  * Gateway API requires the reverse. So in that case all changes are set on the backends.
  */
-export const changesByBackend = (action: Route["action"]): boolean =>
+export const hasPerBackendHeaders = (action: Route["action"]): boolean =>
   action.kind === "forward" &&
   action.backends.some(({ requestHeaders, hostRewrite }) => requestHeaders !== undefined || hostRewrite !== undefined);
 
-function destination(action: ForwardAction, headers: HeaderChange | undefined, shareConfigs: ShareConfigs): ActionInit {
+function clusterSelection(
+  action: ForwardAction,
+  headers: HeaderChange | undefined,
+  backendConfigsOf: BackendConfigsOf,
+): ActionInit {
   const { backends, failing } = action;
   const [first, ...others] = backends;
-  const byBackend = changesByBackend(action);
+  const byBackend = hasPerBackendHeaders(action);
   const host = action.rewrite?.host ?? separateHostChange(headers).host;
   const rewrite: ActionInit =
     host === undefined || byBackend
@@ -79,19 +83,19 @@ function destination(action: ForwardAction, headers: HeaderChange | undefined, s
   // The share of invalid backends is a weighted cluster too, not an earlier route that matches at random. Envoy uses
   // one random number for all decisions about a request, so after such a route, the backends would see only part of the
   // range, and some would get no requests.
-  const failingShare = (weight = 0) =>
-    weight > 0 ? [{ name: unresolvedCluster, weight, typedPerFilterConfig: shareConfigs() }] : [];
+  const unresolvedClusterWeight = (weight = 0) =>
+    weight > 0 ? [{ name: unresolvedCluster, weight, typedPerFilterConfig: backendConfigsOf() }] : [];
   const { weight: failingWeight = 0, before = [] } = failing ?? {};
   const clusters = [
     ...backends.flatMap((backend, index) => [
-      ...failingShare(before[index]),
+      ...unresolvedClusterWeight(before[index]),
       {
         ...(byBackend ? backendRequestEdits(backend, separateHostChange(headers).rest, host) : {}),
-        ...weighted(backend),
-        typedPerFilterConfig: shareConfigs(backend.filters),
+        ...weightedClusterOf(backend),
+        typedPerFilterConfig: backendConfigsOf(backend.filters),
       },
     ]),
-    ...failingShare(before.reduce((rest, weight) => rest - weight, failingWeight)),
+    ...unresolvedClusterWeight(before.reduce((rest, weight) => rest - weight, failingWeight)),
   ];
   const byHash = action.hashBy && { randomValueSpecifier: { case: "useHashPolicy", value: { value: true } } as const };
   return {
@@ -101,7 +105,7 @@ function destination(action: ForwardAction, headers: HeaderChange | undefined, s
   };
 }
 
-function weighted({ cluster, weight, responseHeaders }: WeightedBackend): WeightInit {
+function weightedClusterOf({ cluster, weight, responseHeaders }: WeightedBackend): WeightInit {
   const response = headerEdit(responseHeaders);
   return {
     name: cluster,
@@ -153,7 +157,7 @@ function pathRewrite(match: Route["match"], change: NonNullable<ForwardAction["r
   }
 }
 
-function timeouts({ requestTimeoutMs, idleTimeoutMs, listenerIdleTimeoutMs }: ForwardAction): ActionInit {
+function timeoutSettings({ requestTimeoutMs, idleTimeoutMs, listenerIdleTimeoutMs }: ForwardAction): ActionInit {
   // Envoy's default timeout is 15 seconds; Gateway API has none.
   const timeout = durationFromMs(requestTimeoutMs ?? 0);
   if (idleTimeoutMs !== undefined) return { timeout, idleTimeout: durationFromMs(idleTimeoutMs) };
@@ -175,7 +179,7 @@ const million = 1_000_000;
  */
 const mirrorTimeoutMs = 60_000;
 
-function mirror(
+function buildMirrorPolicy(
   { cluster, fraction, withoutHeaders = [] }: Mirror,
   timeoutMs: number,
 ): Init<typeof RouteAction_RequestMirrorPolicySchema> {
@@ -184,7 +188,7 @@ function mirror(
   const timeout = writeHeader("x-envoy-upstream-stream-duration-ms", String(timeoutMs), OVERWRITE_IF_EXISTS_OR_ADD);
   return {
     cluster,
-    requestHeadersMutations: [...withoutHeaders.map(removeSpellings), ...(timeoutMs === 0 ? [] : [timeout])],
+    requestHeadersMutations: [...withoutHeaders.map(removeHeaderVariants), ...(timeoutMs === 0 ? [] : [timeout])],
     // Backends route by host too, so a mirrored request keeps the original host.
     disableShadowHostSuffixAppend: true,
     ...(numerator >= million

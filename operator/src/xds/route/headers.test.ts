@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { HeaderChange } from "../../core/ir/index.ts";
-import { composeChanges, headerEdit, separateHostChange, untouchableHeader } from "./headers.ts";
+import { composeChanges, findImmutableHeader, headerEdit, separateHostChange } from "./headers.ts";
 
 const change = (more: Partial<HeaderChange>): HeaderChange => ({ set: [], add: [], remove: [], ...more });
 const header = (name: string, value = "v") => ({ name, value });
@@ -36,11 +36,11 @@ describe("splitEncodedHost()", () => {
   });
 });
 
-describe("untouchableHeader()", () => {
+describe("findImmutableHeader()", () => {
   it("finds pseudo headers and the host in each list", () => {
-    assert.equal(untouchableHeader(change({ set: [header("x"), header(":path")] })), ":path");
-    assert.equal(untouchableHeader(change({ add: [header("Host")] })), "Host");
-    assert.equal(untouchableHeader(change({ remove: ["host"] })), "host");
-    assert.equal(untouchableHeader(change({ set: [header("x-host")] })), undefined);
+    assert.equal(findImmutableHeader(change({ set: [header("x"), header(":path")] })), ":path");
+    assert.equal(findImmutableHeader(change({ add: [header("Host")] })), "Host");
+    assert.equal(findImmutableHeader(change({ remove: ["host"] })), "host");
+    assert.equal(findImmutableHeader(change({ set: [header("x-host")] })), undefined);
   });
 });

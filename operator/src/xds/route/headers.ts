@@ -39,9 +39,9 @@ export function requestEdit(change: HeaderChange | undefined): HeaderEdit {
 const maxWords = 6;
 
 export function otherSpellings(name: string, separators = ["-", "_"]): readonly string[] {
-  const own = name.toLowerCase();
-  const words = own.split(/[-_]/);
-  const all =
+  const lowerCaseName = name.toLowerCase();
+  const words = lowerCaseName.split(/[-_]/);
+  const spellings =
     words.length > maxWords
       ? [words.join("-"), words.join("_")]
       : words
@@ -50,7 +50,7 @@ export function otherSpellings(name: string, separators = ["-", "_"]): readonly 
             (starts, word) => starts.flatMap((start) => separators.map((separator) => start + separator + word)),
             words.slice(0, 1),
           );
-  return all.filter((spelling) => spelling !== own && !isFramingHeader(spelling));
+  return spellings.filter((spelling) => spelling !== lowerCaseName && !isFramingHeader(spelling));
 }
 
 /** Merges a rule's header changes with those of one backend, which apply second. */
@@ -88,7 +88,7 @@ export function separateHostChange(change: HeaderChange | undefined): {
 }
 
 /** Finds a header that Envoy's code, rather than its field rules, forbids changing. Undefined if there is none. */
-export function untouchableHeader(change: HeaderChange | undefined): string | undefined {
+export function findImmutableHeader(change: HeaderChange | undefined): string | undefined {
   const names = [...(change?.set ?? []), ...(change?.add ?? [])].map(({ name }) => name);
   return [...names, ...(change?.remove ?? [])].find((name) => name.startsWith(":") || name.toLowerCase() === "host");
 }

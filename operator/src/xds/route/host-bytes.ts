@@ -34,14 +34,14 @@ export function decodeHost({ body, shared }: HostParts): VirtualHost {
 /** A host without its routes, and each route as an encoded field. Appending such fields to an encoded host adds the routes. */
 export function splitEncodedHost({ body, shared }: HostParts): { host: VirtualHost; routes: readonly Uint8Array[] } {
   const routes: Uint8Array[] = [];
-  const others: Uint8Array[] = [];
+  const otherFields: Uint8Array[] = [];
   for (const reader = new BinaryReader(body); reader.pos < reader.len; ) {
     const start = reader.pos;
     const [number, type] = reader.tag();
     reader.skip(type, number);
-    (number === VirtualHostSchema.field.routes.number ? routes : others).push(body.subarray(start, reader.pos));
+    (number === VirtualHostSchema.field.routes.number ? routes : otherFields).push(body.subarray(start, reader.pos));
   }
-  return { host: decodeHost({ body: concatBytes(others), ...(shared && { shared }) }), routes };
+  return { host: decodeHost({ body: concatBytes(otherFields), ...(shared && { shared }) }), routes };
 }
 
 /** Unlike `Buffer.concat`, it takes no slice of a pool, which would stay in memory as long as the result does. */

@@ -6,15 +6,15 @@ import {
   WeightedClusterSchema,
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { VirtualHost } from "../../core/ir/index.ts";
-import { matchingText } from "../../filters/index.ts";
+import { stringMatchSpecifier } from "../../filters/index.ts";
 import {
   corsFilter,
-  countingMark,
+  countingRouteFlag,
   enabledEntryConfig,
   type FilterConfigs,
-  filteredMark,
   type FilterLayout,
-  skippableCors,
+  listenerPassedFlag,
+  skippableCorsName,
 } from "../filters/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import { withBufferOfListener } from "./buffers.ts";
@@ -23,41 +23,48 @@ import { everyPath, type RouteInit } from "./route-init.ts";
 export type FilteredHost = { readonly typedPerFilterConfig: FilterConfigs; readonly routes: readonly RouteInit[] };
 
 /** The name of the route that an upgrade has until it has passed the filters of its listener. */
-const upgradeRoute = "upgrade";
+const upgradeRouteName = "upgrade";
 
-export const catchAllRoute = "none";
+export const catchAllRouteName = "none";
 
 /**
  * Settings for a virtual host whose listener has filters or early extensions. Envoy enables chain entries by a
  * request's initial route. So we add a catch-all route, which gives every request an initial route. And if requests may
  * move to another route, the host enables every entry that any of its routes uses.
  */
-export function filterHost(host: VirtualHost, routes: readonly RouteInit[], layout: FilterLayout): FilteredHost {
+export function applyListenerFilters(
+  host: VirtualHost,
+  routes: readonly RouteInit[],
+  layout: FilterLayout,
+): FilteredHost {
   const { filters } = host;
   const listenerConfigs = filters ? layout.listener(filters).configs : {};
   const { forUpgrades, countingCluster } = layout;
-  const used = layout.reroutes ? [...entriesOf(routes)] : [];
-  const all: readonly RouteInit[] = [
-    ...(skippableCors in listenerConfigs ? routes.map(withCorsForListener) : routes),
+  const usedEntries = layout.reroutes ? [...configuredEntryNames(routes)] : [];
+  const routesWithCatchAll: readonly RouteInit[] = [
+    ...(skippableCorsName in listenerConfigs ? routes.map(withCorsForListener) : routes),
     // The catch-all returns 404. With CORS on the listener, it does so by forwarding to a missing cluster, because the
     // CORS filter ignores requests that are not to be forwarded.
     {
-      name: catchAllRoute,
+      name: catchAllRouteName,
       match: everyPath,
       action:
-        corsFilter in listenerConfigs || skippableCors in listenerConfigs
-          ? { case: "route", value: toNowhere }
+        corsFilter in listenerConfigs || skippableCorsName in listenerConfigs
+          ? { case: "route", value: missingClusterAction }
           : notFound,
     },
   ];
   return {
-    typedPerFilterConfig: { ...Object.fromEntries(used.map((name) => [name, enabledEntryConfig])), ...listenerConfigs },
+    typedPerFilterConfig: {
+      ...Object.fromEntries(usedEntries.map((name) => [name, enabledEntryConfig])),
+      ...listenerConfigs,
+    },
     routes: [
       ...(countingCluster === undefined ? [] : [countingRoute(countingCluster)]),
       ...(forUpgrades
-        ? [{ name: upgradeRoute, match: newUpgrade, action: notFound, typedPerFilterConfig: forUpgrades }]
+        ? [{ name: upgradeRouteName, match: newUpgradeMatch, action: notFound, typedPerFilterConfig: forUpgrades }]
         : []),
-      ...withBufferOfListener(host, all, untilFiltered),
+      ...withBufferOfListener(host, routesWithCatchAll, temporaryForwardingCopy),
     ],
   };
 }
@@ -66,38 +73,40 @@ export function filterHost(host: VirtualHost, routes: readonly RouteInit[], layo
 function withCorsForListener(route: RouteInit): RouteInit {
   const { action } = route;
   const to = action?.case === "route" ? action.value.clusterSpecifier : undefined;
-  if (action?.case !== "route" || to?.case !== "weightedClusters") return withBothNames(route);
+  if (action?.case !== "route" || to?.case !== "weightedClusters") return withCorsUnderBothNames(route);
   const weighted = create(WeightedClusterSchema, to.value);
-  const clusters = weighted.clusters.map(withBothNames);
+  const clusters = weighted.clusters.map(withCorsUnderBothNames);
   const clusterSpecifier = { case: to.case, value: { ...weighted, clusters } };
   const value = { ...create(RouteActionSchema, action.value), clusterSpecifier };
-  return withBothNames({ ...route, action: { case: "route", value } });
+  return withCorsUnderBothNames({ ...route, action: { case: "route", value } });
 }
 
-function withBothNames<Level extends Pick<RouteInit, "typedPerFilterConfig">>(level: Level): Level {
+function withCorsUnderBothNames<Level extends Pick<RouteInit, "typedPerFilterConfig">>(level: Level): Level {
   const policy = level.typedPerFilterConfig?.[corsFilter];
   return policy
-    ? { ...level, typedPerFilterConfig: { ...level.typedPerFilterConfig, [skippableCors]: policy } }
+    ? { ...level, typedPerFilterConfig: { ...level.typedPerFilterConfig, [skippableCorsName]: policy } }
     : level;
 }
 
 /** The entries and slots that the routes configure. */
-export const entriesOf = (routes: readonly RouteInit[]): ReadonlySet<string> =>
-  new Set(routes.flatMap(namesOf).filter((name) => name === corsFilter || /^gatewright\.[^/]*$/.test(name)));
+export const configuredEntryNames = (routes: readonly RouteInit[]): ReadonlySet<string> =>
+  new Set(
+    routes.flatMap(filterConfigNamesOf).filter((name) => name === corsFilter || /^gatewright\.[^/]*$/.test(name)),
+  );
 
-function namesOf({ action, typedPerFilterConfig = {} }: RouteInit): readonly string[] {
+function filterConfigNamesOf({ action, typedPerFilterConfig = {} }: RouteInit): readonly string[] {
   const to = action?.case === "route" ? action.value.clusterSpecifier : undefined;
-  const shares = to?.case === "weightedClusters" ? (to.value.clusters ?? []) : [];
-  return [typedPerFilterConfig, ...shares.map((share) => share.typedPerFilterConfig ?? {})].flatMap((configs) =>
-    Object.keys(configs),
+  const weightedClusters = to?.case === "weightedClusters" ? (to.value.clusters ?? []) : [];
+  return [typedPerFilterConfig, ...weightedClusters.map((share) => share.typedPerFilterConfig ?? {})].flatMap(
+    (configs) => Object.keys(configs),
   );
 }
 
-const unfiltered: NonNullable<RouteInit["match"]> = {
+const beforeListenerFilters: NonNullable<RouteInit["match"]> = {
   dynamicMetadata: [
     {
-      filter: filteredMark.namespace,
-      path: [{ segment: { case: "key", value: filteredMark.key } }],
+      filter: listenerPassedFlag.namespace,
+      path: [{ segment: { case: "key", value: listenerPassedFlag.key } }],
       value: { matchPattern: { case: "boolMatch", value: true } },
       invert: true,
     },
@@ -107,29 +116,32 @@ const unfiltered: NonNullable<RouteInit["match"]> = {
 /** A request's route while a global rate limit of the listener counts it. None still has it at the router. */
 const countingRoute = (cluster: string): RouteInit => ({
   name: "counting",
-  match: { ...everyPath, filterState: [{ key: countingMark.key, matcher: matchingText("exact", countingMark.value) }] },
+  match: {
+    ...everyPath,
+    filterState: [{ key: countingRouteFlag.key, matcher: stringMatchSpecifier("exact", countingRouteFlag.value) }],
+  },
   action: { case: "route", value: { clusterSpecifier: { case: "cluster", value: cluster } } },
 });
 
-const newUpgrade: NonNullable<RouteInit["match"]> = {
+const newUpgradeMatch: NonNullable<RouteInit["match"]> = {
   ...everyPath,
   headers: [{ name: "upgrade", headerMatchSpecifier: { case: "presentMatch", value: true } }],
-  ...unfiltered,
+  ...beforeListenerFilters,
 };
 
 /**
  * A temporary copy of the route, which applies until the listener's filters have run. It keeps the route's name and
  * headers, for requests that the listener's filters refuse.
  */
-const untilFiltered = (route: RouteInit): RouteInit => ({
+const temporaryForwardingCopy = (route: RouteInit): RouteInit => ({
   ...route,
-  match: { ...route.match, ...unfiltered },
-  action: { case: "route", value: toNowhere },
+  match: { ...route.match, ...beforeListenerFilters },
+  action: { case: "route", value: missingClusterAction },
 });
 
 const notFound = { case: "directResponse", value: { status: 404 } } as const;
 
-const toNowhere: Init<typeof RouteActionSchema> = {
+const missingClusterAction: Init<typeof RouteActionSchema> = {
   clusterSpecifier: { case: "cluster", value: "none" },
   clusterNotFoundResponseCode: RouteAction_ClusterNotFoundResponseCode.NOT_FOUND,
 };

@@ -11,20 +11,26 @@ import {
   type ValueMatch,
 } from "../../core/ir/index.ts";
 import { regexProblem } from "../../core/lib/index.ts";
-import { byRegex, hasLetteredCode, matchingText, type MatchInit, wholePathPattern } from "../../filters/index.ts";
+import {
+  hasHexLetterInEscape,
+  regexStringMatcher,
+  type RouteMatchInit,
+  stringMatchSpecifier,
+  wholePathPattern,
+} from "../../filters/index.ts";
 import type { ProblemDetail } from "../resource.ts";
 import type { Init } from "../../core/proto/index.ts";
 
 type HeaderInit = Init<typeof HeaderMatcherSchema>;
 
-export function buildMatch({ path, method, headers, queryParams, marks }: RouteMatch): MatchInit {
+export function buildMatch({ path, method, headers, queryParams, marks }: RouteMatch): RouteMatchInit {
   const matchers = headers.map(headerMatch);
   if (method !== undefined) matchers.unshift(headerMatch({ name: ":method", kind: "exact", value: method }));
   return {
     pathSpecifier: pathMatch(path),
     headers: matchers,
     queryParameters: queryParams.map(queryParamMatch),
-    ...(marks && { filterState: marks.map((key) => ({ key, matcher: matchingText("exact", "true") })) }),
+    ...(marks && { filterState: marks.map((key) => ({ key, matcher: stringMatchSpecifier("exact", "true") })) }),
   };
 }
 
@@ -33,20 +39,20 @@ export function buildMatch({ path, method, headers, queryParams, marks }: RouteM
  * headers, so a route that matches on either would never see it, and CORS on that route would never work.
  * https://fetch.spec.whatwg.org/#cors-preflight-request
  */
-export function buildPreflightMatch({ method, ...match }: RouteMatch): MatchInit {
-  const asked = method === undefined ? present : matchingText("exact", method);
+export function buildPreflightMatch({ method, ...match }: RouteMatch): RouteMatchInit {
+  const requestedMethod = method === undefined ? present : stringMatchSpecifier("exact", method);
   return {
     ...buildMatch(match),
     headers: [
       headerMatch({ name: ":method", kind: "exact", value: "OPTIONS" }),
       { name: "origin", headerMatchSpecifier: present },
-      { name: "access-control-request-method", headerMatchSpecifier: asked },
+      { name: "access-control-request-method", headerMatchSpecifier: requestedMethod },
     ],
   };
 }
 
 /** Narrows `match` to preflights that request no headers. */
-export const withoutAskedHeaders = (match: MatchInit): MatchInit => ({
+export const narrowToBarePreflights = (match: RouteMatchInit): RouteMatchInit => ({
   ...match,
   headers: [
     ...(match.headers ?? []),
@@ -56,13 +62,13 @@ export const withoutAskedHeaders = (match: MatchInit): MatchInit => ({
 });
 
 /** Narrows `match` to requests that carry a session. */
-export const ofSession = (match: MatchInit, { carrier, name }: SessionPersistence): MatchInit =>
+export const narrowToSession = (match: RouteMatchInit, { carrier, name }: SessionPersistence): RouteMatchInit =>
   carrier === "header"
     ? { ...match, headers: [...(match.headers ?? []), { name, headerMatchSpecifier: present }] }
     : { ...match, cookies: [{ name, stringMatch: { matchPattern: { case: "safeRegex", value: { regex: ".+" } } } }] };
 
 /** Narrows `match` to requests from these origins. */
-export const ofOrigin = (match: MatchInit, origin: Init<typeof StringMatcherSchema>): MatchInit => ({
+export const narrowToOrigin = (match: RouteMatchInit, origin: Init<typeof StringMatcherSchema>): RouteMatchInit => ({
   ...match,
   headers: [...(match.headers ?? []), { name: "origin", headerMatchSpecifier: { case: "stringMatch", value: origin } }],
 });
@@ -78,8 +84,8 @@ export function matchViolations({ path, headers, queryParams }: RouteMatch): rea
   });
 }
 
-function pathMatch(path: PathMatch): NonNullable<MatchInit["pathSpecifier"]> {
-  if (path.kind !== "regex" && hasLetteredCode(path.value))
+function pathMatch(path: PathMatch): NonNullable<RouteMatchInit["pathSpecifier"]> {
+  if (path.kind !== "regex" && hasHexLetterInEscape(path.value))
     return { case: "safeRegex", value: { regex: wholePathPattern(path) } };
   switch (path.kind) {
     case "exact":
@@ -103,4 +109,4 @@ const queryParamMatch = (match: ValueMatch): Init<typeof QueryParameterMatcherSc
 });
 
 const valueMatch = ({ kind, value }: ValueMatch): Init<typeof StringMatcherSchema> =>
-  kind === "exact" ? { matchPattern: { case: "exact", value } } : byRegex(value);
+  kind === "exact" ? { matchPattern: { case: "exact", value } } : regexStringMatcher(value);

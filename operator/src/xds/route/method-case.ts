@@ -3,29 +3,35 @@
 // by the method, so each host with a guard refuses such methods, as Envoy does over HTTP/1.1.
 import { filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { mayHaveGuards } from "../../access/index.ts";
-import { buildRespond, headerByRegex, matchingText, restrictsAccess, traitsOf } from "../../filters/index.ts";
+import {
+  buildRespond,
+  regexHeaderMatcher,
+  restrictsAccess,
+  stringMatchSpecifier,
+  traitsOf,
+} from "../../filters/index.ts";
 import { everyPath, type RouteInit, statusRoute } from "./route-init.ts";
 
-export const methodCaseRoute = "ambiguous-method";
+export const methodCaseRouteName = "ambiguous-method";
 
-const headers = [headerByRegex(":method", ".*[a-z].*")];
+const lowerCaseMethodMatchers = [regexHeaderMatcher(":method", ".*[a-z].*")];
 
-const refusal = statusRoute(methodCaseRoute, { ...everyPath, headers }, 400);
+const refusalRoute = statusRoute(methodCaseRouteName, { ...everyPath, headers: lowerCaseMethodMatchers }, 400);
 
 /** The same refusal as a filter. Its first test spares most requests the regex. */
 export const methodCaseFilter = buildRespond({ status: 400 }, [
-  { name: ":method", headerMatchSpecifier: matchingText("exact", "GET"), invertMatch: true },
-  ...headers,
+  { name: ":method", headerMatchSpecifier: stringMatchSpecifier("exact", "GET"), invertMatch: true },
+  ...lowerCaseMethodMatchers,
 ]);
 
 /** The routes that refuse methods in lower case. They go before the routes of the host's rules. */
 export const methodCaseRoutes = ({ filters = [], rerouting, routes }: VirtualHost): readonly RouteInit[] =>
-  rerouting !== undefined || filters.some(mayDecide) || routes.some(isGuarded) ? [refusal] : [];
+  rerouting !== undefined || filters.some(mayDecideByMethod) || routes.some(isGuarded) ? [refusalRoute] : [];
 
 const isGuarded = (route: Route): boolean =>
-  mayHaveGuards(route) && (route.match.method !== undefined || filtersOfRoute(route).some(mayDecide));
+  mayHaveGuards(route) && (route.match.method !== undefined || filtersOfRoute(route).some(mayDecideByMethod));
 
-function mayDecide(filter: RequestFilter): boolean {
+function mayDecideByMethod(filter: RequestFilter): boolean {
   const traits = traitsOf(filter);
   return restrictsAccess(traits) || (traits.restricts ?? traits.runsCode ?? traits.changesAnyHeader) === true;
 }

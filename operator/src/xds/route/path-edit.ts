@@ -1,5 +1,5 @@
 import type { PathChange, PathMatch } from "../../core/ir/index.ts";
-import { hasLetteredCode, pathPattern } from "../../filters/index.ts";
+import { hasHexLetterInEscape, pathPattern } from "../../filters/index.ts";
 
 /** A path change in Envoy's terms. Every kind keeps the query. */
 export type PathEdit =
@@ -24,7 +24,7 @@ export function pathEdit(match: PathMatch, change: PathChange): PathEdit | undef
     return change.value === "/" ? undefined : { kind: "prefix", prefix: `${change.value}/` };
   }
   if (change.value !== "/") {
-    if (!hasLetteredCode(match.value)) return { kind: "prefix", prefix: change.value };
+    if (!hasHexLetterInEscape(match.value)) return { kind: "prefix", prefix: change.value };
     // In this case the route uses a regular expression, which matches the whole path.
     const substitution = change.value.replaceAll("\\", String.raw`\\`);
     return { kind: "regex", pattern: `^${pathPattern(match.value)}`, substitution };

@@ -43,18 +43,18 @@ export function withKnownHost(route: Route, { host, rerouting, filters = [] }: V
  * put before the rest of the request's path or query.
  */
 export function locationEdits({ host, port, query, fragment }: RedirectAction): readonly HeaderOptionInit[] {
-  const mayBeOwn = host === undefined && (port === undefined || port === 80 || port === 443);
-  const end = (query ? `?${query}` : "") + (fragment === undefined ? "" : `#${fragment}`);
-  if (!mayBeOwn && end === "") return [];
-  const value = (mayBeOwn ? withoutOwnPort : "%RESP(location)%") + escapePercent(end);
+  const mayHaveDefaultPort = host === undefined && (port === undefined || port === 80 || port === 443);
+  const queryAndFragment = (query ? `?${query}` : "") + (fragment === undefined ? "" : `#${fragment}`);
+  if (!mayHaveDefaultPort && queryAndFragment === "") return [];
+  const value = (mayHaveDefaultPort ? stripDefaultPortFormat : "%RESP(location)%") + escapePercent(queryAndFragment);
   return [
     { header: { key: "location", value }, appendAction: HeaderValueOption_HeaderAppendAction.OVERWRITE_IF_EXISTS },
   ];
 }
 
-const ownPort = String.raw`^(?:(http://[^/]*?)(?::80)?|(https://[^/]*?)(?::443)?)(/.*)$`;
+const defaultPortPattern = String.raw`^(?:(http://[^/]*?)(?::80)?|(https://[^/]*?)(?::443)?)(/.*)$`;
 
-const withoutOwnPort = String.raw`%CEL(re.extract(response.headers['location'], r'${ownPort}', r'\1\2\3'))%`;
+const stripDefaultPortFormat = String.raw`%CEL(re.extract(response.headers['location'], r'${defaultPortPattern}', r'\1\2\3'))%`;
 
 function pathRewrite(
   match: Route["match"],

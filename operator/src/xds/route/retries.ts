@@ -5,13 +5,13 @@ import type { RouteActionSchema } from "@gatewright/crd-types/proto/envoy/config
 import type { ForwardAction, Route, RouteAction, VirtualHost } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import { failoverBufferBytes, keepsMethods, routeBufferBytes } from "../../filters/index.ts";
-import { withStandbys } from "../failover.ts";
-import { alsoIfUnreached, statedRetryPolicy } from "../retry-policy.ts";
+import { withFailoverRetries } from "../failover.ts";
+import { ruleRetryPolicy, withRetryOnUnreachedPod } from "../retry-policy.ts";
 import type { HeaderOptionInit } from "./headers.ts";
 import type { RouteInit } from "./route-init.ts";
 
 /** Marks the requests of a route with a retry. The router removes the header, and the route's policy has its value anyway. */
-const retryMark = { key: "x-envoy-retry-grpc-on", value: "unavailable" };
+const retryFlagHeader = { key: "x-envoy-retry-grpc-on", value: "unavailable" };
 
 const durationHeader = "x-envoy-upstream-stream-duration-ms";
 
@@ -25,7 +25,7 @@ const tableHeaders = {
   retry: {
     header: {
       key: "x-envoy-retry-on",
-      value: `%CEL("${retryMark.key}" in request.headers && request.method in ["GET", "HEAD", "OPTIONS", "TRACE"] ? "reset" : "")%`,
+      value: `%CEL("${retryFlagHeader.key}" in request.headers && request.method in ["GET", "HEAD", "OPTIONS", "TRACE"] ? "reset" : "")%`,
     },
   },
   // The router ignores a duration that is not a number, so an upgrade gets no limit.
@@ -36,20 +36,24 @@ const tableHeaders = {
 } satisfies Record<string, HeaderOptionInit>;
 
 /** A setting of routes that needs a header in their RouteConfiguration. Each request there pays for that header. */
-export type TableNeed = keyof typeof tableHeaders;
+export type TableHeaderNeed = keyof typeof tableHeaders;
 
-export const allTableNeeds: readonly TableNeed[] = ["retry", "backendTimeout"];
+export const allTableNeeds: readonly TableHeaderNeed[] = ["retry", "backendTimeout"];
 
-const needsOf = (action: RouteAction, isByMethod: boolean): readonly TableNeed[] =>
+const tableHeaderNeedsOf = (action: RouteAction, isByMethod: boolean): readonly TableHeaderNeed[] =>
   action.kind === "forward"
     ? allTableNeeds.filter((need) =>
         need === "retry" ? !isByMethod && action.retry?.attempts : action.backendTimeoutMs,
       )
     : [];
 
-export function tableNeedsOf(host: VirtualHost, isFast = false): readonly TableNeed[] {
-  const mayDivide = isFast && keepsMethods(host);
-  return [...new Set(host.routes.flatMap((route) => needsOf(route.action, mayDivide && hasPlainRetry(route))))];
+export function tableNeedsOf(host: VirtualHost, isFast = false): readonly TableHeaderNeed[] {
+  const maySplitByMethod = isFast && keepsMethods(host);
+  return [
+    ...new Set(
+      host.routes.flatMap((route) => tableHeaderNeedsOf(route.action, maySplitByMethod && hasPlainRetry(route))),
+    ),
+  ];
 }
 
 /**
@@ -65,18 +69,18 @@ export const hasPlainRetry = ({ origin, action, cors }: Route): boolean =>
   action.retry.backoffMs === undefined &&
   action.backends.every(({ members, receiver }) => !members && !receiver);
 
-export const headersOfTable = (needs: readonly TableNeed[]): readonly HeaderOptionInit[] =>
+export const headersOfTable = (needs: readonly TableHeaderNeed[]): readonly HeaderOptionInit[] =>
   allTableNeeds.filter((need) => needs.includes(need)).map((need) => tableHeaders[need]);
 
 /** The rule's retry policy, if it has one. Otherwise the cluster's applies. */
-export function retries({
+export function routeRetryPolicy({
   retry,
   backends,
   backendTimeoutMs,
 }: ForwardAction): Pick<Init<typeof RouteActionSchema>, "retryPolicy"> {
-  const rulePolicy = retry && retry.attempts > 0 && withStandbys(statedRetryPolicy(retry), backends);
+  const rulePolicy = retry && retry.attempts > 0 && withFailoverRetries(ruleRetryPolicy(retry), backends);
   const retryPolicy = {
-    ...(rulePolicy && (backends.some(({ receiver }) => receiver) ? alsoIfUnreached(rulePolicy) : rulePolicy)),
+    ...(rulePolicy && (backends.some(({ receiver }) => receiver) ? withRetryOnUnreachedPod(rulePolicy) : rulePolicy)),
     // For a WebSocket, only the handshake is an attempt.
     ...(backendTimeoutMs ? { perTryTimeout: durationFromMs(backendTimeoutMs) } : {}),
   };
@@ -86,7 +90,7 @@ export function retries({
 /**
  * The retry and timeout settings that are not part of the route's action. Two of them are request headers, which the
  * router reads and removes, and which clients cannot send: the timeout for one attempt up to the end of its response
- * (`per_try_timeout` ends with the first byte), and the mark by which the table retries safe methods after a reset.
+ * (`per_try_timeout` ends with the first byte), and the flag by which the table retries safe methods after a reset.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/router_filter
  */
 export function routerSettings(
@@ -95,9 +99,9 @@ export function routerSettings(
 ): Pick<RouteInit, "requestHeadersToAdd" | "requestHeadersToRemove" | "requestBodyBufferLimit"> {
   if (action.kind !== "forward") return {};
   const { backends, backendTimeoutMs, requestTimeoutMs } = action;
-  const headers = { retry: retryMark, backendTimeout: { key: durationHeader, value: String(backendTimeoutMs) } };
+  const headers = { retry: retryFlagHeader, backendTimeout: { key: durationHeader, value: String(backendTimeoutMs) } };
   return {
-    requestHeadersToAdd: needsOf(action, isByMethod).map((need) => ({ header: headers[need] })),
+    requestHeadersToAdd: tableHeaderNeedsOf(action, isByMethod).map((need) => ({ header: headers[need] })),
     // With a `per_try_timeout`, Envoy would send this header to the backend, even if the request has no timeout.
     requestHeadersToRemove: backendTimeoutMs && !requestTimeoutMs ? ["x-envoy-expected-rq-timeout-ms"] : [],
     requestBodyBufferLimit: BigInt(backends.some(({ members }) => members) ? failoverBufferBytes : routeBufferBytes),

@@ -8,8 +8,8 @@ import {
 } from "../../core/ir/index.ts";
 import {
   buildDirectResponse,
-  canBuild,
   isFilterOf,
+  isRegisteredFilter,
   mayCreateDotSegment,
   rewriteCheck,
   sessionPersistence,
@@ -18,7 +18,7 @@ import { corsFilter, type FilterConfigs, type FilterLayout, filtersOfRoute } fro
 import type { ProblemDetail } from "../resource.ts";
 import { buildOverrides } from "../traffic-extension/index.ts";
 import { withBufferOfRule } from "./buffers.ts";
-import { preflightAction, redirectOrigins } from "./cors-redirect.ts";
+import { corsCopiesByOrigin, preflightAction } from "./cors-redirect.ts";
 import {
   corsConfig,
   credentialsHeader,
@@ -28,23 +28,23 @@ import {
   variesByOrigin,
   varyByOrigin,
 } from "./cors.ts";
-import { buildForward, changesByBackend, type ShareConfigs } from "./forward.ts";
-import { headerEdit, requestEdit, separateHostChange, untouchableHeader } from "./headers.ts";
-import { buildMatch, buildPreflightMatch, matchViolations, ofSession, withoutAskedHeaders } from "./match.ts";
+import { type BackendConfigsOf, buildForward, hasPerBackendHeaders } from "./forward.ts";
+import { findImmutableHeader, headerEdit, requestEdit, separateHostChange } from "./headers.ts";
+import { buildMatch, buildPreflightMatch, matchViolations, narrowToBarePreflights, narrowToSession } from "./match.ts";
 import { pinFilters, pinnedRoutes } from "./pin.ts";
 import { buildRedirect, locationEdits } from "./redirect.ts";
 import { type RouteInit, statusRoute } from "./route-init.ts";
 import { hasPlainRetry, routerSettings } from "./retries.ts";
 import { upgradeRoutes } from "./upgrades.ts";
-import { dividedByMethod, uploadRoutes } from "./uploads.ts";
+import { splitRouteByMethod, uploadRoutes } from "./uploads.ts";
 
 /** The routes that the CORS policy needs come first. */
 export function buildRoute(route: Route, layout: FilterLayout): readonly RouteInit[] {
-  const first = firstFilters(route);
-  const shareConfigs = (backend?: BackendFilters) => layout.share(route, first, backend).configs;
-  const filterConfigs = { ...layout.route(route, first).configs, ...buildOverrides(route) };
+  const leadingFilters = leadingFiltersOf(route);
+  const backendConfigsOf = (backend?: BackendFilters) => layout.share(route, leadingFilters, backend).configs;
+  const filterConfigs = { ...layout.route(route, leadingFilters).configs, ...buildOverrides(route) };
   const request = requestEdit(
-    changesByBackend(route.action) ? undefined : separateHostChange(route.requestHeaders).rest,
+    hasPerBackendHeaders(route.action) ? undefined : separateHostChange(route.requestHeaders).rest,
   );
   const response = headerEdit(route.responseHeaders);
   const isByMethod = layout.retriesByMethod === true && hasPlainRetry(route);
@@ -57,7 +57,7 @@ export function buildRoute(route: Route, layout: FilterLayout): readonly RouteIn
     ...settings,
     name: route.name,
     match: buildMatch(route.match),
-    action: buildAction(route, shareConfigs),
+    action: buildAction(route, backendConfigsOf),
     requestHeadersToAdd: [...request.add, ...requestHeadersToAdd],
     requestHeadersToRemove: [...request.remove, ...requestHeadersToRemove],
     responseHeadersToAdd: [
@@ -65,52 +65,52 @@ export function buildRoute(route: Route, layout: FilterLayout): readonly RouteIn
       ...response.add,
       ...(route.cors || filtersOfRoute(route).some(variesByOrigin) ? [varyByOrigin] : []),
     ],
-    responseHeadersToRemove: [...response.remove, ...(lacksCredentials(route) ? [credentialsHeader] : [])],
+    responseHeadersToRemove: [...response.remove, ...(corsForbidsCredentials(route) ? [credentialsHeader] : [])],
     typedPerFilterConfig: withCors(filterConfigs, route.cors),
   });
   const { cors } = route;
-  const served = [
+  const mainRoutes = [
     ...pinnedRoutes(built, route),
-    ...upgradeRoutes(built, route, layout, first),
-    ...sessionRoutes(built, route, shareConfigs),
+    ...upgradeRoutes(built, route, layout, leadingFilters),
+    ...sessionRoutes(built, route, backendConfigsOf),
     built,
-  ].flatMap((each) => (isByMethod ? dividedByMethod(each) : [...uploadRoutes(each, route), each]));
-  if (cors === undefined) return served;
-  const isLocal = route.action.kind !== "forward" && !isSubstituteResponse(route.action);
-  const hasPreflightRoute = isLocal || needsPreflightRoute(route);
+  ].flatMap((each) => (isByMethod ? splitRouteByMethod(each) : [...uploadRoutes(each, route), each]));
+  if (cors === undefined) return mainRoutes;
+  const isLocalReply = route.action.kind !== "forward" && !isSubstituteResponse(route.action);
+  const hasPreflightRoute = isLocalReply || needsPreflightRoute(route);
   const match = hasPreflightRoute ? buildPreflightMatch(route.match) : buildMatch(route.match);
-  const preflight = isLocal ? { ...built, action: preflightAction, responseHeadersToAdd: [] } : built;
+  const preflight = isLocalReply ? { ...built, action: preflightAction, responseHeadersToAdd: [] } : built;
   const routes = [
     ...(hasPreflightRoute ? [{ ...preflight, match }] : []),
-    ...(isLocal ? redirectOrigins(built, route) : []),
-    ...served,
+    ...(isLocalReply ? corsCopiesByOrigin(built, route) : []),
+    ...mainRoutes,
   ];
   if (!echoesHeaders(cors)) return routes;
   const withoutEcho = withCors(filterConfigs, { ...cors, allowHeaders: [] });
-  return [{ ...preflight, match: withoutAskedHeaders(match), typedPerFilterConfig: withoutEcho }, ...routes];
+  return [{ ...preflight, match: narrowToBarePreflights(match), typedPerFilterConfig: withoutEcho }, ...routes];
 }
 
 /**
  * Builds a route that returns 500 in place of one that cannot be served, so that its requests do not fall through.
  * Undefined if even its match is invalid for Envoy.
  */
-export function buildFailing({ name, match }: Route): RouteInit | undefined {
+export function buildFailingRoute({ name, match }: Route): RouteInit | undefined {
   return matchViolations(match).length === 0 ? statusRoute(name, buildMatch(match), 500) : undefined;
 }
 
 /** Finds what Envoy's code rejects beyond its field rules, and what it would silently ignore. */
-export function codeViolations(route: Route, layout: FilterLayout): readonly ProblemDetail[] {
+export function envoyRouteViolations(route: Route, layout: FilterLayout): readonly ProblemDetail[] {
   const headers = headerChanges(route).flatMap(([path, change]) => {
-    const name = untouchableHeader(change);
+    const name = findImmutableHeader(change);
     return name === undefined ? [] : [{ path, message: `Envoy does not let the header ${name} be changed` }];
   });
   // A filter without a chain entry would not run, and it might be a guard.
-  const filters = filtersOfRoute(route).filter(({ filter }) => !canBuild(filter));
+  const filters = filtersOfRoute(route).filter(({ filter }) => !isRegisteredFilter(filter));
   return [
     ...matchViolations(route.match),
     ...headers,
     ...filters.map(({ filter }) => ({ path: "typed_per_filter_config", message: `the filter ${filter} is not known` })),
-    ...[layout.excess?.(route, firstFilters(route)) ?? []].flat().map((message) => ({ path: "", message })),
+    ...[layout.excess?.(route, leadingFiltersOf(route)) ?? []].flat().map((message) => ({ path: "", message })),
   ];
 }
 
@@ -123,11 +123,11 @@ function headerChanges(route: Route): readonly (readonly [string, HeaderChange |
   ]);
 }
 
-function buildAction(route: Route, shareConfigs: ShareConfigs): NonNullable<RouteInit["action"]> {
+function buildAction(route: Route, backendConfigsOf: BackendConfigsOf): NonNullable<RouteInit["action"]> {
   const { action, match } = route;
   switch (action.kind) {
     case "forward":
-      return { case: "route", value: buildForward(action, route, shareConfigs) };
+      return { case: "route", value: buildForward(action, route, backendConfigsOf) };
     case "redirect":
       return { case: "redirect", value: buildRedirect(action, match) };
     case "respond":
@@ -138,11 +138,11 @@ function buildAction(route: Route, shareConfigs: ShareConfigs): NonNullable<Rout
 const needsPreflightRoute = ({ match: { method, headers, marks } }: Route) =>
   (method !== undefined && method !== "OPTIONS") || headers.length > 0 || marks !== undefined;
 
-const lacksCredentials = (route: Route): boolean =>
+const corsForbidsCredentials = (route: Route): boolean =>
   route.cors?.allowCredentials === false || filtersOfRoute(route).some(forbidsCredentials);
 
-const denialFilters = (route: Route) =>
-  lacksCredentials(route) && filtersOfRoute(route).some(({ servers }) => servers !== undefined)
+const credentialsHeaderFilters = (route: Route) =>
+  corsForbidsCredentials(route) && filtersOfRoute(route).some(({ servers }) => servers !== undefined)
     ? [removeCredentialsHeader]
     : [];
 
@@ -153,7 +153,11 @@ function rewriteFilters({ action }: Route) {
     : [];
 }
 
-const firstFilters = (route: Route) => [...denialFilters(route), ...pinFilters(route), ...rewriteFilters(route)];
+const leadingFiltersOf = (route: Route) => [
+  ...credentialsHeaderFilters(route),
+  ...pinFilters(route),
+  ...rewriteFilters(route),
+];
 
 const withCors = (configs: FilterConfigs, cors: Route["cors"]): FilterConfigs =>
   cors ? { [corsFilter]: corsConfig(cors), ...configs } : configs;
@@ -162,18 +166,18 @@ const withCors = (configs: FilterConfigs, cors: Route["cors"]): FilterConfigs =>
  * If a backend of the rule is missing, its share of the requests fails. This builds a route, placed before the rule's
  * own, that keeps requests with a session out of that share, since their backend exists.
  */
-function sessionRoutes(built: RouteInit, route: Route, shareConfigs: ShareConfigs): readonly RouteInit[] {
+function sessionRoutes(built: RouteInit, route: Route, backendConfigsOf: BackendConfigsOf): readonly RouteInit[] {
   const { action, filters = [] } = route;
   const session = filters.find((filter) => isFilterOf(sessionPersistence, filter))?.config;
   if (session === undefined || action.kind !== "forward" || action.failing === undefined) return [];
-  const { failing: _, ...served } = action;
+  const { failing: _, ...mainRoutes } = action;
   // Envoy rejects weights that add up to 0. Rules with sessions have one cluster, so any other weight will do.
-  const backends = served.backends.map((backend) => ({ ...backend, weight: backend.weight || 1 }));
+  const backends = mainRoutes.backends.map((backend) => ({ ...backend, weight: backend.weight || 1 }));
   return [
     {
       ...built,
-      match: ofSession(buildMatch(route.match), session),
-      action: { case: "route", value: buildForward({ ...served, backends }, route, shareConfigs) },
+      match: narrowToSession(buildMatch(route.match), session),
+      action: { case: "route", value: buildForward({ ...mainRoutes, backends }, route, backendConfigsOf) },
     },
   ];
 }

@@ -3,12 +3,12 @@ import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { HeaderValueOption_HeaderAppendAction } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import type { RouteTable } from "../../core/ir/index.ts";
-import { type FilterConfigs, type LimitInstance, tableLimits } from "../filters/index.ts";
+import { type FilterConfigs, type LimitInstance, tableLimitConfigs } from "../filters/index.ts";
 import { adsConfigSource, encode, typeUrl } from "../../core/proto/index.ts";
-import { encodedBody, type EncodedResource } from "../resource.ts";
+import { type EncodedResource, resourceFromBytes } from "../resource.ts";
 import { contentVersion } from "../version.ts";
-import { candidatesAmong, chooseLists, CompactForm, type EncodedHost, type ListCandidate } from "./compact.ts";
-import { allTableNeeds, headersOfTable, type TableNeed } from "./retries.ts";
+import { candidatesAmong, chooseSharedLists, CompactForm, type EncodedHost, type ListCandidate } from "./compact.ts";
+import { allTableNeeds, headersOfTable, type TableHeaderNeed } from "./retries.ts";
 
 /** The protobuf field number of `virtual_hosts` in RouteConfiguration. */
 const virtualHostsField = RouteConfigurationSchema.field.virtualHosts.number;
@@ -17,14 +17,14 @@ const virtualHostsField = RouteConfigurationSchema.field.virtualHosts.number;
  * The header `alt-svc`, which announces HTTP/3 for an hour. The header of a rule or a backend takes precedence.
  * https://www.rfc-editor.org/rfc/rfc7838
  */
-const announcing = (authority: string) => ({
+const altSvcHeader = (authority: string) => ({
   header: { key: "alt-svc", value: `h3="${authority}"; ma=3600` },
   appendAction: HeaderValueOption_HeaderAppendAction.ADD_IF_ABSENT,
 });
 
 export type TableHead = Pick<RouteTable, "name" | "discovery" | "http3Authority"> & {
   /** What the routes of its hosts need. Default: all that any route can need. */
-  readonly needs?: readonly TableNeed[];
+  readonly needs?: readonly TableHeaderNeed[];
 };
 
 /** Assembles a route table from its encoded virtual hosts. Reusing their bytes makes an edit cheap. */
@@ -46,36 +46,36 @@ export function buildRouteTable(
     requestHeadersToRemove: [...removedRequestHeaders],
     // Clients need not know how fast backends are.
     responseHeadersToRemove: ["x-envoy-upstream-service-time"],
-    responseHeadersToAdd: http3Authority === undefined ? [] : [announcing(http3Authority)],
-    typedPerFilterConfig: { ...tableLimits(limits), ...modules },
+    responseHeadersToAdd: http3Authority === undefined ? [] : [altSvcHeader(http3Authority)],
+    typedPerFilterConfig: { ...tableLimitConfigs(limits), ...modules },
     ...(discovery === "vhds" ? { vhds: { configSource: adsConfigSource() } } : {}),
   });
-  const start = encode(RouteConfigurationSchema, head);
-  const encoded = encodedBody(
+  const encodedHead = encode(RouteConfigurationSchema, head);
+  const encoded = resourceFromBytes(
     typeUrl(RouteConfigurationSchema),
-    withHosts(
-      start,
+    appendEncodedHosts(
+      encodedHead,
       hosts.map(({ body }) => body),
     ),
   );
-  const { ids, encodeLists } = chooseLists(candidatesAmong(hosts));
+  const { ids, encodeLists } = chooseSharedLists(candidatesAmong(hosts));
   if (ids.length === 0) return encoded;
-  // In a part, reading `body` makes a copy. That would share a block of Node's buffer pool with a kept compact form.
+  // In a part, reading `body` makes a copy. That would share a block of Node's buffer pool with a kept compact variant.
   const compactHost = (host: EncodedHost) =>
     host.compact?.lists.some((id) => ids.includes(id)) ? host.compact.bodyWith(ids) : host.body;
-  const bodyWith = () => withHosts(Buffer.concat([start, encodeLists()]), hosts.map(compactHost));
+  const bodyWith = () => appendEncodedHosts(Buffer.concat([encodedHead, encodeLists()]), hosts.map(compactHost));
   return { ...encoded, compact: new CompactForm([], bodyWith) };
 }
 
-function withHosts(start: Uint8Array, hosts: readonly Uint8Array[]): Uint8Array {
-  const writer = new BinaryWriter().raw(start);
+function appendEncodedHosts(encodedHead: Uint8Array, hosts: readonly Uint8Array[]): Uint8Array {
+  const writer = new BinaryWriter().raw(encodedHead);
   for (const body of hosts) writer.tag(virtualHostsField, WireType.LengthDelimited).bytes(body);
   return writer.finish();
 }
 
-/** Adds a compact form to a table whose hosts are separate resources. Its version covers both forms. */
-export function withListsOfHosts(table: EncodedResource, candidates: readonly ListCandidate[]): EncodedResource {
-  const { ids, encodeLists } = chooseLists(candidates);
+/** Adds a compact variant to a table whose hosts are separate resources. Its version covers both variants. */
+export function withSharedListVariant(table: EncodedResource, candidates: readonly ListCandidate[]): EncodedResource {
+  const { ids, encodeLists } = chooseSharedLists(candidates);
   if (ids.length === 0) return table;
   const version = contentVersion(Buffer.from([table.version, ...ids].join()));
   return { ...table, version, compact: new CompactForm(ids, () => Buffer.concat([table.body, encodeLists()])) };

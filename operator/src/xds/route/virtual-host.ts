@@ -5,29 +5,29 @@ import { planRoutes } from "../../access/index.ts";
 import { type Route, type VirtualHost, virtualHostName } from "../../core/ir/index.ts";
 import {
   canShareLists,
-  currentLayout,
+  createFilterLayout,
+  disableUnusedSlotTiers,
   type FastPath,
   type FilterLayout,
+  hoistCommonFilters,
   routeFlagsOf,
-  shareFilters,
-  withoutUnusedSlots,
 } from "../filters/index.ts";
 import { admittedCallersConfig } from "../mesh/index.ts";
 import { variesByOrigin, varyByOrigin } from "./cors.ts";
 import { encodeResource, type ResourceBuild, type XdsProblem } from "../resource.ts";
 import { type EncodedHost, encodeWithOffers } from "./compact.ts";
 import { dotSegmentsCheck } from "./dot-segments.ts";
-import { withRoomForPages } from "./buffers.ts";
+import { withErrorPageBuffers } from "./buffers.ts";
 import { finalScriptsOfHost, withFinalScripts } from "./final-scripts.ts";
 import { reroutingMetadata } from "../traffic-extension/index.ts";
-import { entriesOf, filterHost } from "./listener-filters.ts";
+import { applyListenerFilters, configuredEntryNames } from "./listener-filters.ts";
 import { methodCaseRoutes } from "./method-case.ts";
-import { pinnedFirst } from "./pin.ts";
+import { movePinnedRoutesFirst } from "./pin.ts";
 import { withKnownHost } from "./redirect.ts";
-import { buildFailing, buildRoute, codeViolations } from "./route.ts";
+import { buildFailingRoute, buildRoute, envoyRouteViolations } from "./route.ts";
 import type { RouteInit } from "./route-init.ts";
-import { buildStep, isValidStep } from "./step.ts";
-import { keepCorsWhole } from "./whole-cors.ts";
+import { buildPlannedRoute, isValidPlannedRoute } from "./step.ts";
+import { preventCorsMerging } from "./whole-cors.ts";
 
 export type HostBuild = ResourceBuild & { readonly encoded: EncodedHost | undefined };
 
@@ -39,9 +39,9 @@ export function buildVirtualHost(
   hasBackstops = true,
   fast?: FastPath,
 ): HostBuild {
-  const layout = currentLayout(host, hasBackstops, fast);
+  const layout = createFilterLayout(host, hasBackstops, fast);
   const { message, problems } = layOutHost(host, tableName, layout, routeAttributes);
-  shareFilters(message);
+  hoistCommonFilters(message);
   // An early extension can move a request to another host, which would not disable the check of this host's shared
   // list.
   const mayShare = canShareLists(host.proxy) && host.rerouting !== "early";
@@ -62,10 +62,10 @@ export function layOutHost(
 ) {
   // VHDS identifies and removes hosts by their resource names.
   const name = virtualHostName(tableName, host.host);
-  const about = { type: "virtualHost", resource: name, proxy: host.proxy } as const;
+  const problemFields = { type: "virtualHost", resource: name, proxy: host.proxy } as const;
   const flagsOf = routeFlagsOf(host.filters);
   const build = (route: Route) =>
-    withAttributes(
+    withSpanAttributes(
       withMetadata(withFinalScripts(buildRoute(withKnownHost(route, host), layout), route, host, layout), {
         ...(host.rerouting && reroutingMetadata(host, name, route)),
         ...flagsOf(route),
@@ -73,24 +73,30 @@ export function layOutHost(
       route,
       routeAttributes,
     );
-  const violations = host.routes.map((route) => codeViolations(route, layout));
+  const violations = host.routes.map((route) => envoyRouteViolations(route, layout));
   const problems = host.routes.flatMap((route, index): readonly XdsProblem[] => {
-    const own = violations[index] ?? [];
-    if (own.length === 0) return [];
+    const routeViolations = violations[index] ?? [];
+    if (routeViolations.length === 0) return [];
     return [
-      { ...about, origin: route.origin, effect: buildFailing(route) ? "answers-500" : "left-out", violations: own },
+      {
+        ...problemFields,
+        origin: route.origin,
+        effect: buildFailingRoute(route) ? "answers-500" : "left-out",
+        violations: routeViolations,
+      },
     ];
   });
-  const steps = planRoutes(host).filter((step) => problems.length === 0 || isValidStep(step));
+  const steps = planRoutes(host).filter((step) => problems.length === 0 || isValidPlannedRoute(step));
   const routes = steps.flatMap((step) => {
     // The filters of two rules together may need more slots than the chain has.
-    const fails = violations[step.index]?.length || (step.hasBorrowed && codeViolations(step.route, layout).length > 0);
-    const built = buildStep(step, fails ? (route) => [buildFailing(route) ?? []].flat() : build);
+    const fails =
+      violations[step.index]?.length || (step.hasBorrowed && envoyRouteViolations(step.route, layout).length > 0);
+    const built = buildPlannedRoute(step, fails ? (route) => [buildFailingRoute(route) ?? []].flat() : build);
     // A client that skips the listener's auth filter on this rule gets the refusal, and no request to authenticate.
     return step.refusal ? withMetadata(built, flagsOf(step.route) ?? {}) : built;
   });
-  const message = assemble(name, host, routes, layout);
-  keepCorsWhole(message);
+  const message = assembleVirtualHost(name, host, routes, layout);
+  preventCorsMerging(message);
   return { message, problems };
 }
 
@@ -100,31 +106,35 @@ const withMetadata = (built: readonly RouteInit[], filterMetadata: Record<string
 /**
  * Adds an attribute for each of `names` to the spans of a route's requests. Its value is the path of the route's match.
  */
-function withAttributes(built: readonly RouteInit[], { match }: Route, names: readonly string[]): readonly RouteInit[] {
+function withSpanAttributes(
+  built: readonly RouteInit[],
+  { match }: Route,
+  names: readonly string[],
+): readonly RouteInit[] {
   if (names.length === 0) return built;
   const type = { case: "literal", value: { value: match.path.value } } as const;
   return built.map((each) => ({ ...each, tracing: { customTags: names.map((tag) => ({ tag, type })) } }));
 }
 
-function assemble(name: string, host: VirtualHost, ruleRoutes: readonly RouteInit[], layout: FilterLayout) {
+function assembleVirtualHost(name: string, host: VirtualHost, ruleRoutes: readonly RouteInit[], layout: FilterLayout) {
   const check = dotSegmentsCheck(host);
-  const routes = pinnedFirst([...check.routes, ...methodCaseRoutes(host), ...ruleRoutes]);
+  const routes = movePinnedRoutesFirst([...check.routes, ...methodCaseRoutes(host), ...ruleRoutes]);
   const { configs: callerConfigs, ...receiverFields } = host.callers
     ? admittedCallersConfig(host.callers)
     : { configs: {} };
   const typedPerFilterConfig = {
     ...callerConfigs,
     ...check.configs,
-    ...withoutUnusedSlots(entriesOf(routes)),
+    ...disableUnusedSlotTiers(configuredEntryNames(routes)),
     ...finalScriptsOfHost(host, layout),
   };
   const init = { name, domains: [host.host], typedPerFilterConfig, ...receiverFields };
   if (host.filters === undefined && host.rerouting !== "early")
-    return create(VirtualHostSchema, { ...init, routes: withRoomForPages(host, routes) });
-  const filtered = filterHost(host, routes, layout);
+    return create(VirtualHostSchema, { ...init, routes: withErrorPageBuffers(host, routes) });
+  const filtered = applyListenerFilters(host, routes, layout);
   return create(VirtualHostSchema, {
     ...init,
-    routes: withRoomForPages(host, filtered.routes),
+    routes: withErrorPageBuffers(host, filtered.routes),
     typedPerFilterConfig: { ...init.typedPerFilterConfig, ...filtered.typedPerFilterConfig },
     responseHeadersToAdd: host.filters?.some(variesByOrigin) ? [varyByOrigin] : [],
   });

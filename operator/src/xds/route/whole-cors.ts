@@ -3,13 +3,13 @@
 // policy may have another one above it.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import type { VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { corsFilter, enabledEntryConfig, skippableCors } from "../filters/index.ts";
+import { corsFilter, enabledEntryConfig, skippableCorsName } from "../filters/index.ts";
 
 type CorsLevel = { typedPerFilterConfig: Record<string, Any> };
 
 /** Moves each policy that has another below it down to the levels that have none of their own. Changes `host`. */
-export function keepCorsWhole(host: VirtualHost): void {
-  for (const name of [corsFilter, skippableCors]) {
+export function preventCorsMerging(host: VirtualHost): void {
+  for (const name of [corsFilter, skippableCorsName]) {
     const policyOf = ({ typedPerFilterConfig: { [name]: config } }: CorsLevel) =>
       config?.typeUrl === enabledEntryConfig.typeUrl ? undefined : config;
     const moveDown = (level: CorsLevel, below: readonly CorsLevel[]) => {
@@ -20,13 +20,14 @@ export function keepCorsWhole(host: VirtualHost): void {
       for (const each of below)
         if (!policyOf(each)) each.typedPerFilterConfig = { ...each.typedPerFilterConfig, [name]: policy };
     };
-    if (policyOf(host) && host.routes.some((route) => [route, ...sharesOf(route)].some(policyOf)))
+    if (policyOf(host) && host.routes.some((route) => [route, ...weightedClustersOf(route)].some(policyOf)))
       moveDown(host, host.routes);
-    for (const route of host.routes) if (sharesOf(route).some(policyOf)) moveDown(route, sharesOf(route));
+    for (const route of host.routes)
+      if (weightedClustersOf(route).some(policyOf)) moveDown(route, weightedClustersOf(route));
   }
 }
 
-function sharesOf({ action }: VirtualHost["routes"][number]): readonly CorsLevel[] {
+function weightedClustersOf({ action }: VirtualHost["routes"][number]): readonly CorsLevel[] {
   const to = action.case === "route" ? action.value.clusterSpecifier : undefined;
   return to?.case === "weightedClusters" ? to.value.clusters : [];
 }

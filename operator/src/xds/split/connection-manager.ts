@@ -9,13 +9,13 @@ import {
 import { adsConfigSource, packAny } from "../../core/proto/index.ts";
 import { hostCheckEntry } from "./host-check.ts";
 import { keyHeader, keyModuleName, keyModulePath } from "./key-module.ts";
-import { collectionOf } from "./scopes.ts";
+import { scopeCollectionName } from "./scopes.ts";
 
 /** Matches Envoy's errors if it lacks the module's file, cannot load it, or has no such kind of module. */
-export const keyModuleError = new RegExp(`${keyModuleName}|early[_ ]?header[_ ]?mutation`, "i");
+export const keyModuleErrorPattern = new RegExp(`${keyModuleName}|early[_ ]?header[_ ]?mutation`, "i");
 
 /** `table` is the key of the route table. */
-export function withParts(
+export function withScopedRoutes(
   manager: HttpConnectionManager,
   table: string,
   keyModuleFolder: string,
@@ -36,7 +36,7 @@ export function withParts(
         rdsConfigSource: adsConfigSource(),
         configSpecifier: {
           case: "scopedRds",
-          value: { scopedRdsConfigSource: adsConfigSource(), srdsResourcesLocator: collectionOf(table) },
+          value: { scopedRdsConfigSource: adsConfigSource(), srdsResourcesLocator: scopeCollectionName(table) },
         },
       },
     },

@@ -13,10 +13,10 @@ import { encode, packAny } from "../../core/proto/index.ts";
 import { needsPin } from "../route/index.ts";
 import { typedFilter } from "../typed-config.ts";
 
-const name = "gatewright.host-check";
+const hostCheckFilterName = "gatewright.host-check";
 
 export const hostCheckEntry = () => ({
-  ...typedFilter(name, packAny(RBACSchema, { rules: {}, rulesStatPrefix: "host_check" })),
+  ...typedFilter(hostCheckFilterName, packAny(RBACSchema, { rules: {}, rulesStatPrefix: "host_check" })),
   disabled: true,
 });
 
@@ -25,7 +25,7 @@ export const needsHostCheck = ({ host, filters, rerouting, routes }: VirtualHost
   !isInEveryPart(host) && (filters !== undefined || rerouting !== undefined || routes.some(needsPin));
 
 /** Turns the check on for the requests that start in a host or table, and exempts the routes in it. */
-export const hostCheckConfig = () => ({ [name]: packAny(RBACPerRouteSchema, {}) });
+export const hostCheckConfig = () => ({ [hostCheckFilterName]: packAny(RBACPerRouteSchema, {}) });
 
 let encodedCheck: Uint8Array | undefined;
 

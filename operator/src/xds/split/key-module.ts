@@ -12,15 +12,17 @@ export const keyModuleName = "gatewright-part-key-1";
 /** The offsets from the start of the code at which the listings expect their data. */
 export const addresses = { version: 0x200, authority: 0x210, header: 0x220, imports: importsOffset } as const;
 
-const prefix = "envoy_dynamic_module_";
-const imports = ["get_header_value", "set_header"].map((name) => `${prefix}callback_early_header_mutation_${name}`);
+const abiSymbolPrefix = "envoy_dynamic_module_";
+const imports = ["get_header_value", "set_header"].map(
+  (name) => `${abiSymbolPrefix}callback_early_header_mutation_${name}`,
+);
 
 /** Reads the bytes of a listing, and the offsets of the functions that Envoy calls. */
 export function parseListing(listing: string) {
   const exports = new Map<string, number>();
   let hex = "";
   for (const [, label, bytes = ""] of listing.matchAll(/^(?:(on_\w+):| {2}([0-9a-f]+) )/gm)) {
-    if (label !== undefined) exports.set(prefix + label, hex.length / 2);
+    if (label !== undefined) exports.set(abiSymbolPrefix + label, hex.length / 2);
     hex += bytes;
   }
   return { instructions: Buffer.from(hex, "hex"), exports };

@@ -1,18 +1,18 @@
 // Splits a large route table by host into parts, which Envoy selects by SRDS, so that an edit resends only one part.
 import {
+  allHostsPartKey,
   type Ir,
   isInEveryPart,
   parsePartName,
-  parseUseKey,
+  parseResourceUseKey,
   parseVirtualHostKey,
   partKeyOf,
   partKeys,
-  partName,
-  routeTableKeyOf,
+  resourceUseKey,
   type RouteTable,
-  useKey,
+  routeTableKeyOf,
+  routeTablePartName,
   type VirtualHost,
-  wholeKey,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { FilterConfigs, LimitInstance } from "../filters/index.ts";
@@ -31,11 +31,14 @@ import { keyHeader } from "./key-module.ts";
 import { limitsInPart } from "./shared-limits.ts";
 
 export type TableParts = {
-  /** The parts of all split tables, by `useKey`. */
+  /** The parts of all split tables, by `resourceUseKey`. */
   readonly encoded: Table<EncodedResource>;
   /** The keys of the virtual hosts in a part, by the part's name. */
   readonly hostsOf: (name: string) => readonly string[];
-  /** Assembles a part from hosts that `asInPart` has prepared. `source` is the key of the table that they come from. */
+  /**
+   * Assembles a part from hosts that `prepareHostForPart` has prepared. `source` is the key of the table that they come
+   * from.
+   */
   readonly assemble: (
     part: Omit<TableHead, "discovery">,
     source: string,
@@ -45,7 +48,7 @@ export type TableParts = {
 };
 
 /** Adds the check that keeps a rerouted request from leaving its host, if the host needs it. */
-export function asInPart(host: VirtualHost, encoded: EncodedHost): EncodedHost {
+export function prepareHostForPart(host: VirtualHost, encoded: EncodedHost): EncodedHost {
   if (!needsHostCheck(host)) return encoded;
   const { body, compact, offers = [] } = encoded;
   const inPart = compact && new CompactForm(compact.lists, (ids) => withHostCheck(compact.bodyWith(ids)));
@@ -59,7 +62,7 @@ export function asInPart(host: VirtualHost, encoded: EncodedHost): EncodedHost {
   };
 }
 
-const isWhole = (name: string): boolean => parsePartName(name)?.key === wholeKey;
+const isWholeTablePart = (name: string): boolean => parsePartName(name)?.key === allHostsPartKey;
 
 /** An edit of a host rebuilds one part, and an edit of a wildcard host all of them. */
 export function createTableParts(
@@ -74,45 +77,47 @@ export function createTableParts(
     keysOf: [splitHosts],
     compute: (key) => {
       const [host, encoded] = [ir.virtualHosts.get(key), builds.get(key)?.encoded];
-      return host && encoded && asInPart(host, encoded);
+      return host && encoded && prepareHostForPart(host, encoded);
     },
     equal: (left, right) => Buffer.compare(left.body, right.body) === 0,
   });
   const byPart = graph.index("xds hosts by part", hosts, (_, key) => {
     const { routeTable, host } = parseVirtualHostKey(key);
-    return [isInEveryPart(host) ? routeTable : partName(routeTable, partKeyOf(host))];
+    return [isInEveryPart(host) ? routeTable : routeTablePartName(routeTable, partKeyOf(host))];
   });
   function hostsOf(name: string): readonly string[] {
     const table = routeTableKeyOf(name);
-    const groups = isWhole(name) ? [ir.virtualHostsOf.get(table)] : [byPart.get(name), byPart.get(table)];
+    const groups = isWholeTablePart(name) ? [ir.virtualHostsOf.get(table)] : [byPart.get(name), byPart.get(table)];
     return groups.flatMap((keys) => [...(keys ?? [])]).sort();
   }
-  const rerouted = graph.index("xds rerouted tables", ir.virtualHosts, ({ routeTable, rerouting }) =>
+  const tablesWithRerouting = graph.index("xds rerouted tables", ir.virtualHosts, ({ routeTable, rerouting }) =>
     rerouting ? [routeTable] : [],
   );
-  const assemble: TableParts["assemble"] = (part, source, own, limits) => {
+  const assemble: TableParts["assemble"] = (part, source, partHosts, limits) => {
     // Extensions may move a request to any host. That is safe in the part that has all hosts, so that part exempts all
     // of them from the check.
-    const exempt = isWhole(part.name) && rerouted.get(source) ? hostCheckConfig() : {};
-    return buildRouteTable({ ...part, discovery: "inline" }, own, limits, { ...modulesIn(source), ...exempt }, [
+    const exempt = isWholeTablePart(part.name) && tablesWithRerouting.get(source) ? hostCheckConfig() : {};
+    return buildRouteTable({ ...part, discovery: "inline" }, partHosts, limits, { ...modulesIn(source), ...exempt }, [
       keyHeader,
     ]);
   };
   const uses = graph.index("xds part uses", ir.routeTables, ({ proxy, keyModuleFolder, staysWhole }, table) =>
-    keyModuleFolder ? (staysWhole ? [wholeKey] : partKeys).map((key) => useKey(proxy, partName(table, key))) : [],
+    keyModuleFolder
+      ? (staysWhole ? [allHostsPartKey] : partKeys).map((key) => resourceUseKey(proxy, routeTablePartName(table, key)))
+      : [],
   );
   const encoded = graph.join("xds parts", {
     keysOf: [uses],
     compute: (use) => {
-      const { name } = parseUseKey(use);
+      const { name } = parseResourceUseKey(use);
       const source = routeTableKeyOf(name);
       const table = ir.routeTables.get(source);
       if (table === undefined) return undefined;
       const keys = hostsOf(name);
-      const own = keys.flatMap((key) => hosts.get(key) ?? []);
+      const partHosts = keys.flatMap((key) => hosts.get(key) ?? []);
       const needs = keys.flatMap((key) => ir.virtualHosts.get(key) ?? []).flatMap((host) => tableNeedsOf(host));
       return withModuleFacts(
-        assemble({ ...table, name, needs }, source, own, limitsInPart(keys.flatMap(limitsOfHost), table)),
+        assemble({ ...table, name, needs }, source, partHosts, limitsInPart(keys.flatMap(limitsOfHost), table)),
         modulesIn(source),
       );
     },

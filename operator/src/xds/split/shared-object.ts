@@ -21,9 +21,9 @@ export const codeBytes = 0x400;
 /**
  * The largest page size of our CPU architectures. The writable segment lies one such page above its offset in the file.
  */
-const page = 0x10000;
+const pageBytes = 0x10000;
 
-export const importsOffset = page + codeBytes;
+export const importsOffset = pageBytes + codeBytes;
 
 type ElfField = readonly [bytes: 1 | 2 | 4 | 8, value: number];
 
@@ -37,7 +37,7 @@ const pack = (...fields: readonly ElfField[]): Buffer =>
     }),
   );
 
-const words = (bytes: ElfField[0], values: readonly number[]): Buffer =>
+const packNumbers = (bytes: ElfField[0], values: readonly number[]): Buffer =>
   pack(...values.map((value): ElfField => [bytes, value]));
 
 const segment = { load: 1, dynamic: 2, stack: 0x6474e551 } as const;
@@ -77,10 +77,10 @@ export function buildSharedObject({ machine, globalData }: ElfMachine, { code, e
     }),
   ]);
   const relocations = Buffer.concat(
-    imports.map((_, index) => pack([8, page + importsAt + 8 * index], [4, globalData], [4, index + 1], [8, 0])),
+    imports.map((_, index) => pack([8, pageBytes + importsAt + 8 * index], [4, globalData], [4, index + 1], [8, 0])),
   );
   // A hash table with one bucket, whose chain leads from the last symbol to the first.
-  const hash = words(4, [1, names.length + 1, names.length, 0, ...names.keys()]);
+  const hash = packNumbers(4, [1, names.length + 1, names.length, 0, ...names.keys()]);
 
   const symbolsAt = dynamicAt + dynamicBytes;
   const relocationsAt = symbolsAt + symbols.length;
@@ -97,23 +97,30 @@ export function buildSharedObject({ machine, globalData }: ElfMachine, { code, e
     [tag.relaEntry, bytesOf.relocation],
     [tag.end, 0],
   ];
-  const describe = (type: number, flags: number, at: number, address: number, bytes: number, alignment: number) =>
-    Buffer.concat([words(4, [type, flags]), words(8, [at, address, address, bytes, bytes, alignment])]);
+  const programHeader = (type: number, flags: number, at: number, address: number, bytes: number, alignment: number) =>
+    Buffer.concat([packNumbers(4, [type, flags]), packNumbers(8, [at, address, address, bytes, bytes, alignment])]);
   const head = Buffer.concat([
     // 64 bits, little-endian, version 1, a shared object without an entry point or sections.
     Buffer.from("\x7fELF\x02\x01\x01".padEnd(16, "\0")),
     pack([2, 3], [2, machine], [4, 1], [8, 0], [8, bytesOf.header], [8, 0], [4, 0]),
-    words(2, [bytesOf.header, bytesOf.segment, segmentCount, 0, 0, 0]),
-    describe(segment.load, access.readAndRun, 0, 0, stringsAt + strings.length, page),
-    describe(segment.load, access.readAndWrite, importsAt, page + importsAt, symbolsAt - importsAt, page),
-    describe(segment.dynamic, access.readAndWrite, dynamicAt, page + dynamicAt, dynamicBytes, 8),
+    packNumbers(2, [bytesOf.header, bytesOf.segment, segmentCount, 0, 0, 0]),
+    programHeader(segment.load, access.readAndRun, 0, 0, stringsAt + strings.length, pageBytes),
+    programHeader(
+      segment.load,
+      access.readAndWrite,
+      importsAt,
+      pageBytes + importsAt,
+      symbolsAt - importsAt,
+      pageBytes,
+    ),
+    programHeader(segment.dynamic, access.readAndWrite, dynamicAt, pageBytes + dynamicAt, dynamicBytes, 8),
     // Without this segment, the linker would make the stacks of the process executable.
-    describe(segment.stack, access.readAndWrite, 0, 0, 0, 16),
+    programHeader(segment.stack, access.readAndWrite, 0, 0, 0, 16),
   ]);
   return Buffer.concat([
     Buffer.concat([head], codeAt),
     Buffer.concat([code], dynamicAt - codeAt),
-    words(8, dynamic.flat()),
+    packNumbers(8, dynamic.flat()),
     symbols,
     relocations,
     hash,

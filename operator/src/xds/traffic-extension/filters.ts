@@ -16,51 +16,53 @@ import {
   type WasmCode,
 } from "../../core/ir/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
-import { markKeyOf, sandboxed, skipMarkOf } from "../../filters/index.ts";
+import { buildSandboxedLuaConfig, serviceExtensionFlagOf, skipFlagOfExtension } from "../../filters/index.ts";
 import { buildRespond, type NamedFilter, notPredicate, type Predicate, stateIsTrue } from "../filters/index.ts";
 import { buildCapabilities, buildModuleFile, buildNativeFilter } from "../native/index.ts";
-import { onlyFor } from "./marked.ts";
-import { nativeName } from "./native.ts";
-import { buildSlot } from "./slot.ts";
+import { runOnlyIf } from "./marked.ts";
+import { moduleFilterName } from "./native.ts";
+import { buildModuleWrapper } from "./slot.ts";
 
 export function buildHttpExtension(extension: TrafficExtension): NamedFilter {
   const { code, origin } = extension;
   const name = extensionName(origin);
-  const requests = requestsOf(extension);
-  if (code.kind === "native") return buildSlot(nativeName(name, code), buildNativeFilter(code), requests);
-  const filter = buildWithoutSlot(name, extension);
-  return requests ? onlyFor(name, requests, [filter]) : filter;
+  const requests = requestPredicateOf(extension);
+  if (code.kind === "native")
+    return buildModuleWrapper(moduleFilterName(name, code), buildNativeFilter(code), requests);
+  const filter = buildNonNativeFilter(name, extension);
+  return requests ? runOnlyIf(name, requests, [filter]) : filter;
 }
 
 /** The requests for which an extension runs. Undefined if it runs for all. */
-function requestsOf({ ofService, skipKey }: TrafficExtension): Predicate | undefined {
-  if (ofService !== undefined) return stateIsTrue(markKeyOf(ofService.key));
-  return skipKey === undefined ? undefined : notPredicate(stateIsTrue(skipMarkOf(skipKey)));
+function requestPredicateOf({ ofService, skipKey }: TrafficExtension): Predicate | undefined {
+  if (ofService !== undefined) return stateIsTrue(serviceExtensionFlagOf(ofService.key));
+  return skipKey === undefined ? undefined : notPredicate(stateIsTrue(skipFlagOfExtension(skipKey)));
 }
 
-function buildWithoutSlot(name: string, extension: TrafficExtension): NamedFilter {
+function buildNonNativeFilter(name: string, extension: TrafficExtension): NamedFilter {
   const { code } = extension;
-  if (code.kind === "wasm") return { name, typedConfig: packAny(WasmSchema, { config: buildPlugin(extension, code) }) };
+  if (code.kind === "wasm")
+    return { name, typedConfig: packAny(WasmSchema, { config: buildWasmPlugin(extension, code) }) };
   if (code.kind === "lua") return { name, typedConfig: buildLua(extension, code) };
   if (code.kind === "error") return { ...buildRespond({ status: 500 }), name };
   return {
     name,
-    typedConfig: packAny(RBACSchema, { ...rulesOf(extension), rulesStatPrefix: `module-default-${code.kind}` }),
+    typedConfig: packAny(RBACSchema, { ...stubRbacRules(extension), rulesStatPrefix: `module-default-${code.kind}` }),
   };
 }
 
 export function buildNetworkExtension(extension: TrafficExtension): Any {
   const { code } = extension;
   if (code.kind === "native") return buildNativeFilter(code, "network");
-  if (code.kind === "wasm") return packAny(NetworkWasmSchema, { config: buildPlugin(extension, code) });
-  return packAny(NetworkRbacSchema, { ...rulesOf(extension), statPrefix: `module-default-${code.kind}` });
+  if (code.kind === "wasm") return packAny(NetworkWasmSchema, { config: buildWasmPlugin(extension, code) });
+  return packAny(NetworkRbacSchema, { ...stubRbacRules(extension), statPrefix: `module-default-${code.kind}` });
 }
 
 /**
- * The rules of the RBAC filter that stands in for an extension. RBAC without rules allows everything; with empty rules
- * it denies everything.
+ * The rules of the RBAC filter that replaces an extension. RBAC without rules allows everything; with empty rules it
+ * denies everything.
  */
-const rulesOf = ({ code }: TrafficExtension) => (code.kind === "allow" ? {} : { rules: {} });
+const stubRbacRules = ({ code }: TrafficExtension) => (code.kind === "allow" ? {} : { rules: {} });
 
 function buildLua(
   extension: TrafficExtension,
@@ -69,7 +71,7 @@ function buildLua(
   const { origin, callouts, ofService } = extension;
   const name = scriptNameOf(origin);
   const clusters = Object.fromEntries(callouts.map((cluster) => [cluster, cluster]));
-  const script = sandboxed(source, {
+  const script = buildSandboxedLuaConfig(source, {
     name,
     clusters,
     own,
@@ -80,13 +82,13 @@ function buildLua(
   return packAny(LuaSchema, { ...script, ...(ofService && { clearRouteCache: false }) });
 }
 
-const policies = {
+const failurePolicies = {
   FAIL_CLOSE: FailurePolicy.FAIL_CLOSED,
   FAIL_OPEN: FailurePolicy.FAIL_OPEN,
   FAIL_RELOAD: FailurePolicy.FAIL_RELOAD,
 };
 
-function buildPlugin(
+function buildWasmPlugin(
   { origin, callouts, restarts }: TrafficExtension,
   code: WasmCode,
 ): Init<typeof PluginConfigSchema> {
@@ -95,7 +97,7 @@ function buildPlugin(
     name,
     rootId: code.rootId,
     ...(code.config !== "" && { configuration: packAny(StringValueSchema, { value: code.config }) }),
-    failurePolicy: policies[restarts ? "FAIL_RELOAD" : code.failStrategy],
+    failurePolicy: failurePolicies[restarts ? "FAIL_RELOAD" : code.failStrategy],
     // Envoy 1.40 deprecates this field in favour of one in the VM's configuration. We keep it, because an Envoy that
     // does not know the new field would allow everything.
     capabilityRestrictionConfig: buildCapabilities({ call: callouts.length > 0, isPrivileged: code.isPrivileged }),

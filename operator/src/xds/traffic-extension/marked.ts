@@ -1,4 +1,4 @@
-// Runs TrafficExtensions only for the requests that have, or lack, a mark in filter state.
+// Runs TrafficExtensions only for the requests that have, or lack, a flag in filter state.
 //
 // A plugin is not even created for other requests. Envoy calls a merely skipped one when it logs, which would show it
 // the headers of other teams.
@@ -19,7 +19,7 @@ import {
 } from "../filters/index.ts";
 
 /** A composite filter that creates and runs `filters` only for the requests that match. */
-export function onlyFor(name: string, requests: Predicate, filters: readonly NamedFilter[]): NamedFilter {
+export function runOnlyIf(name: string, requests: Predicate, filters: readonly NamedFilter[]): NamedFilter {
   const execute = packAny(ExecuteFilterActionSchema, { filterChain: { typedConfig: [...filters] } });
   return {
     name,
@@ -27,8 +27,8 @@ export function onlyFor(name: string, requests: Predicate, filters: readonly Nam
   };
 }
 
-export const forMarked = (name: string, key: string, filters: readonly NamedFilter[]): NamedFilter =>
-  onlyFor(name, stateIsTrue(key), filters);
+export const runOnlyIfFlagged = (name: string, key: string, filters: readonly NamedFilter[]): NamedFilter =>
+  runOnlyIf(name, stateIsTrue(key), filters);
 
 /** A matcher that skips its filter for all other requests. */
 export const skipUnless = (requests: Predicate): MatcherInit =>

@@ -4,7 +4,7 @@ import type { FilterSchema } from "@gatewright/crd-types/proto/envoy/config/list
 import { DynamicModuleNetworkFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/dynamic_modules/v3/dynamic_modules_pb";
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/rbac/v3/rbac_pb";
 import { WasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/wasm/v3/wasm_pb";
-import { type ExtensionCode, extensionName, guardKey, type Listener } from "../../core/ir/index.ts";
+import { type ExtensionCode, extensionName, type Listener, networkGuardMetadataKey } from "../../core/ir/index.ts";
 import { adsConfigSource, type Init, packAny, typeUrl } from "../../core/proto/index.ts";
 
 /** `guardVersion` is set for a guard, an extension that authenticates or refuses connections. */
@@ -20,10 +20,10 @@ export const networkUsesOf = ({ extensions = [] }: Listener): readonly NetworkUs
     .map(({ origin, code, network }) => ({
       name: extensionName(origin),
       failsOpen: network?.failsOpen === true,
-      guardVersion: network?.isGuard ? versionOf(code) : undefined,
+      guardVersion: network?.isGuard ? guardVersionOf(code) : undefined,
     }));
 
-const versionOf = (code: ExtensionCode): string =>
+const guardVersionOf = (code: ExtensionCode): string =>
   hash("sha256", JSON.stringify("file" in code ? { ...code, file: code.file.sha256 } : code)).slice(0, 16);
 
 type NetworkEntries = {
@@ -37,7 +37,7 @@ type NetworkEntries = {
  */
 export function buildNetworkEntries(uses: readonly NetworkUse[]): NetworkEntries {
   const guards = uses.flatMap(({ name, guardVersion }) =>
-    guardVersion === undefined ? [] : [[guardKey(name), guardVersion] as const],
+    guardVersion === undefined ? [] : [[networkGuardMetadataKey(name), guardVersion] as const],
   );
   return {
     filters: uses.map(buildEntry),

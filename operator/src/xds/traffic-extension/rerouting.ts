@@ -4,21 +4,21 @@
 // stage's own filters cannot rely on per-route configuration. docs/adr/0020-extensions-run-in-fixed-stages.md
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { filtersOfRoute, type Route, type VirtualHost } from "../../core/ir/index.ts";
-import { formatFilterState, locks, type NamedFilter, reroutingFilter } from "../filters/index.ts";
+import { buildSetFilterState, lockedRequestParts, type NamedFilter, reroutingFilterName } from "../filters/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { anyMarkKey, matchingText, removingHeaders } from "../../filters/index.ts";
-import { forMarked } from "./marked.ts";
+import { anyServiceExtensionFlag, buildRequestHeaderRemoval, stringMatchSpecifier } from "../../filters/index.ts";
+import { runOnlyIfFlagged } from "./marked.ts";
 
 /** The name of all filters of the check, and the namespace of its metadata. */
-const name = reroutingFilter;
+const checkFilterName = reroutingFilterName;
 
 /**
  * What an extension must not change. The host must never change. The rule must not change in the last stage. No route
  * sets `early`, but the stages keep their check of it, so that an upgrade does not change them.
  */
-const fields = ["host", "rule", "early"] as const;
+const protectedFields = ["host", "rule", "early"] as const;
 
-type ReroutingField = (typeof fields)[number];
+type ReroutingField = (typeof protectedFields)[number];
 
 /** What a route of a host with extensions needs for the check. `hostName` is the host's name in Envoy. */
 export function reroutingMetadata(host: VirtualHost, hostName: string, route: Route) {
@@ -30,31 +30,35 @@ export function reroutingMetadata(host: VirtualHost, hostName: string, route: Ro
     route.overrides !== undefined;
   if (!hasFilters && host.filters === undefined) return undefined;
   const rule = `${route.origin.kind} ${route.name.slice(0, route.name.lastIndexOf("/"))}`;
-  return { [name]: { host: hostName, ...(hasFilters && { rule }) } };
+  return { [checkFilterName]: { host: hostName, ...(hasFilters && { rule }) } };
 }
 
 /** A format string that reads a field of the route's metadata. Envoy formats a missing value as `-`. */
-const routeField = (field: ReroutingField): string => `%METADATA(ROUTE:${name}:${field})%`;
+const routeField = (field: ReroutingField): string => `%METADATA(ROUTE:${checkFilterName}:${field})%`;
 
-const record = (formats: Readonly<Record<string, string>>): NamedFilter => ({ ...formatFilterState(formats), name });
+const recordInFilterState = (formats: Readonly<Record<string, string>>): NamedFilter => ({
+  ...buildSetFilterState(formats),
+  name: checkFilterName,
+});
 
-export const recordHost = (): NamedFilter => record({ "gatewright.first-host": "%CEL(xds.virtual_host_name)%" });
+export const recordHost = (): NamedFilter =>
+  recordInFilterState({ "gatewright.first-host": "%CEL(xds.virtual_host_name)%" });
 export const recordRule = (field: "rule" | "early"): NamedFilter =>
-  record({ [`gatewright.first-${field}`]: routeField(field) });
+  recordInFilterState({ [`gatewright.first-${field}`]: routeField(field) });
 
 /**
  * A CEL expression for whether the field is still what an earlier stage has recorded. A request without a record
  * passes, because the stages reach Envoy one by one, and the recording one may not have arrived yet.
  */
-function hasStayed(field: ReroutingField): string {
+function isUnchangedCel(field: ReroutingField): string {
   const [first, last] = [`'gatewright.first-${field}'`, `'gatewright.last-${field}'`];
   return `filter_state[${last}] == b'-' || ${first} in filter_state == false || filter_state[${first}] == filter_state[${last}]`;
 }
 
 export const checkRerouting = (): readonly NamedFilter[] =>
   denyUnless(
-    fields.map(hasStayed),
-    Object.fromEntries(fields.map((field) => [`gatewright.last-${field}`, routeField(field)])),
+    protectedFields.map(isUnchangedCel),
+    Object.fromEntries(protectedFields.map((field) => [`gatewright.last-${field}`, routeField(field)])),
   );
 
 /**
@@ -62,9 +66,9 @@ export const checkRerouting = (): readonly NamedFilter[] =>
  * otherwise send requests to other teams' backends, with headers that the Gateway's authentication filter has not set.
  */
 export const checkServiceExtensions = (): NamedFilter =>
-  forMarked(
-    name,
-    anyMarkKey,
+  runOnlyIfFlagged(
+    checkFilterName,
+    anyServiceExtensionFlag,
     denyUnless(["filter_state['gatewright.first-rule'] == filter_state['gatewright.service-rule']"], {
       "gatewright.service-rule": routeField("rule"),
     }),
@@ -74,10 +78,10 @@ export const checkServiceExtensions = (): NamedFilter =>
  * Denies a request that has skipped a guard for its path, method or host, if an extension has changed that part since. It
  * also removes the headers by which an extension could name another path or method.
  */
-export const checkLocks = (): readonly NamedFilter[] =>
-  locks.map(({ mark, key, format, headers }) =>
-    forMarked(name, mark, [
-      ...(headers.length > 0 ? [removingHeaders(headers)] : []),
+export const checkLockedRequestParts = (): readonly NamedFilter[] =>
+  lockedRequestParts.map(({ mark, key, format, headers }) =>
+    runOnlyIfFlagged(checkFilterName, mark, [
+      ...(headers.length > 0 ? [buildRequestHeaderRemoval(headers)] : []),
       ...denyUnless([`filter_state['${key}'] == filter_state['${key}.now']`], { [`${key}.now`]: format }),
     ]),
   );
@@ -85,7 +89,7 @@ export const checkLocks = (): readonly NamedFilter[] =>
 /** Records `formats` for the request's present route, and denies the request unless all CEL `conditions` hold. */
 function denyUnless(conditions: readonly string[], formats: Readonly<Record<string, string>>): readonly NamedFilter[] {
   const key = "gatewright.stayed";
-  const matcher = matchingText("exact", "true".repeat(conditions.length));
+  const matcher = stringMatchSpecifier("exact", "true".repeat(conditions.length));
   const stayed = {
     permissions: [{ rule: { case: "any", value: true } } as const],
     principals: [{ identifier: { case: "filterState", value: { key, matcher } } } as const],
@@ -93,8 +97,11 @@ function denyUnless(conditions: readonly string[], formats: Readonly<Record<stri
   return [
     // This filter records nothing, but makes Envoy select the new route before the next filter reads its metadata.
     // Envoy does that only when a filter looks up its per-route configuration, which this kind of filter does last.
-    record({}),
-    record({ ...formats, [key]: conditions.map((condition) => `%CEL(${condition})%`).join("") }),
-    { name, typedConfig: packAny(RBACSchema, { rules: { policies: { stayed } }, rulesStatPrefix: "rerouting" }) },
+    recordInFilterState({}),
+    recordInFilterState({ ...formats, [key]: conditions.map((condition) => `%CEL(${condition})%`).join("") }),
+    {
+      name: checkFilterName,
+      typedConfig: packAny(RBACSchema, { rules: { policies: { stayed } }, rulesStatPrefix: "rerouting" }),
+    },
   ];
 }

@@ -6,17 +6,23 @@ import {
   type HttpStage,
   httpStages,
   type Listener,
-  parseUseKey,
+  parseResourceUseKey,
+  resourceUseKey,
   type TrafficExtension,
-  useKey,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { containerOf, firstGates, stageName } from "../filters/index.ts";
+import { authnExceptContainer, filterChainConfigOf, stageName } from "../filters/index.ts";
 import { type EncodedResource, encodeResource } from "../resource.ts";
 import { buildHttpExtension, buildNetworkExtension } from "./filters.ts";
-import { nativeName } from "./native.ts";
+import { moduleFilterName } from "./native.ts";
 import { networkUsesOf } from "./network.ts";
-import { checkLocks, checkRerouting, checkServiceExtensions, recordHost, recordRule } from "./rerouting.ts";
+import {
+  checkLockedRequestParts,
+  checkRerouting,
+  checkServiceExtensions,
+  recordHost,
+  recordRule,
+} from "./rerouting.ts";
 
 /** What one ECDS resource has: a stage of a listener, or a network extension. */
 export type ExtensionGroup =
@@ -28,27 +34,27 @@ export type ExtensionGroup =
       readonly mayReroute: boolean;
     };
 
-/** The groups of extensions, by `useKey(proxy, resource name)`. */
+/** The groups of extensions, by `resourceUseKey(proxy, resource name)`. */
 export function createExtensionGroups(graph: Graph, listeners: Table<Listener>): Table<ExtensionGroup> {
-  const users = graph.index("xds extension uses", listeners, (listener) => {
+  const listenersByResource = graph.index("xds extension uses", listeners, (listener) => {
     const stages = !listener.quic && listener.filterChains.some(({ http }) => http) ? httpStages : [];
     const names = [
       ...stages.map((stage) => stageName(stage, listener.name)),
       ...networkUsesOf(listener).map(({ name }) => name),
     ];
-    return names.map((name) => useKey(listener.proxy, name));
+    return names.map((name) => resourceUseKey(listener.proxy, name));
   });
   return graph.map("xds extension groups", {
-    from: users,
+    from: listenersByResource,
     compute: (listenerKeys, key): ExtensionGroup | undefined => {
       const [first = ""] = listenerKeys;
       const listener = listeners.get(first);
-      return listener && groupOf(listener, parseUseKey(key).name);
+      return listener && extensionGroupOf(listener, parseResourceUseKey(key).name);
     },
   });
 }
 
-function groupOf({ name: listener, extensions = [] }: Listener, name: string): ExtensionGroup | undefined {
+function extensionGroupOf({ name: listener, extensions = [] }: Listener, name: string): ExtensionGroup | undefined {
   const stage = httpStages.find((each) => stageName(each, listener) === name);
   if (stage === undefined) {
     // During an edit of its type, the listener also has the extension's old version in an HTTP stage.
@@ -66,28 +72,28 @@ function groupOf({ name: listener, extensions = [] }: Listener, name: string): E
 export function buildExtensionGroup(name: string, group: ExtensionGroup): EncodedResource | undefined {
   if (group.extensions.some(({ code }) => code.kind === "pending")) return undefined;
   const modules = group.extensions.flatMap(({ origin, code }) =>
-    code.kind === "native" ? [nativeName(extensionName(origin), code)] : [],
+    code.kind === "native" ? [moduleFilterName(extensionName(origin), code)] : [],
   );
   return {
-    ...encodeResource(TypedExtensionConfigSchema, { name, typedConfig: configOf(group) }),
+    ...encodeResource(TypedExtensionConfigSchema, { name, typedConfig: groupTypedConfig(group) }),
     ...(group.extensions.some(({ code }) => code.kind === "lua" || "file" in code) && { isSentAlone: true }),
     ...(modules.length > 0 && { facts: { modules } }),
   };
 }
 
-function configOf(group: ExtensionGroup): Any {
+function groupTypedConfig(group: ExtensionGroup): Any {
   if (group.stage === "network") return buildNetworkExtension(group.extensions[0]);
   const { stage, extensions, mayReroute } = group;
   const serviceExtensions = extensions.filter(({ ofService }) => ofService !== undefined);
   const filters = [
     ...(stage === "authn" && mayReroute ? [recordHost()] : []),
-    ...(stage === "authn" && extensions.some(({ skipKey }) => skipKey) ? [firstGates] : []),
+    ...(stage === "authn" && extensions.some(({ skipKey }) => skipKey) ? [authnExceptContainer] : []),
     ...(stage === "authz" && extensions.length > 0 ? [recordRule("early")] : []),
     ...(stage === "last" && extensions.length > 0 ? [recordRule("rule")] : []),
     ...serviceExtensions.map(buildHttpExtension),
     ...(serviceExtensions.length > 0 ? [checkServiceExtensions()] : []),
     ...extensions.filter(({ ofService }) => ofService === undefined).map(buildHttpExtension),
-    ...(stage === "last" && mayReroute ? [...checkLocks(), ...checkRerouting()] : []),
+    ...(stage === "last" && mayReroute ? [...checkLockedRequestParts(), ...checkRerouting()] : []),
   ];
-  return containerOf(filters);
+  return filterChainConfigOf(filters);
 }

@@ -16,7 +16,7 @@ import type { Any } from "@bufbuild/protobuf/wkt";
 import {
   type FilterConfigs,
   type NamedFilter,
-  nestedFilter,
+  nestedContainer,
   packFilterList,
   type Predicate,
 } from "../filters/index.ts";
@@ -26,11 +26,11 @@ import { skipUnless } from "./marked.ts";
  * A position in a stage. It runs the filter with which the route table fills it, else `fallback`. With `requests`, it
  * runs only for those.
  */
-export function buildSlot(name: string, fallback: Any, requests?: Predicate): NamedFilter {
+export function buildModuleWrapper(name: string, fallback: Any, requests?: Predicate): NamedFilter {
   // Envoy skips a wrapped filter that has no matcher.
-  return nestedFilter(name, [{ name, typedConfig: fallback }], requests ? skipUnless(requests) : {});
+  return nestedContainer(name, [{ name, typedConfig: fallback }], requests ? skipUnless(requests) : {});
 }
 
-export const fillSlot = (name: string, typedConfig: Any): FilterConfigs => ({
+export const moduleWrapperConfig = (name: string, typedConfig: Any): FilterConfigs => ({
   [name]: packFilterList([{ name, typedConfig }]),
 });

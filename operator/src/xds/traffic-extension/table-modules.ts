@@ -2,8 +2,8 @@ import type { Ir } from "../../core/ir/index.ts";
 import { compareText, type Graph } from "../../core/lib/index.ts";
 import type { FilterConfigs } from "../filters/index.ts";
 import { buildNativeFilter } from "../native/index.ts";
-import { nativeName } from "./native.ts";
-import { fillSlot } from "./slot.ts";
+import { moduleFilterName } from "./native.ts";
+import { moduleWrapperConfig } from "./slot.ts";
 
 /**
  * Returns a route table's own instances of dynamic module filters, by the table's key. It has one for each module that
@@ -20,7 +20,9 @@ export function createTableModules(graph: Graph, ir: Pick<Ir, "virtualHosts">): 
       [...byName]
         .toSorted(([left], [right]) => compareText(left, right))
         .flatMap(([extension, builds]) =>
-          builds.flatMap((code) => Object.entries(fillSlot(nativeName(extension, code), buildNativeFilter(code)))),
+          builds.flatMap((code) =>
+            Object.entries(moduleWrapperConfig(moduleFilterName(extension, code), buildNativeFilter(code))),
+          ),
         ),
     );
   };

@@ -5,11 +5,11 @@ import {
   ambiguousPathsPattern,
   buildFilter,
   buildInCluster,
+  caseInsensitivePathMatch,
   type NamedFilter,
   overridingHeadersOf,
-  pathInAnyCase,
-  skipMarkOfFilter,
-  unambiguousPath,
+  skipFlagOfFilter,
+  unambiguousPathPattern,
 } from "../../filters/index.ts";
 import {
   allPredicates,
@@ -20,27 +20,27 @@ import {
   type Predicate,
   stateIsTrue,
 } from "../filters/index.ts";
-import { unless } from "./members.ts";
+import { skipFilterIf } from "./members.ts";
 
 /** A backend answers these methods with the request's headers. TRACK is what IIS calls TRACE. */
 export const echoedMethods = "(?i)TRAC[EK]";
 
-export const isByPath = (entry: FilterException): boolean =>
+export const isPathException = (entry: FilterException): boolean =>
   entry.path !== undefined && Object.keys(entry).every((field) => field === "path" || field === "methods");
 
 /** The requests that match an exception of the route, and those that the backend may mistake for such a request. */
-function mayBeExcepted(credential: RequestFilter): readonly Predicate[] {
+function exceptionPredicates(credential: RequestFilter): readonly Predicate[] {
   const { except } = credential;
   if (except === undefined) return [];
   const byPath = except
-    .filter(isByPath)
-    .map((entry) => ({ ...entry, ...(entry.path && { path: pathInAnyCase(entry.path) }) }));
+    .filter(isPathException)
+    .map((entry) => ({ ...entry, ...(entry.path && { path: caseInsensitivePathMatch(entry.path) }) }));
   return [
-    stateIsTrue(skipMarkOfFilter(credential)),
+    stateIsTrue(skipFlagOfFilter(credential)),
     ...(except.some(({ path }) => path)
       ? [
           allPredicates([
-            notPredicate(headerMatches(":path", unambiguousPath)),
+            notPredicate(headerMatches(":path", unambiguousPathPattern)),
             headerMatches(":path", ambiguousPathsPattern(except)),
           ]),
         ]
@@ -52,12 +52,12 @@ function mayBeExcepted(credential: RequestFilter): readonly Predicate[] {
 
 /** Whether a request goes to the backend without the credential. */
 export const skipsCredential = (credential: RequestFilter): Predicate =>
-  anyPredicate([headerMatches(":method", echoedMethods), ...mayBeExcepted(credential)]);
+  anyPredicate([headerMatches(":method", echoedMethods), ...exceptionPredicates(credential)]);
 
 export function credentialFilters(credential: RequestFilter): readonly NamedFilter[] {
-  const adding = buildInCluster(credential);
-  if (adding === undefined) return [];
+  const injector = buildInCluster(credential);
+  if (injector === undefined) return [];
   // An excepted request also skips the route's removal of the client's header, so the cluster removes it.
   const removal = credential.except ? buildFilter(credential).filters : [];
-  return [...removal, unless(skipsCredential(credential), adding)];
+  return [...removal, skipFilterIf(skipsCredential(credential), injector)];
 }

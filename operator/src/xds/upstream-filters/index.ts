@@ -2,16 +2,16 @@
 import { UpstreamCodecSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/upstream_codec/v3/upstream_codec_pb";
 import type { Cluster, FailoverMember } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { buildScript, buildTokenCheck, luaFiles, type NamedFilter } from "../../filters/index.ts";
+import { buildScript, buildTokenResponseCheck, luaFiles, type NamedFilter } from "../../filters/index.ts";
 import { clientAddressFilter } from "../mesh/index.ts";
 import { credentialFilters } from "./credentials.ts";
 import { memberFilters } from "./members.ts";
 import { sheddingFilters } from "./shedding.ts";
 
-export { echoedMethods, isByPath, skipsCredential } from "./credentials.ts";
+export { echoedMethods, isPathException, skipsCredential } from "./credentials.ts";
 export { labelHeader, labelMetadata } from "./members.ts";
 
-const countRounds = luaFiles("kit/count-rounds.lua");
+const countRoundsScript = luaFiles("kit/count-rounds.lua");
 
 const filtersOf = ({ shedding, credentials = [] }: Pick<FailoverMember, "shedding" | "credentials">) => [
   ...sheddingFilters(shedding),
@@ -26,19 +26,22 @@ export function upstreamFilters({
   mtls,
   countsRounds,
 }: Cluster) {
-  const own: readonly NamedFilter[] =
+  const backendFilters: readonly NamedFilter[] =
     endpoints.kind === "failover"
       ? memberFilters(endpoints.members, filtersOf)
-      : [...filtersOf({ ...(shedding && { shedding }), credentials }), ...(servesTokens ? [buildTokenCheck()] : [])];
+      : [
+          ...filtersOf({ ...(shedding && { shedding }), credentials }),
+          ...(servesTokens ? [buildTokenResponseCheck()] : []),
+        ];
   const filters = [
-    ...(countsRounds ? [buildScript("count_rounds", countRounds)] : []),
-    ...own,
+    ...(countsRounds ? [buildScript("count_rounds", countRoundsScript)] : []),
+    ...backendFilters,
     ...(mtls?.carries === "requests" ? [clientAddressFilter] : []),
   ];
-  return filters.length === 0 ? [] : chainOf(filters);
+  return filters.length === 0 ? [] : withUpstreamCodec(filters);
 }
 
-export function chainOf(filters: readonly NamedFilter[]) {
+export function withUpstreamCodec(filters: readonly NamedFilter[]) {
   const codec = { name: "envoy.filters.http.upstream_codec", typedConfig: packAny(UpstreamCodecSchema, {}) };
   return [...filters, codec].map(({ name = "", typedConfig = {} }) => ({
     name,

@@ -15,7 +15,7 @@ import { buildScript, luaFiles, type NamedFilter } from "../../filters/index.ts"
 
 type Criteria = Init<typeof AdmissionControl_SuccessCriteriaSchema>;
 
-const admission = (shedding: Shedding, percent: number, value: Criteria): NamedFilter => ({
+const admissionControlFilter = (shedding: Shedding, percent: number, value: Criteria): NamedFilter => ({
   name: "envoy.filters.http.admission_control",
   typedConfig: packAny(AdmissionControlSchema, {
     evaluationCriteria: { case: "successCriteria", value },
@@ -27,7 +27,7 @@ const admission = (shedding: Shedding, percent: number, value: Criteria): NamedF
 });
 
 /** Counts every status as a success, except 599, which `time-response.lua` gives to slow responses. */
-const isFast: Criteria = {
+const notSlowCriteria: Criteria = {
   httpCriteria: { httpSuccessStatus: [{ start: 100, end: 599 }] },
   grpcCriteria: { grpcSuccessStatus: Array.from({ length: 17 }, (_, status) => status) },
 };
@@ -40,12 +40,12 @@ export function sheddingFilters(shedding: Shedding | undefined): readonly NamedF
   if (shedding === undefined) return [];
   const { successPercent, latency } = shedding;
   return [
-    ...(successPercent === undefined ? [] : [admission(shedding, successPercent, {})]),
+    ...(successPercent === undefined ? [] : [admissionControlFilter(shedding, successPercent, {})]),
     ...(latency === undefined
       ? []
       : [
           buildScript("restore_status", restoreStatus),
-          admission(shedding, latency.percent, isFast),
+          admissionControlFilter(shedding, latency.percent, notSlowCriteria),
           buildScript("time_response", timeResponse, { thresholdMs: latency.thresholdMs }),
         ]),
   ];

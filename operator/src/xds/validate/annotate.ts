@@ -17,7 +17,7 @@ import * as buf from "@bufbuild/protovalidate/gen/buf/validate/validate_pb.js";
 import * as envoy from "@gatewright/crd-types/proto/validate/validate_pb";
 
 /** Envoy's rules for header names. Those of protovalidate reject a comma, and the empty name even if they are not strict. */
-export const headerNames = {
+export const headerNameRules = {
   strict: {
     pattern: "^:?[0-9a-zA-Z!#$%&'*+-.^_|~\\x60]+$",
     rule: "string.well_known_regex.header_name",
@@ -26,24 +26,24 @@ export const headerNames = {
   lenient: { pattern: "^[^\\x00\\x0A\\x0D]*$", rule: "string.header", message: "must not contain NUL, CR or LF" },
 };
 
-const skipped = new WeakSet<DescField>();
-const annotated = new WeakSet<DescMessage>();
+const skippedFields = new WeakSet<DescField>();
+const annotatedTypes = new WeakSet<DescMessage>();
 
 /**
  * Adds protovalidate's options to a type and to all types that it can contain.
  *
  * @throws for a rule that protovalidate lacks, so that a newer Envoy API cannot lose one unnoticed.
  */
-export function annotate(desc: DescMessage): void {
-  if (annotated.has(desc)) return;
-  annotated.add(desc);
+export function addProtovalidateRules(desc: DescMessage): void {
+  if (annotatedTypes.has(desc)) return;
+  annotatedTypes.add(desc);
   for (const oneof of desc.oneofs.filter((each) => getOption(each, envoy.required))) {
     oneof.proto.options ??= create(OneofOptionsSchema);
     setExtension(oneof.proto.options, buf.oneof, create(buf.OneofRulesSchema, { required: true }));
   }
   for (const field of desc.fields) {
     if (hasOption(field, envoy.rules)) annotateField(field);
-    if (field.message !== undefined) annotate(field.message);
+    if (field.message !== undefined) addProtovalidateRules(field.message);
   }
 }
 
@@ -59,7 +59,7 @@ function annotateField(field: DescField): void {
   if (rules.required && rules.ignore === buf.Ignore.ALWAYS) requireByMessage(field);
   const { type } = rules;
   const inner = type.case === "repeated" ? type.value.items : type.case === "map" ? type.value.values : undefined;
-  if ([rules.ignore, inner?.ignore].includes(buf.Ignore.ALWAYS)) skipped.add(field);
+  if ([rules.ignore, inner?.ignore].includes(buf.Ignore.ALWAYS)) skippedFields.add(field);
   field.proto.options ??= create(FieldOptionsSchema);
   setExtension(field.proto.options, buf.field, rules);
 }
@@ -75,7 +75,7 @@ function requireByMessage({ parent, name }: DescField): void {
 }
 
 /** Whether the rules apply to the messages in this field of an annotated type. */
-export const isEntered = (field: DescField): boolean => !skipped.has(field);
+export const isEntered = (field: DescField): boolean => !skippedFields.has(field);
 
 /**
  * Converts rules from protoc-gen-validate to protovalidate. Both spell most rules alike, so they are converted as JSON.
@@ -98,7 +98,7 @@ function convertField(json: JsonValue): JsonObject {
 function convertType(rules: JsonObject): JsonObject {
   const { wellKnownRegex, strict, ...rest } = rules;
   if (wellKnownRegex === envoy.KnownRegex.HTTP_HEADER_NAME)
-    return { ...rest, pattern: headerNames[strict === false ? "lenient" : "strict"].pattern };
+    return { ...rest, pattern: headerNameRules[strict === false ? "lenient" : "strict"].pattern };
   return Object.fromEntries(
     Object.entries(rules).map(([name, rule]) => [
       name,

@@ -2,7 +2,7 @@
 // state, since in a bundle it may get its own copy of such a module.
 import type { DescMessage, Message } from "@bufbuild/protobuf";
 import { createValidator, type Violation as LibraryViolation } from "@bufbuild/protovalidate";
-import { annotate, headerNames } from "./annotate.ts";
+import { addProtovalidateRules, headerNameRules } from "./annotate.ts";
 import { createViolation, type Segment, type Violation } from "./violation.ts";
 
 export { isEntered } from "./annotate.ts";
@@ -11,13 +11,13 @@ const validator = createValidator();
 
 /** The rules that a message at `location` breaks, without those of packed messages. */
 export function brokenRules(desc: DescMessage, message: Message, location: readonly Segment[]): readonly Violation[] {
-  annotate(desc);
+  addProtovalidateRules(desc);
   const result = validator.validate(desc, message);
   if (result.kind === "error") throw result.error;
-  return (result.violations ?? []).map((violation) => describe(violation, location));
+  return (result.violations ?? []).map((violation) => toViolation(violation, location));
 }
 
-function describe({ field: path, ruleId, message }: LibraryViolation, location: readonly Segment[]): Violation {
+function toViolation({ field: path, ruleId, message }: LibraryViolation, location: readonly Segment[]): Violation {
   const segments = [...location, ...path.flatMap(segmentOf)];
   const last = path.at(-1);
   // Nobody writes the name of a oneof, so the violation points at the message that lacks one of its members.
@@ -30,7 +30,7 @@ function describe({ field: path, ruleId, message }: LibraryViolation, location: 
   const name = ruleId === "message.oneof" ? /^one of (\w+) must be set$/.exec(message)?.[1] : undefined;
   if (name !== undefined)
     return createViolation([...segments, { kind: "field", name }], "required", "value is required");
-  const header = Object.values(headerNames).find(({ pattern }) => message.includes(pattern));
+  const header = Object.values(headerNameRules).find(({ pattern }) => message.includes(pattern));
   return createViolation(segments, header?.rule ?? ruleId, header?.message ?? message);
 }
 

@@ -35,23 +35,23 @@ export function validateMessage<Desc extends DescMessage>(
 
 const violationsAt = (location: MessagePath, desc: DescMessage, message: Message): readonly Violation[] => [
   ...rules().brokenRules(desc, message, location),
-  ...beyondRules(reflect(desc, message), location),
+  ...anyAndDurationViolations(reflect(desc, message), location),
 ];
 
 /** Checks what protovalidate does not: the content of an Any, and the range of a duration. */
-function* beyondRules(node: ReflectMessage, location: MessagePath): Generator<Violation> {
-  if (isMessage(node.message, AnySchema)) yield* inAny(node.message, location);
+function* anyAndDurationViolations(node: ReflectMessage, location: MessagePath): Generator<Violation> {
+  if (isMessage(node.message, AnySchema)) yield* violationsInAny(node.message, location);
   if (isMessage(node.message, DurationSchema) && !isInRange(node.message))
     yield createViolation(location, "duration.range", "is not a valid duration");
   for (const field of node.fields) {
     if (field.message === undefined || !node.isSet(field) || !rules().isEntered(field)) continue;
     const at: MessagePath = [...location, { kind: "field", name: field.name }];
-    if (field.fieldKind === "message") yield* beyondRules(node.get(field), at);
+    if (field.fieldKind === "message") yield* anyAndDurationViolations(node.get(field), at);
     else
       for (const [key, item] of node.get(field).entries()) {
         const step: Segment =
           field.fieldKind === "list" ? { kind: "index", index: Number(key) } : { kind: "key", key: String(key) };
-        if (isReflectMessage(item)) yield* beyondRules(item, [...at, step]);
+        if (isReflectMessage(item)) yield* anyAndDurationViolations(item, [...at, step]);
       }
   }
 }
@@ -60,7 +60,7 @@ function* beyondRules(node: ReflectMessage, location: MessagePath): Generator<Vi
  * Validates the content of an Any. An unknown type passes: whether Envoy needs to know it depends on the field, and
  * metadata may hold anything.
  */
-function inAny(any: Any, location: MessagePath): readonly Violation[] {
+function violationsInAny(any: Any, location: MessagePath): readonly Violation[] {
   const unpacked = unpackAny(any);
   if (unpacked.kind === "unknown-type") return [];
   return unpacked.kind === "message"

@@ -5,7 +5,7 @@ import { ClusterLoadAssignmentSchema } from "@gatewright/crd-types/proto/envoy/c
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { createAdsServer, type ResourceChange } from "../../../../operator/src/serve/ads/index.ts";
 import { createTranslation } from "../../../../operator/src/gatewayapi/index.ts";
-import { parseUseKey } from "../../../../operator/src/core/ir/index.ts";
+import { parseResourceUseKey } from "../../../../operator/src/core/ir/index.ts";
 import { connectToCluster, createListWatch } from "../../../../operator/src/cluster/kubernetes/index.ts";
 import { silentLogger as logger } from "../../../../operator/src/core/lib/index.ts";
 import { createXdsTables, xdsResourceTypes } from "../../../../operator/src/xds/index.ts";
@@ -70,7 +70,11 @@ world.apply(
 world.place(proxy, placed("192.0.2.1"));
 
 const base = world.watches.flatMap(([type, watch]): ResourceChange[] =>
-  [...watch.take()].map((key) => ({ type, name: parseUseKey(key).name, resource: world.tables[type].get(key) })),
+  [...watch.take()].map((key) => ({
+    type,
+    name: parseResourceUseKey(key).name,
+    resource: world.tables[type].get(key),
+  })),
 );
 const find = (type: ResourceChange["type"], part: string) => {
   const found = base.find((change) => change.type === type && change.name.includes(part))?.resource;

@@ -9,13 +9,13 @@ export function addressViolations(address: string, path: Path): readonly ApiViol
   if (hasLeadingZeros && !isIPv4(address)) return [invalid(path, address, "must not have leading 0s")];
   if (!isIPv4(address) && (!isIPv6(address) || address.includes("%")))
     return [invalid(path, address, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)")];
-  return isIPv6(address) && canonical(address).startsWith("::ffff:")
+  return isIPv6(address) && canonicalIpv6(address).startsWith("::ffff:")
     ? [invalid(path, address, "must not be an IPv4-mapped IPv6 address")]
     : [];
 }
 
 /** The canonical form of an IPv6 address, which URLs use: https://www.rfc-editor.org/rfc/rfc5952 */
-const canonical = (address: string): string => new URL(`http://[${address}]`).hostname.slice(1, -1);
+const canonicalIpv6 = (address: string): string => new URL(`http://[${address}]`).hostname.slice(1, -1);
 
 /** Unlike the API server, allows loopback addresses: in standalone mode, backends run on this machine. */
 export function endpointAddressViolations(
@@ -31,8 +31,8 @@ export function endpointAddressViolations(
   const isV4 = isIPv4(address);
   if (type === "IPv4" && !isV4) return [invalid(list, address, "must be an IPv4 address")];
   if (type === "IPv6" && isV4) return [invalid(list, address, "must be an IPv6 address")];
-  if (type === "IPv6" && canonical(address) !== address)
-    return [invalid(path, address, `must be in canonical form ("${canonical(address)}")`)];
+  if (type === "IPv6" && canonicalIpv6(address) !== address)
+    return [invalid(path, address, `must be in canonical form ("${canonicalIpv6(address)}")`)];
   return reservedIpViolations(address, path);
 }
 

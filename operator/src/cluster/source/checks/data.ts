@@ -11,28 +11,32 @@ const maxDataBytes = 1024 * 1024;
 
 /** Merges `stringData` into `data` and re-encodes the base64, as the API server does. */
 export function completeSecret({ stringData, ...secret }: Fields): CompletedObject {
-  const { bytes, violations } = readBytes(secret["data"], ["data"]);
+  const { bytes, violations } = normalizeBase64Values(secret["data"], ["data"]);
   const texts = Object.entries(fieldsOf(stringData));
-  const wrong = texts.filter(([, text]) => typeof text !== "string" && text !== null);
+  const nonStringEntries = texts.filter(([, text]) => typeof text !== "string" && text !== null);
   const merged = {
     ...bytes,
     ...Object.fromEntries(texts.map(([key, text]) => [key, Buffer.from(textOf(text)).toString("base64")])),
   };
-  const given = secret["data"] ?? {};
-  const isOdd = stringData !== undefined && stringData !== null && !isFields(stringData);
+  const rawData = secret["data"] ?? {};
+  const isStringDataMistyped = stringData !== undefined && stringData !== null && !isFields(stringData);
   return {
     object: {
       ...secret,
-      ...(Object.keys(merged).length === 0 || !isFields(given) ? {} : { data: merged }),
+      ...(Object.keys(merged).length === 0 || !isFields(rawData) ? {} : { data: merged }),
       // The parts of `stringData` that have a wrong type stay in the object, so that the schema check reports them.
-      ...(wrong.length === 0 ? (isOdd ? { stringData } : {}) : { stringData: Object.fromEntries(wrong) }),
+      ...(nonStringEntries.length === 0
+        ? isStringDataMistyped
+          ? { stringData }
+          : {}
+        : { stringData: Object.fromEntries(nonStringEntries) }),
     },
     violations,
   };
 }
 
 export function completeConfigMap(configMap: Fields): CompletedObject {
-  const { bytes, violations } = readBytes(configMap["binaryData"], ["binaryData"]);
+  const { bytes, violations } = normalizeBase64Values(configMap["binaryData"], ["binaryData"]);
   return {
     object: Object.keys(bytes).length === 0 ? configMap : { ...configMap, binaryData: bytes },
     violations,
@@ -43,7 +47,7 @@ export function completeConfigMap(configMap: Fields): CompletedObject {
  * Decodes and re-encodes each base64 value, and reports invalid ones. Values that are not text are left to the schema
  * check.
  */
-function readBytes(
+function normalizeBase64Values(
   data: unknown,
   path: Path,
 ): { readonly bytes: Fields; readonly violations: readonly ApiViolation[] } {
@@ -54,13 +58,15 @@ function readBytes(
     const decoded = decodeBase64(text);
     if (decoded.kind === "bytes") return [key, decoded.bytes.toString("base64")];
     // Never quote the text: it may be a private key.
-    violations.push(violationAt([...path, key], `illegal base64 data at input byte ${decoded.failedAt}${hint(text)}`));
+    violations.push(
+      violationAt([...path, key], `illegal base64 data at input byte ${decoded.failedAt}${base64Hint(text)}`),
+    );
     return [key, text];
   });
   return { bytes: Object.fromEntries(bytes), violations };
 }
 
-function hint(text: string): string {
+function base64Hint(text: string): string {
   if (text.includes("-----BEGIN")) return " (this is plain text: put it under stringData, or encode it)";
   if (/\s/.test(text.replaceAll(/[\r\n]/g, ""))) return " (it contains spaces)";
   return "";
@@ -71,7 +77,7 @@ export function secretViolations(secret: Fields): readonly ApiViolation[] {
   return [
     ...Object.keys(data).flatMap((key) => keyViolations(["data"], key)),
     ...(sizeOf(data, "base64") > maxDataBytes ? [tooLong(["data"], maxDataBytes)] : []),
-    ...missingKeys(secret, data),
+    ...missingKeyViolations(secret, data),
   ];
 }
 
@@ -79,19 +85,19 @@ export function secretViolations(secret: Fields): readonly ApiViolation[] {
  * The keys that Secrets of well-known types need:
  * https://kubernetes.io/docs/concepts/configuration/secret/#secret-types
  */
-function missingKeys({ type, metadata }: Fields, data: Fields): readonly ApiViolation[] {
-  const lacking = (...keys: readonly string[]) => keys.filter((key) => !Object.hasOwn(data, key)).map(requiredKey);
+function missingKeyViolations({ type, metadata }: Fields, data: Fields): readonly ApiViolation[] {
+  const requireKeys = (...keys: readonly string[]) => keys.filter((key) => !Object.hasOwn(data, key)).map(requiredKey);
   switch (type) {
     case "kubernetes.io/tls":
-      return lacking("tls.crt", "tls.key");
+      return requireKeys("tls.crt", "tls.key");
     case "kubernetes.io/basic-auth":
-      return "username" in data || "password" in data ? [] : lacking("username", "password");
+      return "username" in data || "password" in data ? [] : requireKeys("username", "password");
     case "kubernetes.io/ssh-auth":
       return textOf(data["ssh-privatekey"]) === "" ? [requiredKey("ssh-privatekey")] : [];
     case "kubernetes.io/dockercfg":
-      return lacking(".dockercfg");
+      return requireKeys(".dockercfg");
     case "kubernetes.io/dockerconfigjson":
-      return lacking(".dockerconfigjson");
+      return requireKeys(".dockerconfigjson");
     case "kubernetes.io/service-account-token": {
       const name = "kubernetes.io/service-account.name";
       const has = textOf(fieldsOf(fieldsOf(metadata)["annotations"])[name]) !== "";
@@ -140,8 +146,8 @@ type Base64Result =
 /** Ignores line breaks, and rejects blanks and missing padding, as Go does. */
 function decodeBase64(text: string): Base64Result {
   const compact = text.replaceAll(/[\r\n]/g, "");
-  const good = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?/.exec(compact)?.[0].length ?? 0;
-  if (good === compact.length) return { kind: "bytes", bytes: Buffer.from(compact, "base64") };
+  const validLength = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?/.exec(compact)?.[0].length ?? 0;
+  if (validLength === compact.length) return { kind: "bytes", bytes: Buffer.from(compact, "base64") };
   return { kind: "corrupt", failedAt: firstInvalidOffset(text) };
 }
 

@@ -12,23 +12,27 @@ export function withCurrentFields(
   object: Fields,
 ): { readonly object: Fields; readonly former: readonly FormerField[] } {
   const former: FormerField[] = [];
-  function renamed(holder: unknown, at: Path): unknown {
-    const session = fieldOf(holder, "sessionPersistence");
+  function renameSessionFields(ruleOrSpec: unknown, at: Path): unknown {
+    const session = fieldOf(ruleOrSpec, "sessionPersistence");
     // No release has both the old and the new names, so an object that mixes them keeps its unknown fields.
-    if (!isFields(session) || "cookie" in session || "header" in session) return holder;
+    if (!isFields(session) || "cookie" in session || "header" in session) return ruleOrSpec;
     const { sessionName: name, cookieConfig, ...others } = session;
-    const carrier = others["type"] === "Header" ? "header" : "cookie";
-    if ((name ?? cookieConfig) === undefined || (cookieConfig !== undefined && !isFields(cookieConfig))) return holder;
+    const sessionField = others["type"] === "Header" ? "header" : "cookie";
+    if ((name ?? cookieConfig) === undefined || (cookieConfig !== undefined && !isFields(cookieConfig)))
+      return ruleOrSpec;
     if (name !== undefined)
-      former.push({ path: [...at, "sessionPersistence", "sessionName"], current: `${carrier}.name` });
+      former.push({ path: [...at, "sessionPersistence", "sessionName"], current: `${sessionField}.name` });
     if (cookieConfig !== undefined)
       former.push({ path: [...at, "sessionPersistence", "cookieConfig"], current: "cookie" });
-    const own = { ...(carrier === "cookie" && cookieConfig), ...(name !== undefined && { name }) };
-    return { ...fieldsOf(holder), sessionPersistence: { ...others, [carrier]: own } };
+    const sessionSettings = { ...(sessionField === "cookie" && cookieConfig), ...(name !== undefined && { name }) };
+    return { ...fieldsOf(ruleOrSpec), sessionPersistence: { ...others, [sessionField]: sessionSettings } };
   }
   const rules = kind === "HTTPRoute" || kind === "GRPCRoute" ? fieldOf(object["spec"], "rules") : undefined;
   const spec = Array.isArray(rules)
-    ? { ...fieldsOf(object["spec"]), rules: rules.map((rule, index) => renamed(rule, ["spec", "rules", index])) }
-    : kind === "XBackendTrafficPolicy" && renamed(object["spec"], ["spec"]);
+    ? {
+        ...fieldsOf(object["spec"]),
+        rules: rules.map((rule, index) => renameSessionFields(rule, ["spec", "rules", index])),
+      }
+    : kind === "XBackendTrafficPolicy" && renameSessionFields(object["spec"], ["spec"]);
   return { object: former.length === 0 ? object : { ...object, spec }, former };
 }

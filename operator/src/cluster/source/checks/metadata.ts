@@ -6,13 +6,13 @@ import { labelViolations, labelValueViolations, qualifiedNameViolations, subdoma
 const text: Schema = { type: "string" };
 const optionalText: Schema = { type: "string", nullable: true };
 /** The schema of labels and annotations, in which null means an empty value. */
-const texts: Schema = { type: "object", nullable: true, additionalProperties: optionalText };
+const stringMapSchema: Schema = { type: "object", nullable: true, additionalProperties: optionalText };
 const time: Schema = { type: "string", format: "date-time", nullable: true };
 const anyList: Schema = { type: "array", nullable: true };
-const whole: Schema = { type: "integer", format: "int64", nullable: true };
+const optionalInteger: Schema = { type: "integer", format: "int64", nullable: true };
 
 /** https://kubernetes.io/docs/reference/kubernetes-api/common-definitions/object-meta/ */
-const fields: Readonly<Record<string, Schema>> = {
+const metadataFields: Readonly<Record<string, Schema>> = {
   // Null counts as missing.
   name: optionalText,
   generateName: optionalText,
@@ -20,17 +20,20 @@ const fields: Readonly<Record<string, Schema>> = {
   selfLink: optionalText,
   uid: optionalText,
   resourceVersion: optionalText,
-  generation: whole,
+  generation: optionalInteger,
   creationTimestamp: time,
   deletionTimestamp: time,
-  deletionGracePeriodSeconds: whole,
-  labels: texts,
-  annotations: texts,
+  deletionGracePeriodSeconds: optionalInteger,
+  labels: stringMapSchema,
+  annotations: stringMapSchema,
   ownerReferences: anyList,
   finalizers: { type: "array", nullable: true, items: text },
   managedFields: anyList,
 };
-const metadataSchema: Schema = { type: "object", properties: { metadata: { type: "object", properties: fields } } };
+const metadataSchema: Schema = {
+  type: "object",
+  properties: { metadata: { type: "object", properties: metadataFields } },
+};
 
 const maxAnnotationBytes = 256 * 1024;
 
@@ -47,8 +50,8 @@ export function metadataViolations(
 ): readonly ApiViolation[] {
   const metadata = object["metadata"] ?? {};
   if (!isFields(metadata)) return [required(["metadata"])];
-  const ofTypes = validate(metadataSchema, { metadata });
-  if (ofTypes.length > 0) return ofTypes;
+  const typeViolations = validate(metadataSchema, { metadata });
+  if (typeViolations.length > 0) return typeViolations;
   const { name, generateName, namespace, labels, annotations } = metadata;
   return [
     ...nameProblems(name, generateName, nameViolations),
@@ -58,7 +61,7 @@ export function metadataViolations(
     // Owner references and finalizers matter only in a cluster, so mistakes in them are only warnings.
     ...lifecycleProblems(metadata).map((violation) => ({ ...violation, isWarning: true })),
     ...Object.keys(metadata)
-      .filter((field) => !Object.hasOwn(fields, field))
+      .filter((field) => !Object.hasOwn(metadataFields, field))
       .map((field) => ({
         path: ["metadata", field],
         message: `unknown field "metadata.${field}": it has no effect`,

@@ -51,24 +51,24 @@ const withLenientEndpoints = (schema: Schema): Schema =>
   );
 
 /** The schemas by kind. That of pods accepts any object, because `readPod` picks out the few fields that we need. */
-const known = { ...schemas, Pod: { type: "object" } } as const;
+const schemasByKind = { ...schemas, Pod: { type: "object" } } as const;
 
-const adjusted: Readonly<Partial<Record<StoredKind, Schema>>> = {
+const adjustedSchemas: Readonly<Partial<Record<StoredKind, Schema>>> = {
   Secret: withoutByteFormat(schemas.Secret),
   ConfigMap: withoutByteFormat(schemas.ConfigMap),
   EndpointSlice: withLenientEndpoints(schemas.EndpointSlice),
 };
 
 export const schemaOfKind = (kind: StoredKind, object: unknown): Schema =>
-  adjusted[kind] ?? overlaySchemaOf(kind, object) ?? known[kind];
+  adjustedSchemas[kind] ?? overlaySchemaOf(kind, object) ?? schemasByKind[kind];
 
 /** Kinds whose names must be DNS labels. */
-const labelNamed: ReadonlySet<StoredKind> = new Set(["Namespace", "Service"]);
+const dnsLabelNamedKinds: ReadonlySet<StoredKind> = new Set(["Namespace", "Service"]);
 
 export const metadataViolationsOf = (kind: StoredKind, object: Fields): readonly ApiViolation[] =>
   metadataViolations(object, {
     isNamespaced: storedKinds[kind].namespaced,
-    ...(labelNamed.has(kind) ? { nameViolations: labelViolations } : {}),
+    ...(dnsLabelNamedKinds.has(kind) ? { nameViolations: labelViolations } : {}),
     ...(kind === "ClusterTrustBundle" ? { nameViolations: bundleNameViolations(object) } : {}),
   });
 
@@ -81,7 +81,7 @@ export function completeBuiltin(kind: StoredKind, object: Fields): CompletedObje
   return kind === "ConfigMap" ? completeConfigMap(object) : { object, violations: [] };
 }
 
-const checks: Readonly<Partial<Record<StoredKind, (object: Fields) => readonly ApiViolation[]>>> = {
+const builtinChecks: Readonly<Partial<Record<StoredKind, (object: Fields) => readonly ApiViolation[]>>> = {
   ClusterTrustBundle: clusterTrustBundleViolations,
   ConfigMap: configMapViolations,
   EndpointSlice: endpointSliceViolations,
@@ -92,4 +92,4 @@ const checks: Readonly<Partial<Record<StoredKind, (object: Fields) => readonly A
 
 /** The API server's checks beyond the schema. */
 export const objectViolations = (kind: StoredKind, object: Fields): readonly ApiViolation[] =>
-  checks[kind]?.(object) ?? [];
+  builtinChecks[kind]?.(object) ?? [];

@@ -1,6 +1,6 @@
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { fieldOf, type Fields, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
-import { activePortsAnnotations, restartsIn } from "../../../core/store/index.ts";
+import { activePortsAnnotations, countContainerRestarts } from "../../../core/store/index.ts";
 
 /**
  * Trims a Pod to the fields that backends and mTLS need. Returns undefined if the pod has no address, or has finished:
@@ -22,7 +22,7 @@ export function readPod({ metadata, spec, status }: Fields): Pod | undefined {
     .filter((port) => port.name !== "");
   const ready = listOf(conditions).find((condition) => fieldOf(condition, "type") === "Ready");
   const addresses = listOf(podIPs).map((each) => ({ ip: textOf(fieldOf(each, "ip")) }));
-  const restartCount = restartsIn(status);
+  const restartCount = countContainerRestarts(status);
   const placement = {
     ...(typeof nodeName === "string" && { nodeName }),
     ...(typeof serviceAccountName === "string" && { serviceAccountName }),

@@ -18,16 +18,16 @@ export const required = (path: Path, detail = ""): ApiViolation =>
   violationAt(path, `Required value${detail === "" ? "" : `: ${detail}`}`);
 
 export const invalid = (path: Path, value: unknown, detail: string): ApiViolation =>
-  violationAt(path, `Invalid value: ${shown(value)}: ${detail}`);
+  violationAt(path, `Invalid value: ${formatValue(value)}: ${detail}`);
 
 export const unsupported = (path: Path, value: unknown, supported: readonly string[]): ApiViolation =>
   violationAt(
     path,
-    `Unsupported value: ${shown(value)}: supported values: ${supported.map((one) => JSON.stringify(one)).join(", ")}`,
+    `Unsupported value: ${formatValue(value)}: supported values: ${supported.map((one) => JSON.stringify(one)).join(", ")}`,
   );
 
 export const duplicate = (path: Path, value: unknown): ApiViolation =>
-  violationAt(path, `Duplicate value: ${shown(value)}`);
+  violationAt(path, `Duplicate value: ${formatValue(value)}`);
 
 export const forbidden = (path: Path, detail: string): ApiViolation => violationAt(path, `Forbidden: ${detail}`);
 
@@ -38,7 +38,7 @@ export const tooLong = (path: Path, max: number): ApiViolation =>
   violationAt(path, `Too long: may not be more than ${max} bytes`);
 
 /** Truncates values so that input cannot inflate messages. */
-const shown = (value: unknown): string => {
+const formatValue = (value: unknown): string => {
   const text = JSON.stringify(value) ?? "null";
   return text.length > 300 ? `${text.slice(0, 300)}…` : text;
 };

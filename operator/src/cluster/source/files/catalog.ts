@@ -43,7 +43,7 @@ export function createFileCatalog(): FileCatalog {
   const filesByObject = new Map<string, Set<string>>();
   const effective = new Map<string, EffectiveObject>();
   const generations = new Map<string, number>();
-  const touched = new Set<string>();
+  const dirtyObjectNames = new Set<string>();
   let moved = false;
   const duplicates = new Map<string, SourceProblem>();
   /** Only files with problems have an entry, because the problems are collected after every change. */
@@ -51,50 +51,53 @@ export function createFileCatalog(): FileCatalog {
 
   function put(file: string, content: FileContent): void {
     const before = files.get(file);
-    const own = new Map<string, CatalogEntry[]>();
+    const fileEntries = new Map<string, CatalogEntry[]>();
     // Objects whose new version in this file is invalid.
     const invalid = new Set<string>();
     for (const { linesBefore, content: parsed } of content.documents) {
       for (const { line, isInvalid = false, ...object } of parsed.objects) {
         const name = formatObjectName(object.kind, object.key);
-        const entries = own.get(name) ?? [];
+        const entries = fileEntries.get(name) ?? [];
         entries.push({ object, place: { file, line: linesBefore + line }, isInvalid });
-        own.set(name, entries);
+        fileEntries.set(name, entries);
       }
       for (const { object, severity } of parsed.problems)
-        if (severity === "error" && object !== undefined && !isTrustBundle(object)) invalid.add(withNamespace(object));
+        if (severity === "error" && object !== undefined && !isTrustBundle(object))
+          invalid.add(withDefaultNamespace(object));
     }
     // Keep objects that may be missing only because something in the file is invalid.
     for (const [name, entries] of before?.entries ?? []) {
-      const now = own.get(name);
+      const newEntries = fileEntries.get(name);
       const isKept =
-        now === undefined ? content.isBroken || invalid.has(name) : !now.some(isValid) && entries.some(isValid);
-      if (isKept) own.set(name, [...entries]);
+        newEntries === undefined
+          ? content.isBroken || invalid.has(name)
+          : !newEntries.some(isValid) && entries.some(isValid);
+      if (isKept) fileEntries.set(name, [...entries]);
     }
-    replace(file, before, { content, entries: own });
+    replaceFileEntries(file, before, { content, entries: fileEntries });
   }
 
-  function replace(file: string, before: CatalogFile | undefined, after: CatalogFile | undefined): void {
+  function replaceFileEntries(file: string, before: CatalogFile | undefined, after: CatalogFile | undefined): void {
     for (const [name, entries] of before?.entries ?? []) {
-      const now = after?.entries.get(name);
-      if (now === undefined) {
-        const left = filesByObject.get(name);
-        left?.delete(file);
-        if (left?.size === 0) filesByObject.delete(name);
+      const newEntries = after?.entries.get(name);
+      if (newEntries === undefined) {
+        const remainingFiles = filesByObject.get(name);
+        remainingFiles?.delete(file);
+        if (remainingFiles?.size === 0) filesByObject.delete(name);
       } else if (
-        now.length === entries.length &&
-        now.every(
+        newEntries.length === entries.length &&
+        newEntries.every(
           ({ object, place }, i) => object.object === entries[i]?.object.object && place.line === entries[i].place.line,
         )
       )
         continue;
-      touched.add(name);
+      dirtyObjectNames.add(name);
     }
     for (const name of after?.entries.keys() ?? []) {
       if (before?.entries.has(name)) continue;
       const found = filesByObject.get(name) ?? new Set();
       filesByObject.set(name, found.add(file));
-      touched.add(name);
+      dirtyObjectNames.add(name);
     }
     if (after === undefined) files.delete(file);
     else files.set(file, after);
@@ -153,10 +156,10 @@ export function createFileCatalog(): FileCatalog {
 
   return {
     put,
-    remove: (file) => replace(file, files.get(file), undefined),
+    remove: (file) => replaceFileEntries(file, files.get(file), undefined),
     take: () => {
-      const changes = [...touched].flatMap((name) => resolveObject(name) ?? []);
-      touched.clear();
+      const changes = [...dirtyObjectNames].flatMap((name) => resolveObject(name) ?? []);
+      dirtyObjectNames.clear();
       return changes;
     },
     hasMoved: () => {
@@ -195,14 +198,14 @@ function problemMessage(
   entries: CatalogFile["entries"],
 ): string {
   if (severity !== "error" || object === undefined) return message;
-  const effective = entries.get(withNamespace(object));
+  const effective = entries.get(withDefaultNamespace(object));
   if (effective?.some(isValid)) return `${message} (its last valid version stays in effect)`;
-  const isOpen = effective === undefined && isGuardKind(object.split(" ")[0] ?? "");
-  return isOpen ? `${message} (it protects no target until this is fixed)` : message;
+  const leavesTargetsUnprotected = effective === undefined && isGuardKind(object.split(" ")[0] ?? "");
+  return leavesTargetsUnprotected ? `${message} (it protects no target until this is fixed)` : message;
 }
 
 /** Adds the default namespace to an object's name, since problems name objects as they are written. */
-function withNamespace(name: string): string {
+function withDefaultNamespace(name: string): string {
   const [kind = "", key = ""] = name.split(" ");
   const isNamespaced = !isStoredKind(kind) || storedKinds[kind].namespaced;
   return key.includes("/") || !isNamespaced ? name : `${kind} default/${key}`;

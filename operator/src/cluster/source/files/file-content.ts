@@ -40,11 +40,11 @@ type DocumentContent = {
   readonly isBrief: boolean;
 };
 
-const nothing: FileContent = { documents: [], byHash: new Map(), isBroken: true, problems: [] };
+const brokenEmptyContent: FileContent = { documents: [], byHash: new Map(), isBroken: true, problems: [] };
 
 /** A file that could not be read. */
 export const unreadableContent = (file: string, message: string): FileContent => ({
-  ...nothing,
+  ...brokenEmptyContent,
   problems: [{ severity: "error", file, message }],
 });
 
@@ -54,7 +54,7 @@ export const tooLargeContent = (file: string): FileContent =>
 export function readFileContent(file: string, bytes: Uint8Array, previous?: FileContent): FileContent {
   if (bytes.length > maxFileBytes) return tooLargeContent(file);
   const text = decode(bytes);
-  if (typeof text !== "string") return { ...nothing, problems: [{ severity: "error", file, ...text }] };
+  if (typeof text !== "string") return { ...brokenEmptyContent, problems: [{ severity: "error", file, ...text }] };
   const parts = splitDocuments(text);
   const tooMany = objectCountProblem(parts.length);
   if (tooMany !== undefined) return unreadableContent(file, tooMany);
@@ -76,15 +76,17 @@ function readDocuments(
     const { text, linesBefore, refusal = "" } = part;
     const digest = hash("sha1", refusal + text, "base64");
     const isBrief = problemCount >= maxDetailedProblems;
-    const known = previous?.byHash.get(digest)?.content;
+    const cachedContent = previous?.byHash.get(digest)?.content;
     const content =
-      known !== undefined && (isBrief || !known.isBrief) ? known : markHiddenGuard(readDocument(part, isBrief), part);
+      cachedContent !== undefined && (isBrief || !cachedContent.isBrief)
+        ? cachedContent
+        : flagUnreadableGuard(readDocument(part, isBrief), part);
     problemCount += content.problems.length;
     return { linesBefore, hash: digest, content };
   });
 }
 
-function markHiddenGuard(content: DocumentContent, { text }: DocumentText): DocumentContent {
+function flagUnreadableGuard(content: DocumentContent, { text }: DocumentText): DocumentContent {
   const { objects, problems } = content;
   const error = objects.length === 0 && problems.find(({ severity }) => severity === "error");
   if (!error || !looksLikeGuard(text)) return content;

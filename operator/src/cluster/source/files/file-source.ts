@@ -57,47 +57,47 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   const { logger, clock = systemClock, settleMs = 10, pollMs = 1_000, emptyMs = 1_000 } = options;
   const roots = options.paths.map((path) => normalize(path).replace(/(?<=.)\/+$/, ""));
   const catalog = createFileCatalog();
-  const known = new Map<string, KnownFile>();
+  const knownFiles = new Map<string, KnownFile>();
   const folders = new Set<string>();
   /** Folders that cannot be listed, and given paths that do not exist. */
-  const listing = new Map<string, SourceProblem>();
-  const changed = new Set<string>();
+  const listingProblems = new Map<string, SourceProblem>();
+  const changedPaths = new Set<string>();
   /** Files that were truncated and may be written again in a moment. */
-  const emptied = new Map<string, { readonly cancel: () => void; isOver: boolean }>();
+  const truncatedFiles = new Map<string, { readonly cancel: () => void; isOver: boolean }>();
   let needsScan = false;
   let reportedProblems = "[]";
-  let work: Promise<void> = Promise.resolve();
+  let passQueue: Promise<void> = Promise.resolve();
   let cancelTimer: (() => void) | undefined;
   let cancelPoll: (() => void) | undefined;
-  let watching: FolderWatch | undefined;
+  let folderWatch: FolderWatch | undefined;
   let closed = false;
 
   /** Processes all changes noted so far. Passes run one after the other. */
   function runPass(): Promise<void> {
     cancelTimer = undefined;
-    work = work.then(async () => {
+    passQueue = passQueue.then(async () => {
       if (closed) return;
-      const all = needsScan;
-      const some = [...changed];
+      const isFullScan = needsScan;
+      const pathsToCheck = [...changedPaths];
       needsScan = false;
-      changed.clear();
-      const looked = all ? [] : await Promise.all(some.map(checkPath));
-      if (all || looked.includes(true)) await scan();
+      changedPaths.clear();
+      const needsRelist = isFullScan ? [] : await Promise.all(pathsToCheck.map(checkPath));
+      if (isFullScan || needsRelist.includes(true)) await scan();
       emitChanges();
     });
-    return work;
+    return passQueue;
   }
 
   /** Processes a path that may have changed. Returns true if the folders must be listed again. */
   async function checkPath(path: string): Promise<boolean> {
     const name = basename(path);
-    if (known.has(path)) await refresh(path);
+    if (knownFiles.has(path)) await rereadIfChanged(path);
     // Kubernetes updates a mounted volume by switching a link named `..data`, which changes every file below it.
-    else if (name.startsWith("..") || folders.has(path) || listing.size > 0) return true;
+    else if (name.startsWith("..") || folders.has(path) || listingProblems.size > 0) return true;
     else if (isVisibleName(name)) {
       const kind = await kindOf(path);
       if (kind === "folder") return true;
-      if (kind === "file" && isManifestName(name)) await refresh(path);
+      if (kind === "file" && isManifestName(name)) await rereadIfChanged(path);
     }
     return false;
   }
@@ -106,34 +106,35 @@ export function createFileSource(options: FileSourceOptions): FileSource {
    * Whether a path is one of the given paths or below one. Their parent folders are watched too, and report other
    * entries.
    */
-  const isInside = (path: string): boolean =>
+  const isUnderRoots = (path: string): boolean =>
     roots.some(
       (root) =>
         path === root || (root === "." ? !path.startsWith("..") && !isAbsolute(path) : path.startsWith(`${root}/`)),
     );
 
   function noteChange(path: string): void {
-    if (!isInside(path)) return;
-    changed.add(path);
+    if (!isUnderRoots(path)) return;
+    changedPaths.add(path);
     cancelTimer ??= clock.after(settleMs, () => void runPass());
   }
 
   async function scan(): Promise<void> {
-    let found = await list();
+    let found = await listAllFiles();
     // List again after watching new folders: files may have appeared in between.
-    for (let times = 0; times < maxListings && watching?.follow(folders) === true; times++) found = await list();
-    for (const file of known.keys()) if (!found.has(file)) forget(file);
+    for (let times = 0; times < maxListings && folderWatch?.follow(folders) === true; times++)
+      found = await listAllFiles();
+    for (const file of knownFiles.keys()) if (!found.has(file)) forget(file);
     for (const file of found) {
       if (closed) return;
-      await refresh(file);
+      await rereadIfChanged(file);
     }
   }
 
   /** Lists all files, and records folders and failures. */
-  async function list(): Promise<ReadonlySet<string>> {
+  async function listAllFiles(): Promise<ReadonlySet<string>> {
     const found = new Set<string>();
     folders.clear();
-    listing.clear();
+    listingProblems.clear();
     for (const path of roots) {
       const kind = await kindOf(path);
       // Watch the parent, too, to notice when the path itself is replaced.
@@ -144,10 +145,10 @@ export function createFileSource(options: FileSourceOptions): FileSource {
         for (const file of files) found.add(file);
         for (const folder of inside) folders.add(folder);
         for (const failure of failures)
-          listing.set(failure.path, { severity: "error", file: failure.path, message: failure.message });
+          listingProblems.set(failure.path, { severity: "error", file: failure.path, message: failure.message });
       } else {
         const message = kind === "none" ? "no such file or folder" : "this is neither a file nor a folder";
-        listing.set(path, { severity: "error", file: path, message });
+        listingProblems.set(path, { severity: "error", file: path, message });
       }
     }
     return found;
@@ -155,17 +156,17 @@ export function createFileSource(options: FileSourceOptions): FileSource {
 
   function forget(file: string): void {
     cancelEmptyWait(file);
-    known.delete(file);
+    knownFiles.delete(file);
     catalog.remove(file);
   }
 
-  async function refresh(file: string): Promise<void> {
-    const before = known.get(file);
+  async function rereadIfChanged(file: string): Promise<void> {
+    const before = knownFiles.get(file);
     try {
       const { size, mtimeMs, ctimeMs, ino, dev } = await stat(file);
       const signature = [dev, ino, size, mtimeMs, ctimeMs].join(":");
       if (signature === before?.signature) return;
-      if (size === 0 && isHeldBack(file, before)) return;
+      if (size === 0 && isInTruncationGrace(file, before)) return;
       cancelEmptyWait(file);
       const content =
         size > maxFileBytes ? tooLargeContent(file) : readFileContent(file, await readFile(file), before?.content);
@@ -182,27 +183,27 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   }
 
   /** Whether a truncated file keeps its objects for the moment. */
-  function isHeldBack(file: string, before: KnownFile | undefined): boolean {
+  function isInTruncationGrace(file: string, before: KnownFile | undefined): boolean {
     if (!options.watch || before === undefined || before.content.documents.length === 0) return false;
-    const waiting = emptied.get(file);
+    const waiting = truncatedFiles.get(file);
     if (waiting !== undefined) return !waiting.isOver;
     const state = { isOver: false, cancel: clock.after(emptyMs, () => endWait()) };
     const endWait = () => {
       state.isOver = true;
       noteChange(file);
     };
-    emptied.set(file, state);
+    truncatedFiles.set(file, state);
     return true;
   }
 
   function cancelEmptyWait(file: string): void {
-    emptied.get(file)?.cancel();
-    emptied.delete(file);
+    truncatedFiles.get(file)?.cancel();
+    truncatedFiles.delete(file);
   }
 
   function storeFile(file: string, now: KnownFile): void {
     // Remember the content, so that the next read can skip the file, or those of its documents that are unchanged.
-    known.set(file, now);
+    knownFiles.set(file, now);
     catalog.put(file, now.content);
   }
 
@@ -216,22 +217,22 @@ export function createFileSource(options: FileSourceOptions): FileSource {
     reportedProblems = reported;
   }
 
-  const currentProblems = (): readonly SourceProblem[] => [...listing.values(), ...catalog.problems()];
+  const currentProblems = (): readonly SourceProblem[] => [...listingProblems.values(), ...catalog.problems()];
 
   function startWatching(): void {
     // If one of these folders is replaced, no watch may report it, since the folder above it may not be watched. So each
     // poll checks that their paths still lead to the same folders.
-    const anchors = new Set(roots.flatMap((root) => [root, dirname(root)]));
+    const rootFolders = new Set(roots.flatMap((root) => [root, dirname(root)]));
     const unwatched = new Set<string>();
     const poll = () => {
       cancelPoll = clock.after(pollMs, () => {
-        needsScan ||= unwatched.size > 0 || listing.size > 0 || watching?.isReplaced(anchors) === true;
+        needsScan ||= unwatched.size > 0 || listingProblems.size > 0 || folderWatch?.isReplaced(rootFolders) === true;
         unwatched.clear();
         if (needsScan) void runPass();
         poll();
       });
     };
-    watching = watchFolders(noteChange, (folder, error) => {
+    folderWatch = watchFolders(noteChange, (folder, error) => {
       unwatched.add(folder);
       logger.debug({ folder, err: String(error) }, "the folder cannot be watched; polling it instead");
     });
@@ -254,11 +255,11 @@ export function createFileSource(options: FileSourceOptions): FileSource {
       closed = true;
       cancelTimer?.();
       cancelPoll?.();
-      for (const { cancel } of emptied.values()) cancel();
-      watching?.close();
+      for (const { cancel } of truncatedFiles.values()) cancel();
+      folderWatch?.close();
       // A pass that is under way must open no watcher.
-      watching = undefined;
-      await work;
+      folderWatch = undefined;
+      await passQueue;
     },
   };
 }

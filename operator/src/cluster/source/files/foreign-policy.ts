@@ -44,9 +44,9 @@ function isOfGatewayApi({ group, kind }: Fields): boolean {
 
 /** The Gateways to which a policy applies without naming them. */
 function impliedTargets(group: string, { kind, metadata, spec }: Fields, namespace: string): readonly PolicyTarget[] {
-  const everywhere = { kind: "Gateway", selector: {} };
+  const allGateways = { kind: "Gateway", selector: {} };
   if (group === "traefik.io")
-    return kind === "TLSOption" && fieldsOf(metadata)["name"] === "default" ? [everywhere] : [];
+    return kind === "TLSOption" && fieldsOf(metadata)["name"] === "default" ? [allGateways] : [];
   const { selector, targetRef, targetRefs } = fieldsOf(spec);
   const isOfIstio =
     group.endsWith(".istio.io") && /^(AuthorizationPolicy|RequestAuthentication|WasmPlugin)$/.test(textOf(kind));
@@ -56,7 +56,7 @@ function impliedTargets(group: string, { kind, metadata, spec }: Fields, namespa
   const name = textOf(labels[`${gatewayApi}/gateway-name`] ?? labels["istio.io/gateway-name"]);
   const scope = namespace === "istio-system" ? {} : { namespace };
   if (name !== "") return [{ kind: "Gateway", ...scope, name }];
-  return Object.keys(labels).length === 0 ? [{ ...everywhere, ...scope }] : [];
+  return Object.keys(labels).length === 0 ? [{ ...allGateways, ...scope }] : [];
 }
 
 /** Reads the targets of another implementation's policy. Returns undefined if it targets nothing of the Gateway API. */
@@ -65,18 +65,18 @@ export function readForeignPolicy(object: Fields): ForeignPolicy | undefined {
   const kind = textOf(object["kind"]);
   const group = groupOf(textOf(apiVersion)).replace("traefik.containo.us", "traefik.io");
   const ownNamespace = textOf(fieldsOf(metadata)["namespace"]) || "default";
-  const refsIn = (...fields: string[]) =>
+  const gatewayApiRefsIn = (...fields: string[]) =>
     fields
       .flatMap((field) => fieldsOf(spec)[field])
       .filter(isFields)
       .filter(isOfGatewayApi);
-  const named = refsIn("targetRef", "targetRefs").map((ref) => ({
+  const named = gatewayApiRefsIn("targetRef", "targetRefs").map((ref) => ({
     kind: textOf(ref["kind"]),
     namespace: textOf(ref["namespace"]) || ownNamespace,
     name: textOf(ref["name"]),
     sectionName: textOf(ref["sectionName"]),
   }));
-  const selected = refsIn("targetSelector", "targetSelectors").map((selector) => ({
+  const selected = gatewayApiRefsIn("targetSelector", "targetSelectors").map((selector) => ({
     kind: textOf(selector["kind"]),
     ...((textOf(fieldsOf(selector["namespaces"])["from"]) || "Same") === "Same" && { namespace: ownNamespace }),
     sectionName: textOf(selector["sectionName"]),

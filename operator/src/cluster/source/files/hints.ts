@@ -9,11 +9,11 @@ import type { LocatedField } from "./locate.ts";
 export function hintFor(message: string, { source, lineText }: LocatedField): string {
   const mismatch = /must be of type (\w+): "(\w+)"$/.exec(message);
   if (mismatch !== null) {
-    const [, wanted, found = ""] = mismatch;
-    const what = unquoted[found];
-    if (wanted === "string" && what !== undefined && source !== undefined)
-      return ` (without quotes this is ${what}: put it in quotes)`;
-    if (found === "string" && wanted !== "string" && /^[A-Za-z][\w./-]*:\S/.test(source ?? ""))
+    const [, expectedType, found = ""] = mismatch;
+    const actualTypeText = unquotedTypeTexts[found];
+    if (expectedType === "string" && actualTypeText !== undefined && source !== undefined)
+      return ` (without quotes this is ${actualTypeText}: put it in quotes)`;
+    if (found === "string" && expectedType !== "string" && /^[A-Za-z][\w./-]*:\S/.test(source ?? ""))
       return " (a space is missing after the colon)";
   }
   if (/^unknown field "(?:.*\.)?-/.test(message)) return " (a space is missing after the dash)";
@@ -40,7 +40,7 @@ const commonMistakes: readonly (readonly [RegExp, string])[] = [
   [/\.group: Invalid value: "[^"]*\/v\d\w*"/, "a group has no version"],
 ];
 
-const unquoted: Readonly<Record<string, string>> = {
+const unquotedTypeTexts: Readonly<Record<string, string>> = {
   boolean: "a boolean",
   integer: "a number",
   number: "a number",

@@ -51,12 +51,12 @@ const unread: readonly UnreadField[] = [
 type InvalidGuard = { readonly kind: StoredKind; readonly key: string; readonly object: NonNullable<Change["object"]> };
 
 /** Marks the guard's spec as unreadable, as the cluster's source would, so that its targets fail closed. */
-export function asInvalidGuard(kind: StoredKind, given: Fields): InvalidGuard | undefined {
+export function asInvalidGuard(kind: StoredKind, manifest: Fields): InvalidGuard | undefined {
   const { needsTargets } = guardKinds[kind] ?? {};
-  const stated = fieldsOf(given["metadata"]);
-  const metadata = { name: textOf(stated["name"]), namespace: textOf(stated["namespace"]) || "default" };
+  const rawMetadata = fieldsOf(manifest["metadata"]);
+  const metadata = { name: textOf(rawMetadata["name"]), namespace: textOf(rawMetadata["namespace"]) || "default" };
   if (needsTargets === undefined || !Object.values(metadata).every(isUsableName)) return undefined;
-  const spec = fieldsOf(given["spec"]);
+  const spec = fieldsOf(manifest["spec"]);
   // This also finds a target that is not in a list, and spellings such as `targetRef` and `target_refs`.
   const targetRefs = Object.entries(spec)
     .flatMap(([field, value]) => (/^target_?refs?$/i.test(field) ? value : []))
@@ -65,12 +65,12 @@ export function asInvalidGuard(kind: StoredKind, given: Fields): InvalidGuard | 
     .flatMap(([field, value]) => (/^target_?selectors?$/i.test(field) ? value : []))
     .filter(isFields)
     .map(asSelector);
-  const selects = targetSelectors.some((selector) => selectableKinds.includes(textOf(selector["kind"])));
-  if (needsTargets && targetRefs.length === 0 && !selects) return undefined;
+  const hasUsableSelector = targetSelectors.some((selector) => selectableKinds.includes(textOf(selector["kind"])));
+  if (needsTargets && targetRefs.length === 0 && !hasUsableSelector) return undefined;
   const targets = { targetRefs, ...(targetSelectors.length > 0 && { targetSelectors }) };
-  const whole = { apiVersion: kinds[kind].apiVersion, kind, metadata, spec: { ...spec, ...targets } };
-  const schema = schemaOfKind(kind, whole);
-  const { status: _, ...typed } = fieldsOf(applyDefaults(schema, withTypesOf(schema, whole)));
+  const guardManifest = { apiVersion: kinds[kind].apiVersion, kind, metadata, spec: { ...spec, ...targets } };
+  const schema = schemaOfKind(kind, guardManifest);
+  const { status: _, ...typed } = fieldsOf(applyDefaults(schema, withTypesOf(schema, guardManifest)));
   // `withTypesOf` has given it the types of its schema.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion
   const object = { ...typed, unread } as unknown as InvalidGuard["object"];
@@ -82,13 +82,13 @@ const asText = (value: unknown): string =>
   typeof value === "number" || typeof value === "boolean" ? String(value) : textOf(value);
 
 /** The kind that a selector's author has meant, even if it is misspelled. */
-function meantKind(kind: string): string {
+function correctKindSpelling(kind: string): string {
   const names = new Map(selectableKinds.map((each) => [each.toLowerCase(), each]));
   return isStoredKind(kind) ? kind : (names.get(nearestName(kind, names.keys()) ?? "") ?? kind);
 }
 
 const asSelector = ({ kind, matchLabels, matchExpressions }: Fields): Fields => ({
-  kind: meantKind(textOf(kind)),
+  kind: correctKindSpelling(textOf(kind)),
   matchLabels: Object.fromEntries(Object.entries(fieldsOf(matchLabels)).map(([key, value]) => [key, asText(value)])),
   matchExpressions: listOf(matchExpressions)
     .filter(isFields)

@@ -1,6 +1,6 @@
 // Finds the line and column of a field in a YAML document, for error messages.
 import type { Path } from "@gatewright/crd-types/schema";
-import { firstContent } from "./split.ts";
+import { offsetOfFirstContent } from "./split.ts";
 import { readYaml, type YamlPosition } from "../../../core/text/index.ts";
 
 /** The position of a field in a document, or of its nearest parent that exists. */
@@ -18,16 +18,19 @@ export type LocatedField = {
 const maxLineText = 10_000;
 
 /** Only the last document is cached: callers ask about one at a time, and its positions take much memory. */
-let latest: { readonly text: string; readonly root: YamlPosition | undefined; readonly lines: LineTable } | undefined;
+let cachedDocument:
+  | { readonly text: string; readonly root: YamlPosition | undefined; readonly lines: LineTable }
+  | undefined;
 
 /** Finds the positions of fields by their paths. Parses the document on first use. */
 export const createLocator =
   (text: string) =>
   (path: Path): LocatedField => {
-    if (latest?.text !== text) latest = { text, root: readPositions(text), lines: createLineTable(text) };
-    const { root, lines } = latest;
+    if (cachedDocument?.text !== text)
+      cachedDocument = { text, root: readPositions(text), lines: createLineTable(text) };
+    const { root, lines } = cachedDocument;
     if (root === undefined) return { line: lineOfFirstContent(text), column: 1, lineText: "" };
-    const { offset, source } = find(root, path);
+    const { offset, source } = findPosition(root, path);
     const start = text.lastIndexOf("\n", offset - 1) + 1;
     const end = text.indexOf("\n", offset);
     const lineText = text.slice(start, Math.min(end === -1 ? text.length : end, start + maxLineText));
@@ -40,7 +43,7 @@ function readPositions(text: string): YamlPosition | undefined {
   return read.kind === "value" ? read.spot : undefined;
 }
 
-function find(root: YamlPosition, path: Path): Pick<YamlPosition, "offset" | "source"> {
+function findPosition(root: YamlPosition, path: Path): Pick<YamlPosition, "offset" | "source"> {
   let position = root;
   for (const segment of path) {
     const inner = typeof segment === "number" ? position.items?.[segment] : fieldAt(position, segment);
@@ -56,7 +59,7 @@ const fieldAt = ({ fields }: YamlPosition, name: string): YamlPosition | undefin
 
 /** The first line, from 1, that is neither blank nor a comment. */
 export function lineOfFirstContent(text: string): number {
-  const at = firstContent(text);
+  const at = offsetOfFirstContent(text);
   let line = 1;
   for (let next = text.indexOf("\n"); next !== -1 && next < at; next = text.indexOf("\n", next + 1)) line++;
   return line;

@@ -2,7 +2,7 @@
 import { objectSizeProblem } from "./limits.ts";
 import { createLineTable, lineOfFirstContent } from "./locate.ts";
 import type { DocumentText } from "./split.ts";
-import { explainSyntax, noComment } from "./syntax-errors.ts";
+import { explainSyntax, slashCommentMessage } from "./syntax-errors.ts";
 import { readYaml, type OffsetMessage } from "../../../core/text/index.ts";
 
 /** A message with its position, counted from 1 within the document. */
@@ -22,12 +22,12 @@ export function parseDocument({ text, isJson, refusal }: DocumentText, isBrief =
   const rejection = refusal ?? objectSizeProblem(text);
   if (rejection !== undefined)
     return { kind: "problem", message: rejection, line: lineOfFirstContent(text), column: 1 };
-  const refused = findRefused(text);
+  const refused = findKubectlRejection(text);
   if (refused !== undefined) return { kind: "problem", ...withPosition(text, refused) };
   const read = readYaml(text, { isJson });
   // YAML reads a comment in JSON style as text that continues on the next lines.
   if (read.kind === "value" && typeof read.value === "string" && /^\/[/*]/.test(read.value))
-    return { kind: "problem", message: noComment, line: lineOfFirstContent(text), column: 1 };
+    return { kind: "problem", message: slashCommentMessage, line: lineOfFirstContent(text), column: 1 };
   if (read.kind === "value")
     return { kind: "value", value: read.value, warnings: read.remarks.map((warning) => withPosition(text, warning)) };
   const problem = withPosition(text, read);
@@ -38,12 +38,14 @@ export function parseDocument({ text, isJson, refusal }: DocumentText, isBrief =
 export const parseText = (text: string): ParseResult => parseDocument({ text, linesBefore: 0, isJson: false });
 
 /** Finds what js-yaml accepts but kubectl does not. */
-function findRefused(text: string): OffsetMessage | undefined {
-  const order = text.includes("\uFEFF") ? text.search(/(?<=\n)\uFEFF/) : -1;
-  if (order !== -1)
-    return { message: "this line begins with an invisible byte order mark, U+FEFF: remove it", offset: order };
-  const mark = text.includes("---") ? text.search(/^---/m) : -1;
-  return mark === -1 ? undefined : { message: "`---` must be on a line of its own", offset: mark };
+function findKubectlRejection(text: string): OffsetMessage | undefined {
+  const bomOffset = text.includes("\uFEFF") ? text.search(/(?<=\n)\uFEFF/) : -1;
+  if (bomOffset !== -1)
+    return { message: "this line begins with an invisible byte order mark, U+FEFF: remove it", offset: bomOffset };
+  const separatorOffset = text.includes("---") ? text.search(/^---/m) : -1;
+  return separatorOffset === -1
+    ? undefined
+    : { message: "`---` must be on a line of its own", offset: separatorOffset };
 }
 
 const withPosition = (text: string, { message, offset }: OffsetMessage): LineMessage => ({

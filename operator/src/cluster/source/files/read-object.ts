@@ -88,7 +88,7 @@ export const allKinds: KindSchemas = {
   schemaOf: schemaOfKind,
   versionsOf: (kind) =>
     (findKindInGroup(storedKinds[kind].group, kind)?.versions ?? [])
-      .filter(({ served }) => served)
+      .filter(({ served: kindSchemas }) => kindSchemas)
       .map(({ name }) => name),
 };
 
@@ -99,7 +99,7 @@ const ownGroups = new Set(["gateway.networking.k8s.io", "gateway.networking.x-k8
  * Reads an object, or a `List` of objects, from a parsed document. Everything invalid becomes a problem; nothing is
  * thrown.
  */
-export function readObjects(value: unknown, path: Path = [], served: KindSchemas = allKinds): ReadResult {
+export function readObjects(value: unknown, path: Path = [], kindSchemas: KindSchemas = allKinds): ReadResult {
   if (value === null || value === undefined) return { objects: [], problems: [] };
   if (!isFields(value))
     return notAnObject(path, "this is not a Kubernetes object: it must have apiVersion, kind and metadata");
@@ -110,11 +110,13 @@ export function readObjects(value: unknown, path: Path = [], served: KindSchemas
       `this is not a Kubernetes object: ${typeof apiVersion === "string" && apiVersion !== "" ? "kind" : "apiVersion"} is missing`,
     );
   const items = itemsOfList(value);
-  if (items !== undefined) return readList(items, path, served);
+  if (items !== undefined) return readList(items, path, kindSchemas);
   const stored = storedKindOf(apiVersion, kind);
-  if (stored === undefined) return { objects: [], problems: notServed(apiVersion, kind, value, path) };
+  if (stored === undefined) return { objects: [], problems: unsupportedKindProblems(apiVersion, kind, value, path) };
   if (stored === "Pod") return readFilePod(value, path);
-  const read = wrongVersion(stored, apiVersion, value, path, served) ?? readStored(stored, value, path, served);
+  const read =
+    unservedVersionResult(stored, apiVersion, value, path, kindSchemas) ??
+    readSupportedObject(stored, value, path, kindSchemas);
   const guard = read.objects.length === 0 ? asInvalidGuard(stored, value) : undefined;
   return guard === undefined ? read : { ...read, invalidGuards: [guard] };
 }
@@ -128,12 +130,12 @@ function readFilePod(value: Fields, path: Path): ReadResult {
     ...metadataViolationsOf("Pod", value),
     ...(isIP(object.status?.podIP ?? "") ? [] : [addressError]),
   ];
-  const problems = withRule("builtin", violations).map(problemIn(displayName("Pod", value), path));
+  const problems = withRule("builtin", violations).map(toObjectProblem(displayName("Pod", value), path));
   return { objects: violations.some(isError) ? [] : [{ kind: "Pod", key: storeKeyOf(object), object }], problems };
 }
 
 /** Rejects versions that the CRD does not serve, as a cluster would. */
-function wrongVersion(
+function unservedVersionResult(
   kind: StoredKind,
   apiVersion: string,
   value: Fields,
@@ -154,8 +156,8 @@ function wrongVersion(
   return { objects: [], problems: [problem] };
 }
 
-function readList(items: readonly unknown[], path: Path, served: KindSchemas): ReadResult {
-  const results = items.map((item, index) => readObjects(item, [...path, "items", index], served));
+function readList(items: readonly unknown[], path: Path, kindSchemas: KindSchemas): ReadResult {
+  const results = items.map((item, index) => readObjects(item, [...path, "items", index], kindSchemas));
   const invalidGuards = results.flatMap((result) => result.invalidGuards ?? []);
   return {
     objects: results.flatMap(({ objects }) => objects),
@@ -164,7 +166,12 @@ function readList(items: readonly unknown[], path: Path, served: KindSchemas): R
   };
 }
 
-function notServed(apiVersion: string, kind: string, value: Fields, path: Path): readonly ObjectProblem[] {
+function unsupportedKindProblems(
+  apiVersion: string,
+  kind: string,
+  value: Fields,
+  path: Path,
+): readonly ObjectProblem[] {
   const group = groupOf(apiVersion);
   const policy = readForeignPolicy(value);
   // Istio's group is reported even without a target, because a WasmPlugin applies without one.
@@ -184,13 +191,18 @@ function notServed(apiVersion: string, kind: string, value: Fields, path: Path):
       ];
 }
 
-function readStored(kind: StoredKind, given: Fields, path: Path, { schemaOf: schemaFor }: KindSchemas): ReadResult {
-  const { whole, violations } = validateWhole(kind, given, schemaFor(kind, given));
-  const objects = whole === undefined ? [] : [{ kind, key: storeKeyOf(whole), object: whole }];
-  return { objects, problems: violations.map(problemIn(displayName(kind, given), path)) };
+function readSupportedObject(
+  kind: StoredKind,
+  manifest: Fields,
+  path: Path,
+  { schemaOf: schemaFor }: KindSchemas,
+): ReadResult {
+  const { whole: validObject, violations } = defaultAndValidate(kind, manifest, schemaFor(kind, manifest));
+  const objects = validObject === undefined ? [] : [{ kind, key: storeKeyOf(validObject), object: validObject }];
+  return { objects, problems: violations.map(toObjectProblem(displayName(kind, manifest), path)) };
 }
 
-const problemIn =
+const toObjectProblem =
   (object: string, path: Path) =>
   ({ path: at, message, isWarning, rule }: RuledViolation): ObjectProblem => ({
     severity: isWarning === true ? "warning" : "error",
@@ -220,13 +232,16 @@ const unique = (violations: readonly RuledViolation[]): RuledViolation[] => [
 ];
 
 /** Completes and validates an object in the same order as the API server. */
-function validateWhole(kind: StoredKind, given: Fields, schema: Schema): ObjectValidation {
-  const metadataErrors = withRule("metadata", metadataViolationsOf(kind, given));
-  if (!isFields(given["metadata"] ?? {})) return { whole: undefined, violations: metadataErrors };
-  const spelled = storedKinds[kind].group.endsWith(".istio.io")
-    ? withCamelCase(given, schema)
-    : withCurrentNames(kind, given);
-  const { object: completed, violations: dataErrors } = completeBuiltin(kind, withStoredIdentity(kind, spelled.object));
+function defaultAndValidate(kind: StoredKind, manifest: Fields, schema: Schema): ObjectValidation {
+  const metadataErrors = withRule("metadata", metadataViolationsOf(kind, manifest));
+  if (!isFields(manifest["metadata"] ?? {})) return { whole: undefined, violations: metadataErrors };
+  const renamedFields = storedKinds[kind].group.endsWith(".istio.io")
+    ? withCamelCase(manifest, schema)
+    : withCurrentNames(kind, manifest);
+  const { object: completed, violations: dataErrors } = completeBuiltin(
+    kind,
+    withStoredIdentity(kind, renamedFields.object),
+  );
   const defaulted = applyDefaults(schema, completed);
   const fields = fieldsOf(defaulted);
   const unknown = unknownFields(schema, completed);
@@ -239,7 +254,7 @@ function validateWhole(kind: StoredKind, given: Fields, schema: Schema): ObjectV
   const violations = unique([
     ...metadataErrors,
     ...withRule("builtin", dataErrors),
-    ...withRule("unknown-field", [...spelled.violations, ...unknown]),
+    ...withRule("unknown-field", [...renamedFields.violations, ...unknown]),
     ...withRule("schema", schemaErrors),
     ...withRule("builtin", kindErrors),
   ]);
@@ -250,8 +265,8 @@ function validateWhole(kind: StoredKind, given: Fields, schema: Schema): ObjectV
 }
 
 /** Fields of earlier releases of the Gateway API are served, with a warning that says where clusters differ. */
-function withCurrentNames(kind: StoredKind, given: Fields): { object: Fields; violations: readonly ApiViolation[] } {
-  const { object, former } = withCurrentFields(kind, given);
+function withCurrentNames(kind: StoredKind, manifest: Fields): { object: Fields; violations: readonly ApiViolation[] } {
+  const { object, former } = withCurrentFields(kind, manifest);
   const violations = former.map(({ path, current }) => ({
     path,
     message: `${formatPath(path)}: only the CRDs of Gateway API v1.3 to v1.6 accept this field; since v1.7 it is ${current}`,
@@ -260,23 +275,30 @@ function withCurrentNames(kind: StoredKind, given: Fields): { object: Fields; vi
   return { object, violations };
 }
 
-const blocking: ReadonlySet<SchemaProblemKind> = new Set(["required", "type", "unsupported", "tooLong", "tooMany"]);
+const celBlockingProblems: ReadonlySet<SchemaProblemKind> = new Set([
+  "required",
+  "type",
+  "unsupported",
+  "tooLong",
+  "tooMany",
+]);
 
 /** The API server evaluates CEL rules only if the object has none of these problems. */
 export const canEvaluateCel = (
   metadataErrors: readonly ApiViolation[],
   schemaErrors: readonly SchemaProblem[],
 ): boolean =>
-  !schemaErrors.some(({ kind }) => blocking.has(kind)) &&
+  !schemaErrors.some(({ kind }) => celBlockingProblems.has(kind)) &&
   !metadataErrors.filter(isError).some(({ message }) => /: (?:Required value|Too long)|must be of type/.test(message));
 
 /** Drops the status, except for what translation reads of a ServiceImport's, and sets version and namespace. */
-function withStoredIdentity(kind: StoredKind, given: Fields): Fields {
-  const { status, ...stated } = given;
+function withStoredIdentity(kind: StoredKind, manifest: Fields): Fields {
+  const { status, ...withoutStatus } = manifest;
   const { endpointSliceObjects } = fieldsOf(kind === "ServiceImport" ? status : undefined);
-  const object = endpointSliceObjects === undefined ? stated : { ...stated, status: { endpointSliceObjects } };
-  const { namespace, ...metadata } = completeMetadata(fieldsOf(given["metadata"]));
-  const apiVersion = storedVersion(kind, String(given["apiVersion"]));
+  const object =
+    endpointSliceObjects === undefined ? withoutStatus : { ...withoutStatus, status: { endpointSliceObjects } };
+  const { namespace, ...metadata } = completeMetadata(fieldsOf(manifest["metadata"]));
+  const apiVersion = storedVersion(kind, String(manifest["apiVersion"]));
   if (!storedKinds[kind].namespaced)
     return { ...object, apiVersion, metadata: kind === "Namespace" ? withNameLabel(metadata) : metadata };
   return { ...object, apiVersion, metadata: { ...metadata, namespace: namespace || "default" } };

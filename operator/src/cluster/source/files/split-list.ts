@@ -47,7 +47,7 @@ export function splitYamlList(text: string): ListText | undefined {
   }
   const end = match?.index ?? text.length;
   return {
-    frame: without(text, { start: key.index, end }, "items: []"),
+    frame: blankOutRange(text, { start: key.index, end }, "items: []"),
     items: starts.map((start, index) => ({ start, end: (starts[index + 1] ?? end + column) - column })),
   };
 }
@@ -57,11 +57,11 @@ export function splitJsonList(text: string, value: unknown): ListText | undefine
   if (!isFields(value) || !/\w/.test(String(value["apiVersion"])) || value["kind"] !== "List") return undefined;
   const items = itemsOfMember(text, "items") ?? [];
   const [first, last] = [items.at(0), items.at(-1)];
-  return first && last && { frame: without(text, { start: first.start, end: last.end }), items };
+  return first && last && { frame: blankOutRange(text, { start: first.start, end: last.end }), items };
 }
 
-function without(text: string, { start, end }: TextRange, instead = ""): string {
+function blankOutRange(text: string, { start, end }: TextRange, replacement = ""): string {
   let lines = 0;
   for (let at = text.indexOf("\n", start); at !== -1 && at < end; at = text.indexOf("\n", at + 1)) lines++;
-  return text.slice(0, start) + instead + "\n".repeat(lines) + text.slice(end);
+  return text.slice(0, start) + replacement + "\n".repeat(lines) + text.slice(end);
 }

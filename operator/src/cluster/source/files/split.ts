@@ -23,7 +23,7 @@ export function splitDocuments(text: string): readonly DocumentText[] {
   const countLines = createLineCounter(text);
   const add: AddDocument = (start, end, kind) => {
     const part = text.slice(start, end);
-    if (firstContent(part) === -1) return;
+    if (offsetOfFirstContent(part) === -1) return;
     const isJson = kind !== undefined && "value" in kind;
     const refusal = kind !== undefined && "refusal" in kind ? kind : {};
     const list = isJson ? splitJsonList(part, kind.value) : splitYamlList(part);
@@ -74,12 +74,12 @@ function splitJson(text: string, add: AddDocument): number {
 }
 
 function splitYaml(text: string, from: number, add: AddDocument): void {
-  const mark = /^---[ \t\r]*(?:#.*)?(?:\n|$)/gm;
+  const separator = /^---[ \t\r]*(?:#.*)?(?:\n|$)/gm;
   let start = from;
-  mark.lastIndex = from;
-  for (let match = mark.exec(text); match !== null; match = mark.exec(text)) {
+  separator.lastIndex = from;
+  for (let match = separator.exec(text); match !== null; match = separator.exec(text)) {
     add(start, match.index);
-    start = mark.lastIndex;
+    start = separator.lastIndex;
   }
   add(start, text.length);
 }
@@ -95,4 +95,4 @@ function createLineCounter(text: string): (offset: number) => number {
 }
 
 /** The offset of the first line that is neither blank nor a comment; -1 if there is none. */
-export const firstContent = (text: string): number => text.search(/^(?![ \t]*(?:#|\r?$))/m);
+export const offsetOfFirstContent = (text: string): number => text.search(/^(?![ \t]*(?:#|\r?$))/m);

@@ -5,7 +5,9 @@ import { fieldOf, listOf } from "../../../core/lib/index.ts";
 export type Substitute = {
   /** The replacement's name in messages. */
   readonly text: string;
-  /** For a guard: the typed forms, Envoy's filters, or other settings that can take its place. */
+  /**
+   * For a guard: the fields of an HTTPFilter such as `jwt`, Envoy's filters, or other settings that can take its place.
+   */
   readonly forms?: readonly string[];
   /**
    * For a setting: the fields or kinds whose presence on a rule, its filters or its backends indicates a replacement.
@@ -14,33 +16,36 @@ export type Substitute = {
   readonly signs?: readonly string[];
 };
 
-const filter = (form: string, ...others: readonly string[]): Substitute => ({
+const httpFilterSubstitute = (form: string, ...others: readonly string[]): Substitute => ({
   text: `an HTTPFilter with ${form}`,
   forms: [form, ...others],
 });
 
-const [rbac, jwt] = [filter("rbac"), filter("jwt", "jwt_authn", "oidc")];
-const [basicAuth, forwardAuth] = [filter("basicAuth", "basic_auth"), filter("forwardAuth", "ext_authz", "oidc")];
-const rateLimit = filter("localRateLimit", "globalRateLimit", "local_ratelimit", "ratelimit");
-const bodyLimit = filter("bodyLimit", "body_size_limit", "buffer");
+const [rbac, jwt] = [httpFilterSubstitute("rbac"), httpFilterSubstitute("jwt", "jwt_authn", "oidc")];
+const [basicAuth, forwardAuth] = [
+  httpFilterSubstitute("basicAuth", "basic_auth"),
+  httpFilterSubstitute("forwardAuth", "ext_authz", "oidc"),
+];
+const rateLimit = httpFilterSubstitute("localRateLimit", "globalRateLimit", "local_ratelimit", "ratelimit");
+const bodyLimit = httpFilterSubstitute("bodyLimit", "body_size_limit", "buffer");
 const clientCA = { text: "the listener's option gatewright.dev/client-ca", forms: ["client-ca"] };
 const extension = { text: "a TrafficExtension", forms: ["TrafficExtension"] };
-const apiKeyAuth = filter("apiKeyAuth", "api_key_auth");
+const apiKeyAuth = httpFilterSubstitute("apiKeyAuth", "api_key_auth");
 const anyGuard = {
   text: "an HTTPFilter",
   forms: [rbac, jwt, basicAuth, forwardAuth, apiKeyAuth].flatMap(({ forms = [] }) => forms),
 };
 
 /** By group and kind: the substitutes for fields of the spec, or for fields with a value. `*` is for any other spec. */
-const table: Readonly<Record<string, Readonly<Record<string, Substitute>>>> = {
+const substitutesByKind: Readonly<Record<string, Readonly<Record<string, Substitute>>>> = {
   "gateway.envoyproxy.io/SecurityPolicy": {
-    oidc: filter("oidc"),
+    oidc: httpFilterSubstitute("oidc"),
     jwt,
     basicAuth,
     apiKeyAuth,
     extAuth: forwardAuth,
     authorization: rbac,
-    csrf: filter("csrf"),
+    csrf: httpFilterSubstitute("csrf"),
     cors: { text: "the CORS filter", signs: ["cors"] },
     "*": anyGuard,
   },
@@ -57,8 +62,8 @@ const table: Readonly<Record<string, Readonly<Record<string, Substitute>>>> = {
     "*": { text: "clients of a MeshConfig", signs: ["clients"] },
   },
   "gateway.envoyproxy.io/EnvoyExtensionPolicy": {
-    lua: filter("lua"),
-    extProc: filter("externalProcessor", "ext_proc"),
+    lua: httpFilterSubstitute("lua"),
+    extProc: httpFilterSubstitute("externalProcessor", "ext_proc"),
     wasm: extension,
     dynamicModule: extension,
   },
@@ -103,13 +108,13 @@ const allowsAll = (authorization: unknown): boolean =>
 
 export function substitutesFor(group: string, kind: string, spec: unknown): readonly Substitute[] {
   if (kind === "EnvoyPatchPolicy" && mayPatchGuard(fieldOf(spec, "jsonPatches"))) return [anyGuard];
-  const { "*": other, ...byField }: Readonly<Record<string, Substitute>> = table[`${group}/${kind}`] ?? {};
+  const { "*": other, ...byField }: Readonly<Record<string, Substitute>> = substitutesByKind[`${group}/${kind}`] ?? {};
   const found = Object.entries(byField).flatMap(([condition, substitute]) => {
-    const [path = "", wanted] = condition.split("=");
+    const [path = "", requiredValue] = condition.split("=");
     const value = path.split(".").reduce(fieldOf, spec) ?? undefined;
     if (path === "authorization" && allowsAll(value)) return { text: rbac.text };
-    return value !== undefined && (wanted === undefined || value === wanted) ? substitute : [];
+    return value !== undefined && (requiredValue === undefined || value === requiredValue) ? substitute : [];
   });
-  const usual = /Security|Auth|Access/.test(kind) ? anyGuard : { text: "an HTTPFilter or a ServicePolicy" };
-  return found.length > 0 ? [...new Set(found)] : [other ?? usual];
+  const defaultSubstitute = /Security|Auth|Access/.test(kind) ? anyGuard : { text: "an HTTPFilter or a ServicePolicy" };
+  return found.length > 0 ? [...new Set(found)] : [other ?? defaultSubstitute];
 }

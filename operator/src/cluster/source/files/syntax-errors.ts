@@ -28,7 +28,7 @@ type SyntaxDiagnosis = (context: SyntaxContext) => SyntaxProblem | undefined;
 const maxExplainedLength = 256 * 1024;
 
 export function explainSyntax(text: string, failure: ParserFailure): SyntaxProblem {
-  if (text.length > maxExplainedLength) return { ...failure, message: inWords(failure.message) };
+  if (text.length > maxExplainedLength) return { ...failure, message: toPlainMessage(failure.message) };
   const lines = text.split("\n").map((line) => line.replace(/\r$/, ""));
   const offset = sumOf(lines.slice(0, failure.line - 1), (line) => line.length + 1) + failure.column - 1;
   const context: SyntaxContext = { ...failure, text, lines, here: lines[failure.line - 1] ?? "", offset };
@@ -36,29 +36,29 @@ export function explainSyntax(text: string, failure: ParserFailure): SyntaxProbl
     const found = diagnose(context);
     if (found !== undefined) return found;
   }
-  return { ...failure, message: inWords(failure.message) };
+  return { ...failure, message: toPlainMessage(failure.message) };
 }
 
-const at = (line: number, column: number, message: string): SyntaxProblem => ({ line, column, message });
+const problemAt = (line: number, column: number, message: string): SyntaxProblem => ({ line, column, message });
 
 /** The first diagnosis that matches wins. Those that explain all later errors come first. */
 const diagnoses: readonly SyntaxDiagnosis[] = [
-  conflictMark,
-  directive,
-  fence,
-  template,
-  gluedMark,
-  lineComment,
-  noBreakSpace,
-  tab,
-  unknownAlias,
-  unclosed,
-  missingColon,
-  strayBracket,
-  reservedStart,
-  colonInValue,
-  listIndentation,
-  keyIndentation,
+  diagnoseMergeConflict,
+  diagnoseDirective,
+  diagnoseCodeFence,
+  diagnoseTemplate,
+  diagnoseSeparator,
+  diagnoseSlashComment,
+  diagnoseNoBreakSpace,
+  diagnoseTab,
+  diagnoseUnknownAlias,
+  diagnoseUnclosedDelimiter,
+  diagnoseMissingColon,
+  diagnoseStrayBracket,
+  diagnoseReservedCharacter,
+  diagnoseColonInValue,
+  diagnoseListIndentation,
+  diagnoseKeyIndentation,
 ];
 
 /** Finds the first matching line, up to the one that failed. */
@@ -73,63 +73,67 @@ function findLine(
   return undefined;
 }
 
-function conflictMark(context: SyntaxContext): SyntaxProblem | undefined {
+function diagnoseMergeConflict(context: SyntaxContext): SyntaxProblem | undefined {
   const found = findLine(context, /^(?:<{7}|={7}|>{7})(?: |$)/);
-  return found && at(found.line, 1, "a merge conflict was left in the file");
+  return found && problemAt(found.line, 1, "a merge conflict was left in the file");
 }
 
 /**
  * Explains the error for a YAML directive. kubectl splits files at `---`, which leaves a directive alone in its
  * document.
  */
-function directive(context: SyntaxContext): SyntaxProblem | undefined {
+function diagnoseDirective(context: SyntaxContext): SyntaxProblem | undefined {
   const found = context.message.includes("directives end mark") ? findLine(context, /^%/) : undefined;
-  return found && at(found.line, 1, "kubectl takes no directives such as %YAML: remove this line");
+  return found && problemAt(found.line, 1, "kubectl takes no directives such as %YAML: remove this line");
 }
 
-function fence(context: SyntaxContext): SyntaxProblem | undefined {
+function diagnoseCodeFence(context: SyntaxContext): SyntaxProblem | undefined {
   const found = findLine(context, /^\s*(?:```|~~~)/);
-  return found && at(found.line, 1, "this line is a Markdown code fence: remove it");
+  return found && problemAt(found.line, 1, "this line is a Markdown code fence: remove it");
 }
 
-function template(context: SyntaxContext): SyntaxProblem | undefined {
+function diagnoseTemplate(context: SyntaxContext): SyntaxProblem | undefined {
   const found = findLine(context, /(?:^|[\s:[,-])\{\{/);
-  return found && at(found.line, 1, "this is a template, not YAML: render it first (as `helm template` does)");
+  return found && problemAt(found.line, 1, "this is a template, not YAML: render it first (as `helm template` does)");
 }
 
-function gluedMark(context: SyntaxContext): SyntaxProblem | undefined {
+function diagnoseSeparator(context: SyntaxContext): SyntaxProblem | undefined {
   const glued = findLine(context, /^---(?=[A-Za-z"'{[])/);
-  if (glued !== undefined) return at(glued.line, 1, "`---` must be on a line of its own");
+  if (glued !== undefined) return problemAt(glued.line, 1, "`---` must be on a line of its own");
   const indented = findLine(context, /^( +)---\s*$/);
-  return indented && at(indented.line, 1, "`---` must begin in the first column");
+  return indented && problemAt(indented.line, 1, "`---` must begin in the first column");
 }
 
-export const noComment = "this is not a comment: comments in YAML begin with #, and JSON has none";
+export const slashCommentMessage = "this is not a comment: comments in YAML begin with #, and JSON has none";
 
-function lineComment(context: SyntaxContext): SyntaxProblem | undefined {
+function diagnoseSlashComment(context: SyntaxContext): SyntaxProblem | undefined {
   const found = findLine(context, /^\s*(?=\/[/*])/);
-  return found && at(found.line, found.match[0].length + 1, noComment);
+  return found && problemAt(found.line, found.match[0].length + 1, slashCommentMessage);
 }
 
-function noBreakSpace({ lines, line }: SyntaxContext): SyntaxProblem | undefined {
+function diagnoseNoBreakSpace({ lines, line }: SyntaxContext): SyntaxProblem | undefined {
   for (const index of [line, line - 1]) {
     const column = (lines[index - 1] ?? "").indexOf("\u00A0") + 1;
-    if (column > 0) return at(index, column, "this is a no-break space, U+00A0: YAML takes only plain spaces");
+    if (column > 0) return problemAt(index, column, "this is a no-break space, U+00A0: YAML takes only plain spaces");
   }
   return undefined;
 }
 
-function tab({ message, line, column, here }: SyntaxContext): SyntaxProblem | undefined {
-  return message.includes("tab characters") || /^ *\t/.test(here)
-    ? at(line, Math.max(1, here.indexOf("\t") + 1) || column, "a tab indents this line: YAML takes only spaces")
+function diagnoseTab({ message, line, column, here: failedLine }: SyntaxContext): SyntaxProblem | undefined {
+  return message.includes("tab characters") || /^ *\t/.test(failedLine)
+    ? problemAt(
+        line,
+        Math.max(1, failedLine.indexOf("\t") + 1) || column,
+        "a tab indents this line: YAML takes only spaces",
+      )
     : undefined;
 }
 
-function unknownAlias({ message, line, here }: SyntaxContext): SyntaxProblem | undefined {
+function diagnoseUnknownAlias({ message, line, here: failedLine }: SyntaxContext): SyntaxProblem | undefined {
   const name = /^unidentified alias "(.*)"$/.exec(message)?.[1];
   if (name === undefined) return undefined;
-  const column = Math.max(1, here.indexOf(`*${name}`) + 1);
-  return at(
+  const column = Math.max(1, failedLine.indexOf(`*${name}`) + 1);
+  return problemAt(
     line,
     column,
     name.startsWith(".")
@@ -139,9 +143,9 @@ function unknownAlias({ message, line, here }: SyntaxContext): SyntaxProblem | u
 }
 
 /** Reports a quote or bracket that is still open where the parser gave up. */
-function unclosed({ text, offset, message, line, column }: SyntaxContext): SyntaxProblem | undefined {
+function diagnoseUnclosedDelimiter({ text, offset, message, line, column }: SyntaxContext): SyntaxProblem | undefined {
   const lines = new LineCounter();
-  const open = innermost(tokensOf(text, lines), offset);
+  const open = innermostOpenDelimiter(tokensOf(text, lines), offset);
   if (open === undefined) return undefined;
   const { line: openLine, col } = lines.linePos(open.offset);
   const isQuote = open.sign === '"' || open.sign === "'";
@@ -149,7 +153,7 @@ function unclosed({ text, offset, message, line, column }: SyntaxContext): Synta
   // unknown escape or a missing comma.
   if (openLine === line && !message.includes("unexpected end") && (isQuote || !isBracket(text[offset]))) {
     if (isQuote || !message.includes("missed comma")) return undefined;
-    return at(line, column, "a comma is missing here, or a quote or bracket before it is not closed");
+    return problemAt(line, column, "a comma is missing here, or a quote or bracket before it is not closed");
   }
   if (
     message.includes("missed comma") &&
@@ -158,8 +162,8 @@ function unclosed({ text, offset, message, line, column }: SyntaxContext): Synta
     openLine < line &&
     !beginsKey(text, offset)
   )
-    return at(line, column, "a comma is missing before this");
-  return at(openLine, col, `the ${open.sign} that opens here is not closed`);
+    return problemAt(line, column, "a comma is missing before this");
+  return problemAt(openLine, col, `the ${open.sign} that opens here is not closed`);
 }
 
 const isBracket = (char: string | undefined): boolean => char === "]" || char === "}";
@@ -175,7 +179,7 @@ function tokensOf(text: string, lines: LineCounter): readonly CST.Token[] {
 }
 
 /** The innermost quote or bracket that opens before `offset` and is not closed before it. */
-function innermost(tokens: readonly CST.Token[], offset: number): OpenDelimiter | undefined {
+function innermostOpenDelimiter(tokens: readonly CST.Token[], offset: number): OpenDelimiter | undefined {
   let found: OpenDelimiter | undefined;
   const visit = (token: CST.Token | null | undefined): void => {
     if (token === null || token === undefined || token.offset > offset) return;
@@ -205,7 +209,7 @@ function innermost(tokens: readonly CST.Token[], offset: number): OpenDelimiter 
  * Explains the error for text that spans lines where a key is expected: its first line lacks the colon, or the space
  * after it.
  */
-function missingColon(context: SyntaxContext): SyntaxProblem | undefined {
+function diagnoseMissingColon(context: SyntaxContext): SyntaxProblem | undefined {
   const { text, lines, line } = context;
   const counter = new LineCounter();
   const { errors } = parseDocument(text, {
@@ -220,38 +224,41 @@ function missingColon(context: SyntaxContext): SyntaxProblem | undefined {
   for (const index of [first, line, line - 1]) {
     const words = /^\s*(?:- +)*(.*?)\s*$/.exec(lines[index - 1] ?? "")?.[1] ?? "";
     const column = (lines[index - 1] ?? "").indexOf(words) + 1;
-    if (/^[A-Za-z][\w./-]*:[^\s/]/.test(words)) return at(index, column, "a space is missing after the colon");
-    if (/^[A-Za-z][\w./-]*(?:$|\s+[^\s:]+$)/.test(words)) return at(index, column, "a colon is missing in this line");
+    if (/^[A-Za-z][\w./-]*:[^\s/]/.test(words)) return problemAt(index, column, "a space is missing after the colon");
+    if (/^[A-Za-z][\w./-]*(?:$|\s+[^\s:]+$)/.test(words))
+      return problemAt(index, column, "a colon is missing in this line");
   }
   return undefined;
 }
 
-function strayBracket({ text, offset, line, column }: SyntaxContext): SyntaxProblem | undefined {
-  return isBracket(text[offset]) ? at(line, column, `this ${text[offset]} has no matching opening bracket`) : undefined;
-}
-
-function reservedStart({ line, here, column }: SyntaxContext): SyntaxProblem | undefined {
-  const char = here.charAt(column - 1);
-  return ["@", "`", "%"].includes(char)
-    ? at(line, column, `a value that begins with ${char} must be in quotes`)
+function diagnoseStrayBracket({ text, offset, line, column }: SyntaxContext): SyntaxProblem | undefined {
+  return isBracket(text[offset])
+    ? problemAt(line, column, `this ${text[offset]} has no matching opening bracket`)
     : undefined;
 }
 
-function colonInValue({ line, here, message }: SyntaxContext): SyntaxProblem | undefined {
-  const [whole, start] = /^(\s*(?:- +)*[\w./-]+:\s+)[^"'[{|>&*!#\s][^#]*?:(?:\s|$)/.exec(here) ?? [];
+function diagnoseReservedCharacter({ line, here: failedLine, column }: SyntaxContext): SyntaxProblem | undefined {
+  const char = failedLine.charAt(column - 1);
+  return ["@", "`", "%"].includes(char)
+    ? problemAt(line, column, `a value that begins with ${char} must be in quotes`)
+    : undefined;
+}
+
+function diagnoseColonInValue({ line, here: failedLine, message }: SyntaxContext): SyntaxProblem | undefined {
+  const [whole, start] = /^(\s*(?:- +)*[\w./-]+:\s+)[^"'[{|>&*!#\s][^#]*?:(?:\s|$)/.exec(failedLine) ?? [];
   return whole !== undefined && start !== undefined && message.startsWith("bad indentation")
-    ? at(line, start.length + 1, "a value with a colon and a space in it must be in quotes")
+    ? problemAt(line, start.length + 1, "a value with a colon and a space in it must be in quotes")
     : undefined;
 }
 
 const indentOf = (line: string): number => /^ */.exec(line)?.[0].length ?? 0;
 
-function listIndentation({ line, here, lines, message }: SyntaxContext): SyntaxProblem | undefined {
-  if (!message.startsWith("bad indentation") || !/^\s*- /.test(here)) return undefined;
-  const indent = indentOf(here);
+function diagnoseListIndentation({ line, here: failedLine, lines, message }: SyntaxContext): SyntaxProblem | undefined {
+  if (!message.startsWith("bad indentation") || !/^\s*- /.test(failedLine)) return undefined;
+  const indent = indentOf(failedLine);
   const others = lines.slice(0, line - 1).filter((each) => /^\s*- /.test(each) && indentOf(each) !== indent);
   const other = others.at(-1);
-  return at(
+  return problemAt(
     line,
     indent + 1,
     other === undefined
@@ -260,22 +267,22 @@ function listIndentation({ line, here, lines, message }: SyntaxContext): SyntaxP
   );
 }
 
-function keyIndentation({ line, here, lines, message }: SyntaxContext): SyntaxProblem | undefined {
+function diagnoseKeyIndentation({ line, here: failedLine, lines, message }: SyntaxContext): SyntaxProblem | undefined {
   if (!/^(?:bad indentation|end of the stream|deficient)/.test(message)) return undefined;
   const before = lines.slice(0, line - 1).findLast((each) => /^\s*[^\s#]/.test(each));
   if (before === undefined) return undefined;
-  const indent = indentOf(here);
-  const own = before.search(/[^\s-]/);
-  if (indent === own) return undefined;
-  return at(
+  const indent = indentOf(failedLine);
+  const previousIndent = before.search(/[^\s-]/);
+  if (indent === previousIndent) return undefined;
+  return problemAt(
     line,
     indent + 1,
-    `this line begins in column ${indent + 1}, which matches no line above: the previous one begins in column ${own + 1}`,
+    `this line begins in column ${indent + 1}, which matches no line above: the previous one begins in column ${previousIndent + 1}`,
   );
 }
 
 /** Replaces messages that only describe the parser's state. */
-function inWords(message: string): string {
+function toPlainMessage(message: string): string {
   for (const [expression, words] of translations) {
     const match = expression.exec(message);
     if (match !== null) return words.replace("$1", match[1] ?? "");

@@ -14,33 +14,33 @@ export type FolderWatch = {
 };
 
 /**
- * Watches folders. `changed` gets the path of an entry in a watched folder, or of the folder itself if the entry is
- * unknown. `failed` is called if a folder cannot be watched, so that the caller polls it.
+ * Watches folders. `onChange` gets the path of an entry in a watched folder, or of the folder itself if the entry is
+ * unknown. `onFailure` is called if a folder cannot be watched, so that the caller polls it.
  */
 export function watchFolders(
-  changed: (path: string) => void,
-  failed: (folder: string, error: unknown) => void,
+  onChange: (path: string) => void,
+  onFailure: (folder: string, error: unknown) => void,
 ): FolderWatch {
   const watchers = new Map<string, { readonly watcher: FSWatcher; readonly identity: string }>();
 
   function open(folder: string): boolean {
     try {
       const identity = identityOf(folder);
-      const watcher = watch(folder, (_, name) => changed(name === null ? folder : join(folder, name)));
+      const watcher = watch(folder, (_, name) => onChange(name === null ? folder : join(folder, name)));
       watcher.on("error", (error) => {
         drop(folder);
-        failed(folder, error);
-        changed(folder);
+        onFailure(folder, error);
+        onChange(folder);
       });
       watchers.set(folder, { watcher, identity });
       return true;
     } catch (error) {
-      failed(folder, error);
+      onFailure(folder, error);
       return false;
     }
   }
 
-  function isOther(folder: string): boolean {
+  function wasReplaced(folder: string): boolean {
     const known = watchers.get(folder)?.identity;
     return known !== undefined && known !== identityOf(folder);
   }
@@ -52,13 +52,13 @@ export function watchFolders(
 
   return {
     follow: (folders) => {
-      const wanted = new Set(folders);
+      const desiredFolders = new Set(folders);
       // A watcher stays with its original folder when another one takes over the path, so drop it and open a new one.
-      for (const folder of watchers.keys()) if (!wanted.has(folder) || isOther(folder)) drop(folder);
-      const opened = [...wanted].filter((folder) => !watchers.has(folder) && open(folder));
+      for (const folder of watchers.keys()) if (!desiredFolders.has(folder) || wasReplaced(folder)) drop(folder);
+      const opened = [...desiredFolders].filter((folder) => !watchers.has(folder) && open(folder));
       return opened.length > 0;
     },
-    isReplaced: (folders) => [...folders].some(isOther),
+    isReplaced: (folders) => [...folders].some(wasReplaced),
     close: () => {
       for (const { watcher } of watchers.values()) watcher.close();
       watchers.clear();

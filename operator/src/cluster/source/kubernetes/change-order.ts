@@ -1,7 +1,8 @@
 // Delays watch events so that a route is never served without a guard (an auth or other fail-closed filter) that was
-// stored before it. Each kind has its own watch, which may be late. A risky change waits for a confirmation round, in
-// which the watches of the kinds that matter to it catch up. Ordering all changes by resourceVersion would take
-// seconds, since it needs a bookmark of every kind.
+// stored before it. Each kind has its own watch, which may be late: if a user creates an HTTPFilter and then its route,
+// we may see the route first. So a risky change waits for a confirmation round, in which the watches of the kinds that
+// matter to it catch up. Ordering all changes by resourceVersion would take seconds, since it needs a bookmark of every
+// kind.
 import { isOlderVersion } from "../../kubernetes/index.ts";
 import { type Clock, createBackoff, sleep } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
@@ -9,7 +10,7 @@ import {
   coversServices,
   type ExposureRisk,
   exposureRiskOf,
-  hasSameReach,
+  hasSameExposure,
   isCustomKind,
   isSameInEffect,
   orderedKinds,
@@ -100,18 +101,18 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
   const serviceSelectors = new Set<string>();
   /** The names of the labels that guards have selected. They stay, since a deleted guard may still be in force. */
   const selectedLabels = new Set<string>();
-  const isSelected = (label: string) => selectedLabels.has(label);
+  const isLabelSelected = (label: string) => selectedLabels.has(label);
   /** While a change is held back, we do not yet know all the guards that it will be served with. */
-  const mayBeSelected = (label: string) => queue.length > 0 || isSelected(label);
+  const mayBeSelected = (label: string) => queue.length > 0 || isLabelSelected(label);
   const rounds = new Map<ExposureRisk, ConfirmationRound>();
   const closing = new AbortController();
-  const drains = new Map<() => void, number>();
+  const drainWaiters = new Map<() => void, number>();
   let queue: QueuedChange[] = [];
-  /** The last entry of each object that has one. */
-  const lastOf = new Map<string, QueuedChange>();
+  /** The last queued entry of each object that has one. */
+  const lastQueuedByObject = new Map<string, QueuedChange>();
   let serial = 0;
   let hasBegun = false;
-  let cancelDeadline: (() => void) | undefined;
+  let cancelDeletionTimer: (() => void) | undefined;
 
   /** Returns the version that the change replaces. */
   function noteLatest({ kind, key, object }: Change): StoredResource | undefined {
@@ -130,38 +131,40 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
     const before = noteLatest(change);
     if (selectsServices(object)) serviceSelectors.add(name);
     for (const label of selectedLabelsOf(object)) selectedLabels.add(label);
-    const last = lastOf.get(name);
+    const last = lastQueuedByObject.get(name);
     // Between the versions that two lists show, a route may have been disabled while its guards were replaced.
-    if (isSameInEffect(before, object) || (isSingle && hasSameReach(before, object, mayBeSelected))) {
+    if (isSameInEffect(before, object) || (isSingle && hasSameExposure(before, object, mayBeSelected))) {
       if (last !== undefined) last.change = change;
       return last !== undefined;
     }
-    const found =
-      kind === "Service" && serviceSelectors.size === 0 ? undefined : exposureRiskOf(kind, before, object, isSelected);
-    const risk = found === "opens" && !hasBegun ? undefined : found;
+    const detectedRisk =
+      kind === "Service" && serviceSelectors.size === 0
+        ? undefined
+        : exposureRiskOf(kind, before, object, isLabelSelected);
+    const risk = detectedRisk === "opens" && !hasBegun ? undefined : detectedRisk;
     if (risk === undefined && last === undefined && (object !== undefined || queue.length === 0)) return false;
     const version = isCustomKind(kind) ? object?.metadata.resourceVersion : undefined;
     const since = isSingle ? version : undefined;
     const entry: QueuedChange = { change, before, name, serial: ++serial, risk, version, since, rounds: 0 };
     queue.push(entry);
-    lastOf.set(name, entry);
-    if (isPlainDeletion(entry)) setDeadline();
+    lastQueuedByObject.set(name, entry);
+    if (isRiskFreeDeletion(entry)) startDeletionTimer();
     return true;
   }
 
-  function setDeadline(): void {
-    cancelDeadline ??= clock.after(deletionWaitMs, () => {
-      cancelDeadline = undefined;
-      const deleted = new Map(queue.filter(isPlainDeletion).map((entry) => [entry.name, entry.serial]));
+  function startDeletionTimer(): void {
+    cancelDeletionTimer ??= clock.after(deletionWaitMs, () => {
+      cancelDeletionTimer = undefined;
+      const deleted = new Map(queue.filter(isRiskFreeDeletion).map((entry) => [entry.name, entry.serial]));
       queue = queue.filter((entry) => entry.serial >= (deleted.get(entry.name) ?? 0));
       for (const entry of queue) entry.isOverdue = true;
-      release();
+      releaseReadyChanges();
     });
   }
 
-  function clearDeadline(): void {
-    cancelDeadline?.();
-    cancelDeadline = undefined;
+  function clearDeletionTimer(): void {
+    cancelDeletionTimer?.();
+    cancelDeletionTimer = undefined;
   }
 
   async function confirm(risk: ExposureRisk, entries: readonly QueuedChange[]): Promise<string | undefined> {
@@ -172,13 +175,13 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
       const change = revised?.get(entry);
       if (change === undefined) continue;
       entry.change = change;
-      if (lastOf.get(entry.name) === entry) noteLatest(change);
+      if (lastQueuedByObject.get(entry.name) === entry) noteLatest(change);
     }
-    const needsServices = () => serviceSelectors.size > 0 || (risk === "uncovers" && entries.some(protectedServices));
+    const needsServices = () => serviceSelectors.size > 0 || (risk === "uncovers" && entries.some(didProtectServices));
     return await options.confirm(risk, entries, needsServices);
   }
 
-  async function run(risk: ExposureRisk): Promise<void> {
+  async function runConfirmationRounds(risk: ExposureRisk): Promise<void> {
     const backoff = createBackoff({ firstMs: 100, maxMs: 2_000, random });
     const unconfirmed = () => queue.filter((entry) => entry.risk === risk && entry.horizon === undefined);
     let round: ConfirmationRound = {};
@@ -197,28 +200,29 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
       for (const entry of entries) entry.horizon = serial;
       round = {};
       backoff.reset();
-      release();
+      releaseReadyChanges();
     }
     rounds.delete(risk);
   }
 
-  function release(): void {
+  function releaseReadyChanges(): void {
     if (closing.signal.aborted) return;
     const waiting = findWaiting(queue);
     const ready = queue.filter((entry) => !waiting.has(entry));
     queue = queue.filter((entry) => waiting.has(entry));
-    if (queue.length === 0) clearDeadline();
-    for (const entry of ready) if (lastOf.get(entry.name) === entry) lastOf.delete(entry.name);
+    if (queue.length === 0) clearDeletionTimer();
+    for (const entry of ready) if (lastQueuedByObject.get(entry.name) === entry) lastQueuedByObject.delete(entry.name);
     try {
-      pass(ready.map(({ change }) => change));
+      emitChanges(ready.map(({ change }) => change));
     } catch (error) {
       options.onError(error);
     }
-    for (const [resolve, upTo] of drains)
-      if (!queue.some((entry) => entry.serial <= upTo && !isDeletedPolicy(entry)) && drains.delete(resolve)) resolve();
+    for (const [resolve, upTo] of drainWaiters)
+      if (!queue.some((entry) => entry.serial <= upTo && !isDeletedPolicy(entry)) && drainWaiters.delete(resolve))
+        resolve();
   }
 
-  function pass(changes: readonly Change[]): void {
+  function emitChanges(changes: readonly Change[]): void {
     if (serviceSelectors.size > 0)
       for (const { kind, key } of changes)
         if (!selectsServices(latest.get(kind)?.get(key))) serviceSelectors.delete(`${kind} ${key}`);
@@ -228,56 +232,61 @@ export function createChangeOrder(options: ChangeOrderOptions): ChangeOrder {
   return {
     take: (changes, isSingle = false) => {
       const first = queue.length;
-      const passing = changes.filter((change) => !enqueue(change, isSingle));
-      for (const { risk } of queue.slice(first)) if (risk !== undefined && !rounds.has(risk)) void run(risk);
-      pass(passing);
+      const immediateChanges = changes.filter((change) => !enqueue(change, isSingle));
+      for (const { risk } of queue.slice(first))
+        if (risk !== undefined && !rounds.has(risk)) void runConfirmationRounds(risk);
+      emitChanges(immediateChanges);
     },
     latest: (kind) => latest.get(kind) ?? new Map(),
     begin: () => void (hasBegun = true),
     drained: () =>
       new Promise((resolve) => {
-        drains.set(resolve, serial);
-        release();
+        drainWaiters.set(resolve, serial);
+        releaseReadyChanges();
       }),
     rounds: () => [...rounds.values()],
     hasServiceSelectors: () => serviceSelectors.size > 0,
     close: () => {
       closing.abort();
-      clearDeadline();
+      clearDeletionTimer();
     },
   };
 }
 
-const protectedServices = ({ before }: QueuedChange): boolean => coversServices(before);
+const didProtectServices = ({ before }: QueuedChange): boolean => coversServices(before);
 
-const isPlainDeletion = ({ change, risk }: QueuedChange): boolean => change.object === undefined && risk === undefined;
+const isRiskFreeDeletion = ({ change, risk }: QueuedChange): boolean =>
+  change.object === undefined && risk === undefined;
 
 const isDeletedPolicy = ({ change }: QueuedChange): boolean =>
   change.object === undefined && policyKinds.includes(change.kind);
 
-/** The entries that are not confirmed, and those that must not overtake them. */
+/**
+ * Returns the entries that must stay in the queue: those that are not confirmed, and those that must not overtake them.
+ */
 function findWaiting(queue: readonly QueuedChange[]): ReadonlySet<QueuedChange> {
   const waiting = new Set(queue.filter(({ risk, horizon }) => risk !== undefined && horizon === undefined));
   const starved = new Set(queue.filter(({ rounds }) => rounds >= maxRounds).map(({ name }) => name));
   for (let size = 0; size < waiting.size; ) {
     size = waiting.size;
     const ordered = queue.filter((entry) => waiting.has(entry));
-    const firstOf = new Map(ordered.toReversed().map(({ name, serial }) => [name, serial]));
-    const causes = ordered.filter((entry) => orderedKinds.has(entry.change.kind) && !isDeletedPolicy(entry));
+    const firstSerialByObject = new Map(ordered.toReversed().map(({ name, serial }) => [name, serial]));
+    const blockingChanges = ordered.filter((entry) => orderedKinds.has(entry.change.kind) && !isDeletedPolicy(entry));
     const mayPrecede = {
-      opens: precedenceOf(
-        causes.filter(({ change }) => change.object !== undefined && !routeKinds.includes(change.kind)),
+      opens: createStoredEarlierTest(
+        blockingChanges.filter(({ change }) => change.object !== undefined && !routeKinds.includes(change.kind)),
       ),
-      uncovers: precedenceOf(causes),
+      uncovers: createStoredEarlierTest(blockingChanges),
     };
     for (const entry of queue) {
       const { name, serial, risk, horizon = 0, isOverdue } = entry;
       // A version that was replaced while it was held back may have had a guard that was created and deleted without
       // our seeing it.
-      const isReplaced = (firstOf.get(name) ?? Infinity) <= Math.max(serial, starved.has(name) ? 0 : horizon);
+      const isReplaced =
+        (firstSerialByObject.get(name) ?? Infinity) <= Math.max(serial, starved.has(name) ? 0 : horizon);
       const isBehind =
         risk === undefined
-          ? isPlainDeletion(entry) && !isOverdue && (ordered[0]?.serial ?? Infinity) < serial
+          ? isRiskFreeDeletion(entry) && !isOverdue && (ordered[0]?.serial ?? Infinity) < serial
           : mayPrecede[risk](entry);
       if (isReplaced || isBehind) waiting.add(entry);
     }
@@ -286,17 +295,17 @@ function findWaiting(queue: readonly QueuedChange[]): ReadonlySet<QueuedChange> 
 }
 
 /** Returns a test for whether one of the causes may have been stored before a confirmed entry. */
-function precedenceOf(causes: readonly QueuedChange[]): (entry: QueuedChange) => boolean {
+function createStoredEarlierTest(blockingChanges: readonly QueuedChange[]): (entry: QueuedChange) => boolean {
   /** For each horizon, the oldest of the causes that had arrived by then. */
   const oldest = new Map<number, QueuedChange | undefined>();
   const older = (one: QueuedChange, other: QueuedChange) =>
     one.since === undefined || isOlderVersion(one.since, other.since) ? one : other;
   return ({ horizon = 0, version }) => {
     if (!oldest.has(horizon)) {
-      const arrived = causes.filter(({ serial }) => serial <= horizon);
+      const arrived = blockingChanges.filter(({ serial }) => serial <= horizon);
       oldest.set(horizon, arrived.length === 0 ? undefined : arrived.reduce(older));
     }
-    const cause = oldest.get(horizon);
-    return cause !== undefined && isOlderVersion(version, cause.since) !== true;
+    const oldestBlocker = oldest.get(horizon);
+    return oldestBlocker !== undefined && isOlderVersion(version, oldestBlocker.since) !== true;
   };
 }

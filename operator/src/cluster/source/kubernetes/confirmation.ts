@@ -1,5 +1,5 @@
-// Confirms that a delayed change is safe to apply, by making the watches catch up on which it depends: first those of
-// guards (auth and other fail-closed filters), and then those of routes.
+// Confirms that a delayed change is safe to apply. Each kind has its own watch, which may be late, so this makes the
+// relevant watches catch up: first those of guards (auth and other fail-closed filters), and then those of routes.
 import { kinds } from "@gatewright/crd-types";
 import {
   type ApiServer,
@@ -15,14 +15,14 @@ import {
 import type { StoredKind } from "../../../core/store/index.ts";
 import type { ChangeOrderOptions, DelayedChange } from "./change-order.ts";
 import {
-  admittingKinds,
+  catchUpScopesFor,
   guardKinds,
   isCustomKind,
   orderedKinds,
   parentKinds,
   policyKinds,
+  routeAdmittingKinds,
   routeKinds,
-  scopesFor,
 } from "./protection.ts";
 
 export type ConfirmationOptions = {
@@ -43,7 +43,7 @@ export type Confirmation = {
 
 const guardingKinds = [...policyKinds, ...parentKinds];
 
-const firstKinds = guardingKinds.filter((kind) => kind !== "EnvoyFilter");
+const kindsCaughtUpFirst = guardingKinds.filter((kind) => kind !== "EnvoyFilter");
 
 const customKinds = [...orderedKinds].filter(isCustomKind);
 
@@ -68,13 +68,18 @@ type CatchUpOptionsByKind = (kind: StoredKind) => CatchUpOptions;
  * Routes come last: if a route still exists after we have seen no guard for it, then it really had none. Each kind
  * takes a request, even one without objects: its first guard may be the one that we have missed.
  */
-export function createConfirmation({ api, watchOf, dataRead, onDoubt }: ConfirmationOptions): Confirmation {
-  async function catchUp(kind: StoredKind, wanted: CatchUpOptions): Promise<string | undefined> {
-    if (wanted.scopes?.length === 0) return undefined;
+export function createConfirmation({
+  api,
+  watchOf,
+  dataRead: waitForReferencedData,
+  onDoubt: onServedKindsChanged,
+}: ConfirmationOptions): Confirmation {
+  async function catchUp(kind: StoredKind, catchUpOptions: CatchUpOptions): Promise<string | undefined> {
+    if (catchUpOptions.scopes?.length === 0) return undefined;
     const watch = watchOf(kind);
     if (watch === undefined) return guardKinds.includes(kind) ? await confirmAbsent(kind) : undefined;
-    const failure = await watch.catchUp(wanted);
-    if (failure?.kind === "missing") onDoubt();
+    const failure = await watch.catchUp(catchUpOptions);
+    if (failure?.kind === "missing") onServedKindsChanged();
     return failure && `${kind} cannot be read: ${failure.message}`;
   }
 
@@ -83,7 +88,7 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
     try {
       const response = await api.request({ method: "GET", path: resourcePath(kinds[kind]), query: { limit: 1 } });
       if (response.status === 404 || response.status === 403) return undefined;
-      if (isSuccess(response)) onDoubt();
+      if (isSuccess(response)) onServedKindsChanged();
       return `${kind} is not read yet`;
     } catch (error) {
       if (error instanceof ApiUnreachableError) return error.message;
@@ -91,21 +96,23 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
     }
   }
 
-  const newestIn = (chosenKinds: readonly StoredKind[]) =>
+  const newestVersionAmong = (chosenKinds: readonly StoredKind[]) =>
     newestVersionOf(chosenKinds.map((kind) => watchOf(kind)?.state().newestVersion));
 
   async function catchUpKinds(
     chosenKinds: readonly StoredKind[],
-    wanted: CatchUpOptionsByKind,
+    catchUpOptions: CatchUpOptionsByKind,
   ): Promise<string | undefined> {
     // An outdated list must not count. It has to be as new as the changes, and as the lists of the earlier steps.
-    const [newestCustom, newestOfAll] = [newestIn(customKinds), newestIn([...orderedKinds])];
-    const floorOf = (kind: StoredKind) => ({
+    const [newestCustom, newestOfAll] = [newestVersionAmong(customKinds), newestVersionAmong([...orderedKinds])];
+    const minVersionsOf = (kind: StoredKind) => ({
       notBefore: isCustomKind(kind) ? newestCustom : undefined,
       likelyNotBefore: newestOfAll,
     });
-    const failures = await Promise.all(chosenKinds.map((kind) => catchUp(kind, { ...wanted(kind), ...floorOf(kind) })));
-    await dataRead(chosenKinds);
+    const failures = await Promise.all(
+      chosenKinds.map((kind) => catchUp(kind, { ...catchUpOptions(kind), ...minVersionsOf(kind) })),
+    );
+    await waitForReferencedData(chosenKinds);
     return failures.find((failure) => failure !== undefined);
   }
 
@@ -116,18 +123,19 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
   ];
 
   async function catchUpInOrder(
-    wanted: CatchUpOptionsByKind,
+    catchUpOptions: CatchUpOptionsByKind,
     needsServices: () => boolean,
-    last: readonly StoredKind[],
-    wantedLast = wanted,
+    lastKinds: readonly StoredKind[],
+    lastOptions = catchUpOptions,
   ): Promise<string | undefined> {
     const failure =
-      (await catchUpKinds(firstKinds, wanted)) ?? (await catchUpKinds(dependentKinds(needsServices()), wanted));
-    return failure ?? (await catchUpKinds(last, wantedLast));
+      (await catchUpKinds(kindsCaughtUpFirst, catchUpOptions)) ??
+      (await catchUpKinds(dependentKinds(needsServices()), catchUpOptions));
+    return failure ?? (await catchUpKinds(lastKinds, lastOptions));
   }
 
   /** The newest resourceVersion at which one of these kinds was listed. Undefined if we do not know it. */
-  function lastListed(chosenKinds: readonly StoredKind[]): string | undefined {
+  function newestListVersionOf(chosenKinds: readonly StoredKind[]): string | undefined {
     const versions = chosenKinds
       .flatMap((kind) => watchOf(kind)?.state() ?? [])
       .map(({ listedVersion }) => listedVersion);
@@ -136,14 +144,15 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
 
   return {
     confirm: (risk, delayed, needsServices) => {
-      if (risk === "uncovers") return catchUpInOrder(() => ({}), needsServices, [...routeKinds, ...admittingKinds]);
+      if (risk === "uncovers")
+        return catchUpInOrder(() => ({}), needsServices, [...routeKinds, ...routeAdmittingKinds]);
       const own = [...new Set(delayed.map(({ change }) => change.kind))];
       return catchUpInOrder((kind) => ({ scopes: affectedScopes(kind, delayed) }), needsServices, own);
     },
     confirmStart: (needsServices) => {
-      const [guards, routes] = [lastListed(guardingKinds), lastListed(routeKinds)];
-      const wanted: CatchUpOptionsByKind = (kind) => ({ enough: kind === "Service" ? undefined : routes });
-      return catchUpInOrder(wanted, needsServices, routeKinds, () => ({ enough: guards }));
+      const [guards, routes] = [newestListVersionOf(guardingKinds), newestListVersionOf(routeKinds)];
+      const catchUpOptions: CatchUpOptionsByKind = (kind) => ({ enough: kind === "Service" ? undefined : routes });
+      return catchUpInOrder(catchUpOptions, needsServices, routeKinds, () => ({ enough: guards }));
     },
   };
 }
@@ -151,7 +160,7 @@ export function createConfirmation({ api, watchOf, dataRead, onDoubt }: Confirma
 function affectedScopes(kind: StoredKind, delayed: readonly DelayedChange[]): readonly CatchUpScope[] | undefined {
   const scopes = new Map<string, CatchUpScope>();
   for (const { change } of delayed) {
-    const own = scopesFor(kind, change);
+    const own = catchUpScopesFor(kind, change);
     if (own === undefined) return undefined;
     for (const scope of own) scopes.set(`${scope.namespace}/${scope.name}`, scope);
   }

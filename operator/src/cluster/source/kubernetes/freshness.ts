@@ -1,5 +1,6 @@
-// Detects when a replica's watches no longer follow the cluster, by a periodic check that is called a beat.
-import { fewObjects, type ListWatch } from "../../kubernetes/index.ts";
+// Detects when a replica's watches no longer follow the cluster, so that its view is stale. It checks at each tick of a
+// timer.
+import { type ListWatch, smallKindMaxObjects } from "../../kubernetes/index.ts";
 import type { Clock, Logger } from "../../../core/lib/index.ts";
 import type { StoredKind } from "../../../core/store/index.ts";
 import type { ConfirmationRound } from "./change-order.ts";
@@ -31,38 +32,35 @@ export type FreshnessOptions = {
   readonly clock: Clock;
 };
 
-const beatMs = 5_000;
-/**
- * A problem makes the view stale if it lasts for this many beats (periodic checks). A restart of the API server often
- * takes less.
- */
-const graceBeats = 2;
+const tickMs = 5_000;
+/** A problem makes the view stale if it lasts for this many ticks. A restart of the API server often takes less. */
+const graceTicks = 2;
 
 const probedKinds: readonly StoredKind[] = ["GatewayClass", ...policyKinds, ...parentKinds];
 
-/** A watch that is cut off looks like one without changes, so each beat makes one small kind catch up. */
-export function createFreshness(
+/** A watch that is cut off looks like one without changes, so each tick makes one small kind catch up. */
+export function createFreshnessMonitor(
   options: FreshnessOptions,
 ): Freshness & { readonly start: () => void; readonly close: () => void } {
   const { watches, logger, clock } = options;
   const listeners = new Set<() => void>();
-  /** The beat at which each lasting trouble was first seen. */
+  /** The tick at which each lasting problem was first seen. */
   let firstSeen = new Map<unknown, number>();
   let view: ViewFreshness = { kind: "current" };
-  let beat = 0;
-  let turn = 0;
+  let tick = 0;
+  let nextKindIndex = 0;
   /** The check that has not succeeded yet. It is repeated with the same kind. */
-  let check: { readonly beat: number; failure?: string; isRunning?: boolean } | undefined;
+  let pendingCheck: { readonly beat: number; failure?: string; isRunning?: boolean } | undefined;
   let cancel: (() => void) | undefined;
   let isClosed = false;
 
   async function checkOneKind(): Promise<void> {
     const candidates = probedKinds.flatMap((kind) => {
       const watch = watches().get(kind);
-      return watch !== undefined && watch.state().objects <= fewObjects ? [{ kind, watch }] : [];
+      return watch !== undefined && watch.state().objects <= smallKindMaxObjects ? [{ kind, watch }] : [];
     });
-    const chosen = candidates[turn % candidates.length];
-    const current = (check ??= { beat });
+    const chosen = candidates[nextKindIndex % candidates.length];
+    const current = (pendingCheck ??= { beat: tick });
     if (current.isRunning) return;
     current.isRunning = true;
     const failure = await chosen?.watch.catchUp();
@@ -73,16 +71,16 @@ export function createFreshness(
         failure.kind === "unreachable" ? failure.message : `${chosen?.kind} cannot be read: ${failure.message}`;
       return;
     }
-    check = undefined;
-    turn++;
+    pendingCheck = undefined;
+    nextKindIndex++;
     // After an outage, a watch may hang on a dead connection, or be in a long backoff.
-    if (beat - current.beat >= graceBeats) for (const watch of watches().values()) watch.refresh(graceBeats * beatMs);
+    if (tick - current.beat >= graceTicks) for (const watch of watches().values()) watch.refresh(graceTicks * tickMs);
   }
 
   /** What is wrong now, each under a key that stays the same while it lasts. */
-  function problems(): ReadonlyMap<unknown, string> {
+  function currentProblems(): ReadonlyMap<unknown, string> {
     const found = new Map<unknown, string>();
-    if (check !== undefined) found.set(check, check.failure ?? "the API server does not answer");
+    if (pendingCheck !== undefined) found.set(pendingCheck, pendingCheck.failure ?? "the API server does not answer");
     for (const [kind, watch] of watches()) {
       const { trouble, isListingAgain } = watch.state();
       if (trouble?.kind === "missing" || (trouble?.kind === "forbidden" && options.isDispensable(kind))) continue;
@@ -93,15 +91,17 @@ export function createFreshness(
     return found;
   }
 
-  function evaluate(): void {
-    const found = problems();
-    firstSeen = new Map([...found.keys()].map((key) => [key, firstSeen.get(key) ?? (key === check ? beat - 1 : beat)]));
+  function updateFreshness(): void {
+    const found = currentProblems();
+    firstSeen = new Map(
+      [...found.keys()].map((key) => [key, firstSeen.get(key) ?? (key === pendingCheck ? tick - 1 : tick)]),
+    );
     // Once the view is stale, it is current only when all kinds are read again.
     const isLasting = (key: unknown) =>
-      beat - (firstSeen.get(key) ?? beat) >= graceBeats || (view.kind === "stale" && typeof key === "string");
+      tick - (firstSeen.get(key) ?? tick) >= graceTicks || (view.kind === "stale" && typeof key === "string");
     const reason = [...found].find(([key]) => isLasting(key))?.[1];
     const before = view;
-    const sinceMs = before.kind === "stale" ? before.sinceMs : Date.now() - graceBeats * beatMs;
+    const sinceMs = before.kind === "stale" ? before.sinceMs : Date.now() - graceTicks * tickMs;
     view = reason === undefined ? { kind: "current" } : { kind: "stale", sinceMs, reason };
     if (view.kind === before.kind) return;
     if (reason === undefined) logger.info({}, "this replica's view of the cluster is up to date again");
@@ -111,9 +111,9 @@ export function createFreshness(
 
   function schedule(): void {
     if (isClosed) return;
-    cancel = clock.after(beatMs, () => {
-      beat++;
-      evaluate();
+    cancel = clock.after(tickMs, () => {
+      tick++;
+      updateFreshness();
       checkOneKind().catch((error: unknown) =>
         logger.error({ err: error }, "failed to check whether the view of the cluster is up to date; this is a bug"),
       );
@@ -125,11 +125,11 @@ export function createFreshness(
     view: () => view,
     isUntroubled: () => {
       // A check or a round that has just begun is not a problem yet.
-      const isFresh = (key: unknown) =>
-        key === check
-          ? check?.beat === beat && check.failure === undefined
+      const hasJustBegun = (key: unknown) =>
+        key === pendingCheck
+          ? pendingCheck?.beat === tick && pendingCheck.failure === undefined
           : typeof key !== "string" && !firstSeen.has(key);
-      return view.kind === "current" && problems().keys().every(isFresh);
+      return view.kind === "current" && currentProblems().keys().every(hasJustBegun);
     },
     onChange: (listener) => void listeners.add(listener),
     start: schedule,

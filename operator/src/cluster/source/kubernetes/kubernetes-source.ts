@@ -33,9 +33,9 @@ import {
   type WatchedNamespaces,
 } from "../../kubernetes/index.ts";
 import { createChangeOrder } from "./change-order.ts";
-import { createClosedAtStart } from "./closed-at-start.ts";
+import { createStartupFailClosed } from "./closed-at-start.ts";
 import { createConfirmation, filterMarkerIn } from "./confirmation.ts";
-import { createFreshness, type Freshness } from "./freshness.ts";
+import { createFreshnessMonitor, type Freshness } from "./freshness.ts";
 import { createNamespaceGate } from "./namespace-gate.ts";
 import { routeKinds } from "./protection.ts";
 import { createPrunedFields, type PrunedFields } from "./pruned-fields.ts";
@@ -101,15 +101,15 @@ type KindWatch = { readonly watch: ListWatch; readonly skipped: Set<string>; ver
 
 export function createKubernetesSource(options: KubernetesSourceOptions): KubernetesSource {
   const { served, logger, namespaces = allNamespaces, clock = systemClock, random = Math.random } = options;
-  const gate = namespaces.list() === undefined ? undefined : createNamespaceGate();
+  const namespaceGate = namespaces.list() === undefined ? undefined : createNamespaceGate();
   /**
    * Namespaces that have been listed, but are held back while some object waits for a Secret or ConfigMap to be reread.
    */
-  const listed = new Set<string>();
+  const pendingNamespaces = new Set<string>();
   const kindWatches = new Map<StoredKind, KindWatch>();
-  const referenced = createReferencedData({ refsOf: options.dataRefsOf ?? (() => []), reread });
+  const referencedData = createReferencedData({ refsOf: options.dataRefsOf ?? (() => []), reread });
   /** The objects that need pods. While there is no such object, pods are not watched. */
-  const podUsers = new Set<string>();
+  const objectsNeedingPods = new Set<string>();
   /** The confirmations that wait for the data of Secrets and ConfigMaps, with the kinds that they confirm. */
   const dataWaiters = new Map<() => void, readonly StoredKind[]>();
   const closing = new AbortController();
@@ -117,32 +117,39 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     api: options.api,
     watchOf: (kind) => kindWatches.get(kind)?.watch,
     dataRead: (kinds) =>
-      new Promise((resolve) => (referenced.holds(kinds) ? void dataWaiters.set(resolve, kinds) : resolve())),
+      new Promise((resolve) => (referencedData.holds(kinds) ? void dataWaiters.set(resolve, kinds) : resolve())),
     onDoubt: () => options.onMissing?.(),
   });
   const onError = (error: unknown) => logger.error({ err: error }, "failed to apply changes; this is a bug");
-  const revise: VanishedGuards["revise"] = (held) => vanished.revise(held);
-  const order = createChangeOrder({ confirm, revise, onChanges: apply, onError, clock, random });
+  const revise: VanishedGuards["revise"] = (held) => vanishedGuards.revise(held);
+  const changeOrder = createChangeOrder({ confirm, revise, onChanges: applyChanges, onError, clock, random });
   const isServed = (kind: StoredKind) => kindWatches.has(kind);
-  const vanished = createVanishedGuards({
+  const vanishedGuards = createVanishedGuards({
     api: options.api,
     deliver: (change) => deliver([change]),
-    refer: referenced.pass,
+    refer: referencedData.pass,
     exists: ({ kind, key }) => [...(kindWatches.get(kind)?.watch.keys() ?? [])].includes(key),
     isServed,
     logger,
     clock,
   });
-  const pruned = createPrunedFields({ api: options.api, deliver: (change) => deliver([change]) });
-  const stopReviewing = served.onRedefined?.((kind, at) => {
-    if (isStoredKind(kind)) pruned.review(kind, at).catch(onError);
+  const prunedFields = createPrunedFields({ api: options.api, deliver: (change) => deliver([change]) });
+  const unsubscribeFromCrdChanges = served.onRedefined?.((kind, at) => {
+    if (isStoredKind(kind)) prunedFields.review(kind, at).catch(onError);
   });
-  const closedAtStart = createClosedAtStart({ api: options.api, order, isEnding: vanished.isEnding, isServed, logger });
-  const freshness = createFreshness({
+  const startupFailClosed = createStartupFailClosed({
+    api: options.api,
+    order: changeOrder,
+    isEnding: vanishedGuards.isEnding,
+    isServed,
+    logger,
+  });
+  const freshness = createFreshnessMonitor({
     watches: () => new Map([...kindWatches].map(([kind, { watch }]) => [kind, watch])),
     // One namespace that revokes our permissions must not make the view of all others stale.
-    isDispensable: (kind) => dispensableKinds.has(kind) || (gate !== undefined && storedKinds[kind].namespaced),
-    rounds: order.rounds,
+    isDispensable: (kind) =>
+      dispensableKinds.has(kind) || (namespaceGate !== undefined && storedKinds[kind].namespaced),
+    rounds: changeOrder.rounds,
     logger,
     clock,
   });
@@ -156,7 +163,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
     const now = served.served();
     for (const kind of allKinds) {
       const kindWatch = kindWatches.get(kind);
-      const at = kind === "Pod" && podUsers.size === 0 ? undefined : now.get(kind);
+      const at = kind === "Pod" && objectsNeedingPods.size === 0 ? undefined : now.get(kind);
       if (at === undefined) {
         if (kindWatch !== undefined) stopWatch(kind, kindWatch);
       } else if (kindWatch === undefined) kindWatches.set(kind, startWatch(kind, at));
@@ -186,7 +193,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
           events
             .flatMap((event) => toChange(kind, event, skipped) ?? [])
             .map(share)
-            .map(pruned.pass),
+            .map(prunedFields.pass),
           origin,
         ),
       onRewind: () => {
@@ -214,57 +221,58 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   }
 
   function deliver(read: readonly Change[], origin?: "watch"): void {
-    const isSingle = origin === "watch" && !referenced.isWaiting() && listed.size === 0;
-    let changes = read.flatMap(referenced.pass);
-    if (gate !== undefined) changes = changes.flatMap(gate.pass);
-    if (gate !== undefined && !referenced.isWaiting()) {
-      changes = changes.concat([...listed].flatMap(gate.open));
-      listed.clear();
+    const isSingle = origin === "watch" && !referencedData.isWaiting() && pendingNamespaces.size === 0;
+    let changes = read.flatMap(referencedData.pass);
+    if (namespaceGate !== undefined) changes = changes.flatMap(namespaceGate.pass);
+    if (namespaceGate !== undefined && !referencedData.isWaiting()) {
+      changes = changes.concat([...pendingNamespaces].flatMap(namespaceGate.open));
+      pendingNamespaces.clear();
     }
-    arrive(changes, isSingle);
-    for (const [resolve, kinds] of dataWaiters) if (!referenced.holds(kinds) && dataWaiters.delete(resolve)) resolve();
+    enqueueChanges(changes, isSingle);
+    for (const [resolve, kinds] of dataWaiters)
+      if (!referencedData.holds(kinds) && dataWaiters.delete(resolve)) resolve();
     checkSynced();
   }
 
-  function arrive(changes: readonly Change[], isSingle = false): void {
+  function enqueueChanges(changes: readonly Change[], isSingle = false): void {
     if (changes.length === 0) return;
     options.onArrival?.(changes);
-    order.take(changes.map(closedAtStart.mark), isSingle);
+    changeOrder.take(changes.map(startupFailClosed.mark), isSingle);
   }
 
-  function apply(changes: readonly Change[]): void {
+  function applyChanges(changes: readonly Change[]): void {
     options.onChanges(changes);
-    followPods(changes);
-    vanished.observe(changes);
-    closedAtStart.observe(changes);
+    updatePodWatch(changes);
+    vanishedGuards.observe(changes);
+    startupFailClosed.observe(changes);
   }
 
   namespaces.onChange((namespace) => {
-    if (namespaces.has(namespace)) listed.add(namespace);
-    else if (!listed.delete(namespace)) arrive(gate?.close(namespace) ?? []);
+    if (namespaces.has(namespace)) pendingNamespaces.add(namespace);
+    else if (!pendingNamespaces.delete(namespace)) enqueueChanges(namespaceGate?.close(namespace) ?? []);
     deliver([]);
   });
 
-  function followPods(changes: readonly Change[]): void {
-    const before = podUsers.size > 0;
+  function updatePodWatch(changes: readonly Change[]): void {
+    const before = objectsNeedingPods.size > 0;
     for (const { kind, key, object } of changes) {
       if (!isBackendKind(kind) && kind !== "ServicePolicy") continue;
-      if (needsPods(object)) podUsers.add(`${kind} ${key}`);
+      if (needsPods(object)) objectsNeedingPods.add(`${kind} ${key}`);
       // A deleted ServicePolicy stays in the set: its ports leave mTLS in steps, which still need the pods.
-      else if (kind !== "ServicePolicy") podUsers.delete(`${kind} ${key}`);
+      else if (kind !== "ServicePolicy") objectsNeedingPods.delete(`${kind} ${key}`);
     }
-    if (podUsers.size > 0 !== before) syncWatches();
+    if (objectsNeedingPods.size > 0 !== before) syncWatches();
   }
 
   function toChange(kind: StoredKind, event: ObjectEvent, skipped: Set<string>): Change | undefined {
     const { key } = event;
     skipped.delete(key);
     if (event.kind === "gone") return { kind, key, object: undefined };
-    const kindWatch = readClusterObject(kind, event.object, referenced.isReferenced({ kind, key }));
+    const kindWatch = readClusterObject(kind, event.object, referencedData.isReferenced({ kind, key }));
     const change = kindWatch.kind === "change" ? kindWatch.change : undefined;
     if (kindWatch.kind === "change" && (kind === "Secret" || kind === "ConfigMap"))
-      referenced.note({ kind, key }, kindWatch.isPartial === true);
-    const problems = kindWatch.kind === "change" ? unreadIn(kindWatch.change) : kindWatch.problems;
+      referencedData.note({ kind, key }, kindWatch.isPartial === true);
+    const problems = kindWatch.kind === "change" ? unreadFieldMessages(kindWatch.change) : kindWatch.problems;
     if (problems.length === 0) return change;
     skipped.add(key);
     const message = `${kind} ${key} has fields that Gatewright cannot read`;
@@ -278,7 +286,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   function stopWatch(kind: StoredKind, { watch }: KindWatch): void {
     kindWatches.delete(kind);
     watch.close();
-    deliver([...watch.keys()].map((key) => pruned.pass({ kind, key, object: undefined })));
+    deliver([...watch.keys()].map((key) => prunedFields.pass({ kind, key, object: undefined })));
   }
 
   function notifyState(): void {
@@ -289,15 +297,15 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   function checkSynced(): void {
     // Not before `start` has opened all watches.
     if (isListed || stopListening === undefined) return;
-    const unread = [...kindWatches].filter(
+    const unlistedKinds = [...kindWatches].filter(
       ([kind, { watch }]) => !isInitialListDone(watch.state(), dispensableKinds.has(kind)),
     );
-    if (referenced.isWaiting() || unread.some(([kind]) => !numerousKinds.has(kind))) return;
+    if (referencedData.isWaiting() || unlistedKinds.some(([kind]) => !highVolumeKinds.has(kind))) return;
     if (!isNearlySynced) options.onNearlySynced?.();
     isNearlySynced = true;
-    if (unread.length > 0) return;
+    if (unlistedKinds.length > 0) return;
     isListed = true;
-    order.begin();
+    changeOrder.begin();
     finishSync().catch(onError);
   }
 
@@ -305,7 +313,7 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
   async function finishSync(): Promise<void> {
     const backoff = createBackoff({ firstMs: 100, maxMs: 2_000, random });
     const attempt = async () =>
-      (await confirmStart(order.hasServiceSelectors)) ?? order.drained().then(closedAtStart.decide);
+      (await confirmStart(changeOrder.hasServiceSelectors)) ?? changeOrder.drained().then(startupFailClosed.decide);
     while (!closing.signal.aborted && (await attempt()) !== undefined)
       await sleep(backoff.next(), closing.signal, clock);
     if (closing.signal.aborted) return;
@@ -329,21 +337,21 @@ export function createKubernetesSource(options: KubernetesSourceOptions): Kubern
         ]),
       ),
     freshness,
-    guards: { ...vanished, keepSpec: pruned.keepSpec },
+    guards: { ...vanishedGuards, keepSpec: prunedFields.keepSpec },
     close: () => {
       closing.abort();
-      order.close();
-      vanished.close();
+      changeOrder.close();
+      vanishedGuards.close();
       freshness.close();
       stopListening?.();
-      stopReviewing?.();
-      referenced.close();
+      unsubscribeFromCrdChanges?.();
+      referencedData.close();
       for (const { watch } of kindWatches.values()) watch.close();
     },
   };
 }
 
-const unreadIn = ({ object }: Change): readonly string[] =>
+const unreadFieldMessages = ({ object }: Change): readonly string[] =>
   (object === undefined ? [] : unreadFieldsOf(object)).slice(0, 5).map(({ field, message }) => `${field}: ${message}`);
 
 /** How many invalid objects of a kind are logged as warnings. */
@@ -354,7 +362,7 @@ const allKinds = Object.keys(storedKinds)
   .filter(isStoredKind)
   .toSorted((one, other) => Number(routeKinds.includes(one)) - Number(routeKinds.includes(other)));
 
-const numerousKinds: ReadonlySet<StoredKind> = new Set(["HTTPRoute", "GRPCRoute", "EndpointSlice"]);
+const highVolumeKinds: ReadonlySet<StoredKind> = new Set(["HTTPRoute", "GRPCRoute", "EndpointSlice"]);
 
 /** Kinds that the operator may lack permission to read: objects that refer to them say so in their status. */
 const dispensableKinds: ReadonlySet<StoredKind> = new Set([
@@ -370,9 +378,13 @@ const dispensableKinds: ReadonlySet<StoredKind> = new Set([
  * Types of Secrets that nothing may refer to: Helm's releases, which are many and large, and tokens for the cluster
  * itself, which a filter could otherwise send to a backend.
  */
-const otherSecretTypes = ["helm.sh/release.v1", "kubernetes.io/service-account-token", "bootstrap.kubernetes.io/token"];
+const excludedSecretTypes = [
+  "helm.sh/release.v1",
+  "kubernetes.io/service-account-token",
+  "bootstrap.kubernetes.io/token",
+];
 
 /** Selectors for the list and watch requests of a kind. */
 function listSelectorsOf(kind: StoredKind): Readonly<Record<string, string>> {
-  return kind === "Secret" ? { fieldSelector: otherSecretTypes.map((type) => `type!=${type}`).join(",") } : {};
+  return kind === "Secret" ? { fieldSelector: excludedSecretTypes.map((type) => `type!=${type}`).join(",") } : {};
 }

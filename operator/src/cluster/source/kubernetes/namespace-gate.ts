@@ -17,10 +17,10 @@ export type NamespaceGate = {
 };
 
 export function createNamespaceGate(): NamespaceGate {
-  const opened = new Set<string>();
+  const openNamespaces = new Set<string>();
   const namespaceObjects = new Map<string, Change>();
   /** Keyed by namespace, then by kind and key. */
-  const held = new Map<string, Map<string, Change>>();
+  const bufferedChanges = new Map<string, Map<string, Change>>();
 
   return {
     pass: (change) => {
@@ -28,23 +28,27 @@ export function createNamespaceGate(): NamespaceGate {
       if (kind === "Namespace") {
         if (object === undefined) namespaceObjects.delete(key);
         else namespaceObjects.set(key, change);
-        return opened.has(key) ? [change] : [];
+        return openNamespaces.has(key) ? [change] : [];
       }
       const namespace = key.slice(0, key.indexOf("/"));
-      if (!storedKinds[kind].namespaced || opened.has(namespace)) return [change];
-      const changes = held.get(namespace) ?? new Map<string, Change>();
+      if (!storedKinds[kind].namespaced || openNamespaces.has(namespace)) return [change];
+      const changes = bufferedChanges.get(namespace) ?? new Map<string, Change>();
       if (object === undefined) changes.delete(`${kind} ${key}`);
       else changes.set(`${kind} ${key}`, change);
-      if (changes.size === 0) held.delete(namespace);
-      else held.set(namespace, changes);
+      if (changes.size === 0) bufferedChanges.delete(namespace);
+      else bufferedChanges.set(namespace, changes);
       return [];
     },
     open: (namespace) => {
-      const changes = [namespaceObjects.get(namespace) ?? [], ...(held.get(namespace)?.values() ?? [])].flat();
-      opened.add(namespace);
-      held.delete(namespace);
+      const changes = [
+        namespaceObjects.get(namespace) ?? [],
+        ...(bufferedChanges.get(namespace)?.values() ?? []),
+      ].flat();
+      openNamespaces.add(namespace);
+      bufferedChanges.delete(namespace);
       return changes;
     },
-    close: (namespace) => (opened.delete(namespace) ? [{ kind: "Namespace", key: namespace, object: undefined }] : []),
+    close: (namespace) =>
+      openNamespaces.delete(namespace) ? [{ kind: "Namespace", key: namespace, object: undefined }] : [],
   };
 }

@@ -20,14 +20,14 @@ export const parentKinds: readonly StoredKind[] = ["Gateway", "ListenerSet"];
 export const routeKinds: readonly StoredKind[] = ["HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"];
 
 /** These kinds can make stored routes take effect: a listener admits routes by the labels of their namespace. */
-export const admittingKinds: readonly StoredKind[] = ["Namespace", "ReferenceGrant"];
+export const routeAdmittingKinds: readonly StoredKind[] = ["Namespace", "ReferenceGrant"];
 
 /** The labels of Services matter only while a guard selects by them. */
 export const orderedKinds: ReadonlySet<StoredKind> = new Set([
   ...policyKinds,
   ...parentKinds,
   ...routeKinds,
-  ...admittingKinds,
+  ...routeAdmittingKinds,
   "Service",
 ]);
 
@@ -50,12 +50,12 @@ export function exposureRiskOf(
   isSelected: LabelTest,
 ): ExposureRisk | undefined {
   if (before !== undefined && (after !== undefined || policyKinds.includes(kind))) {
-    const kept = new Set(after === undefined ? [] : protectedParts(after, isSelected));
-    if (protectedParts(before, isSelected).some((part) => !kept.has(part))) return "uncovers";
+    const kept = new Set(after === undefined ? [] : protectionKeysOf(after, isSelected));
+    if (protectionKeysOf(before, isSelected).some((part) => !kept.has(part))) return "uncovers";
   }
   // A new namespace has no routes yet.
   if (after === undefined || (kind === "Namespace" && before === undefined)) return undefined;
-  return [routeKinds, parentKinds, admittingKinds].some((some) => some.includes(kind)) ? "opens" : undefined;
+  return [routeKinds, parentKinds, routeAdmittingKinds].some((some) => some.includes(kind)) ? "opens" : undefined;
 }
 
 const specOf = (object: StoredResource | undefined) => fieldsOf(fieldOf(object, "spec"));
@@ -67,25 +67,28 @@ export const isSameInEffect = (before: StoredResource | undefined, after: Stored
   deepEqual(before.metadata.labels, after.metadata.labels) &&
   deepEqual(specOf(before), specOf(after));
 
-/** What an object protects, in parts. An edit that keeps all parts protects at least the same requests. */
-function protectedParts(object: StoredResource, isSelected: LabelTest): readonly string[] {
+/**
+ * Lists what an object protects, such as each target of a filter, as comparable strings. An edit that keeps all of them
+ * protects at least the same requests.
+ */
+function protectionKeysOf(object: StoredResource, isSelected: LabelTest): readonly string[] {
   const spec = specOf(object);
   const labels = Object.entries(object.metadata.labels ?? {});
   const targets = [...listOf(spec["targetRefs"]), ...listOf(spec["targetSelectors"])];
-  const texts = (parts: readonly unknown[]) => parts.map((part) => JSON.stringify(part));
+  const toJsonKeys = (parts: readonly unknown[]) => parts.map((part) => JSON.stringify(part));
   switch (object.kind) {
     case "HTTPFilter":
     case "BackendTLSPolicy":
-      return texts(targets.map((target) => [target, spec["except"], spec["scope"], Object.keys(spec).toSorted()]));
+      return toJsonKeys(targets.map((target) => [target, spec["except"], spec["scope"], Object.keys(spec).toSorted()]));
     case "TrafficExtension":
-      return texts(
+      return toJsonKeys(
         (targets.length > 0 ? targets : [spec["selector"]]).map((target) => [target, spec["match"], spec["except"]]),
       );
     case "EnvoyFilter":
-      return texts([spec]);
+      return toJsonKeys([spec]);
     case "MeshConfig":
       // A new entry can give a host away too, so the whole list is one part.
-      return texts([spec["requireGuards"] === true && "requireGuards", spec["hostOwners"]].filter(Boolean));
+      return toJsonKeys([spec["requireGuards"] === true && "requireGuards", spec["hostOwners"]].filter(Boolean));
     case "Gateway":
     case "ListenerSet": {
       const filters = listOf(spec["listeners"]).flatMap((listener) => {
@@ -93,10 +96,10 @@ function protectedParts(object: StoredResource, isSelected: LabelTest): readonly
         return own === undefined ? [] : [[name, own]];
       });
       const selected = labels.filter(([name]) => isSelected(name));
-      return texts([...selected, ...filters, ...[spec["tls"] ?? [], spec["infrastructure"] ?? []].flat()]);
+      return toJsonKeys([...selected, ...filters, ...[spec["tls"] ?? [], spec["infrastructure"] ?? []].flat()]);
     }
     case "Service":
-      return texts([...labels, spec["selector"] ?? {}]);
+      return toJsonKeys([...labels, spec["selector"] ?? {}]);
     default:
       return [];
   }
@@ -121,18 +124,21 @@ export const coversServices = (object: StoredResource | undefined): boolean =>
   listOf(specOf(object)["targetRefs"]).some((target) => fieldOf(target, "kind") === "Service");
 
 /** The objects of a kind that may protect a route or Gateway, or that it replaces. Undefined stands for all. */
-export function scopesFor(kind: StoredKind, { kind: own, key, object }: Change): readonly CatchUpScope[] | undefined {
-  if (admittingKinds.includes(own)) return undefined;
+export function catchUpScopesFor(
+  kind: StoredKind,
+  { kind: own, key, object }: Change,
+): readonly CatchUpScope[] | undefined {
+  if (routeAdmittingKinds.includes(own)) return undefined;
   const namespace = namespaceOf(key);
   const spec = specOf(object);
-  const named = (refs: readonly unknown[], defaultKind: string) =>
+  const resolveRefs = (refs: readonly unknown[], defaultKind: string) =>
     refs.map((ref) => ({
       kind: textOf(fieldOf(ref, "kind")) || defaultKind,
       namespace: textOf(fieldOf(ref, "namespace")) || namespace,
       name: textOf(fieldOf(ref, "name")),
     }));
-  const parents = named([...listOf(spec["parentRefs"]), spec["parentRef"] ?? []].flat(), "Gateway");
-  const backends = named(
+  const parents = resolveRefs([...listOf(spec["parentRefs"]), spec["parentRef"] ?? []].flat(), "Gateway");
+  const backends = resolveRefs(
     listOf(spec["rules"]).flatMap((rule) => listOf(fieldOf(rule, "backendRefs"))),
     "Service",
   );
@@ -144,7 +150,10 @@ export function scopesFor(kind: StoredKind, { kind: own, key, object }: Change):
   return policyKinds.includes(kind) ? undefined : involved.filter((ref) => ref.kind === kind);
 }
 
-/** A change that brings an object with further fields, which only the store knows. */
+/**
+ * Returns the change with its object extended by fields that exist only in our store, such as `unread`, `kept` or
+ * `pruned`.
+ */
 export const withStoreFields = (change: Change, object: StoredResource, fields: object): Change =>
   Object.assign({ ...change }, { object: { ...object, ...fields } });
 
@@ -153,7 +162,7 @@ export const withStoreFields = (change: Change, object: StoredResource, fields: 
 const comparedKinds: ReadonlySet<string> = new Set([...routeKinds, ...parentKinds, "Service"]);
 
 /** These labels can expose a route even if no selector uses them, as `gatewright.dev/public` does. */
-const meaningfulLabel = /^(gatewright\.dev|acme\.cert-manager\.io)\//;
+const exposingLabelPattern = /^(gatewright\.dev|acme\.cert-manager\.io)\//;
 
 /** The API's limit for the weight of a backend. */
 const maxWeight = 1_000_000;
@@ -162,7 +171,7 @@ const maxWeight = 1_000_000;
  * Whether two versions differ only in positive weights, valid timeouts, and labels that no guard selects. Every other
  * field counts: even an edit of headers can give a backend's secret to unauthenticated clients.
  */
-export const hasSameReach = (
+export const hasSameExposure = (
   before: StoredResource | undefined,
   after: StoredResource | undefined,
   isSelected: LabelTest,
@@ -174,14 +183,19 @@ export const hasSameReach = (
 
 function exposureRelevantFields(object: StoredResource, isSelected: LabelTest): unknown {
   const { uid, labels = {} } = object.metadata;
-  const counted = Object.entries(labels).filter(([name]) => isSelected(name) || meaningfulLabel.test(name));
+  const relevantLabels = Object.entries(labels).filter(([name]) => isSelected(name) || exposingLabelPattern.test(name));
   const spec = fieldsOf(fieldOf(object, "spec"));
   const rules = listOf(spec["rules"]).map((rule) => {
     const { timeouts, backendRefs, ...rest } = fieldsOf(rule);
     // An invalid value makes its rule fail closed, so correcting it lets requests through again.
     return [rest, areValidTimeouts(timeouts) || timeouts, listOf(backendRefs).map(withoutWeight)];
   });
-  return { ...object, metadata: [uid, Object.fromEntries(counted)], status: undefined, spec: { ...spec, rules } };
+  return {
+    ...object,
+    metadata: [uid, Object.fromEntries(relevantLabels)],
+    status: undefined,
+    spec: { ...spec, rules },
+  };
 }
 
 function withoutWeight(ref: unknown): unknown {
@@ -190,8 +204,10 @@ function withoutWeight(ref: unknown): unknown {
 }
 
 function areValidTimeouts(timeouts: unknown): boolean {
-  const [whole, each] = ["request", "backendRequest"].map((name) =>
+  const [requestMs, backendRequestMs] = ["request", "backendRequest"].map((name) =>
     parseDurationMs(textOf(fieldOf(timeouts, name) ?? "0s")),
   );
-  return whole !== undefined && each !== undefined && (whole === 0 || each <= whole);
+  return (
+    requestMs !== undefined && backendRequestMs !== undefined && (requestMs === 0 || backendRequestMs <= requestMs)
+  );
 }

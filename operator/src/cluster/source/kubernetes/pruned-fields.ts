@@ -12,7 +12,7 @@ import { deepEqual, fieldOf, listOf, namespaceOf } from "../../../core/lib/index
 import {
   type Change,
   findPrunedFields,
-  guardingKinds,
+  kindsWithGuardFields,
   type StoredKind,
   unreadFieldsOf,
 } from "../../../core/store/index.ts";
@@ -21,12 +21,12 @@ import { readClusterObject } from "./read-object.ts";
 
 export type PrunedFieldsOptions = {
   readonly api: ApiServer;
-  /** Receives a change that has already been through `pass`. */
+  /** Receives a change that has already been through `PrunedFields.pass`. */
   readonly deliver: (change: Change) => void;
 };
 
 export type PrunedFields = {
-  /** Returns a change that was read as it is, or with the former spec. */
+  /** Returns the change as it was read, or with the former spec if fields were pruned. */
   readonly pass: (change: Change) => Change;
   /** Takes an object as another replica has saved it. */
   readonly keepSpec: (saved: Change) => void;
@@ -36,12 +36,12 @@ export type PrunedFields = {
 
 export function createPrunedFields({ api, deliver }: PrunedFieldsOptions): PrunedFields {
   /** Each object, both as it is stored in the cluster and as it is in force. */
-  const known = new Map(
-    guardingKinds.map((kind) => [kind, new Map<string, { read?: Change; whole: StoredResource }>()]),
+  const objectsByKind = new Map(
+    kindsWithGuardFields.map((kind) => [kind, new Map<string, { read?: Change; whole: StoredResource }>()]),
   );
 
-  function pass(read: Change, saved?: StoredResource): Change {
-    const objects = known.get(read.kind);
+  function restorePrunedSpec(read: Change, saved?: StoredResource): Change {
+    const objects = objectsByKind.get(read.kind);
     if (objects === undefined) return read;
     const change = withFormerSpec(read, saved ?? objects.get(read.key)?.whole);
     if (change.object === undefined) objects.delete(read.key);
@@ -51,27 +51,27 @@ export function createPrunedFields({ api, deliver }: PrunedFieldsOptions): Prune
 
   function keepSpec({ kind, key, object: saved }: Change): void {
     if (saved === undefined) return;
-    const { read, whole = saved } = known.get(kind)?.get(key) ?? {};
-    if (read === undefined) known.get(kind)?.set(key, { whole: saved });
-    else if (findPrunedFields(saved, whole).length > 0) deliver(pass(read, saved));
+    const { read, whole: effective = saved } = objectsByKind.get(kind)?.get(key) ?? {};
+    if (read === undefined) objectsByKind.get(kind)?.set(key, { whole: saved });
+    else if (findPrunedFields(saved, effective).length > 0) deliver(restorePrunedSpec(read, saved));
   }
 
-  function compare(kind: StoredKind, raw: RawObject): void {
+  function detectPruning(kind: StoredKind, raw: RawObject): void {
     const result = readClusterObject(kind, raw);
     if (result.kind !== "change") return;
-    const read = known.get(kind)?.get(result.change.key)?.read;
+    const read = objectsByKind.get(kind)?.get(result.change.key)?.read;
     // The watch reports any other version.
     if (read?.object?.metadata.resourceVersion !== raw.metadata.resourceVersion) return;
     const specs = [read, result.change].map((each) => fieldOf(each?.object, "spec"));
-    if (!deepEqual(specs[0], specs[1])) deliver(pass(result.change));
+    if (!deepEqual(specs[0], specs[1])) deliver(restorePrunedSpec(result.change));
   }
 
-  async function review(kind: StoredKind, at: ServedKind): Promise<void> {
+  async function rereadKind(kind: StoredKind, at: ServedKind): Promise<void> {
     try {
       // By namespace, since the operator may lack the right to list all.
-      for (const namespace of new Set(known.get(kind)?.keys().map(namespaceOf))) {
+      for (const namespace of new Set(objectsByKind.get(kind)?.keys().map(namespaceOf))) {
         const { body } = await api.request({ method: "GET", path: resourcePath({ ...at, namespace }) });
-        for (const raw of listOf(fieldOf(body, "items")).filter(isRawObject)) compare(kind, raw);
+        for (const raw of listOf(fieldOf(body, "items")).filter(isRawObject)) detectPruning(kind, raw);
       }
     } catch (error) {
       // The former spec stays in force all the same.
@@ -79,7 +79,7 @@ export function createPrunedFields({ api, deliver }: PrunedFieldsOptions): Prune
     }
   }
 
-  return { pass: (change) => pass(change), keepSpec, review };
+  return { pass: (change) => restorePrunedSpec(change), keepSpec, review: rereadKind };
 }
 
 function withFormerSpec(change: Change, before: StoredResource | undefined): Change {

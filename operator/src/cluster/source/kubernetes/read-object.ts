@@ -19,20 +19,20 @@ export type ClusterReadResult =
 
 type Fields = Readonly<Record<string, unknown>>;
 
-const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
+const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
 /** Fits a few CA certificates, but not a bundle of all public CAs, which may be in every namespace. */
-const largeValue = 16 * 1024;
+const maxRetainedValueLength = 16 * 1024;
 
 /** Even an object with such fields is stored: to skip it would leave its previous content in effect. */
 export function readClusterObject(kind: StoredKind, raw: RawObject, keepsAllData = false): ClusterReadResult {
   if (kind === "Pod") return { kind: "change", change: { kind, key: storeKeyOf(raw), object: readPod(raw) } };
-  const { status, ...given } = withCurrentFields(kind, keepsAllData ? raw : dropUnneededData(kind, raw)).object;
+  const { status, ...trimmed } = withCurrentFields(kind, keepsAllData ? raw : dropUnneededData(kind, raw)).object;
   // List items have no kind. Objects are stored in the version that translation reads.
   const { apiVersion } = kinds[kind];
-  const schema = overlaySchemaOf(kind, given) ?? schemas[kind];
+  const schema = overlaySchemaOf(kind, trimmed) ?? schemas[kind];
   const metadata = slimMetadata(raw.metadata);
   // Drop the status that the schema's defaults have added. The object's real status, if any, is put back below.
-  const { status: _, ...defaulted } = fieldsOf(applyDefaults(schema, { ...given, apiVersion, kind, metadata }));
+  const { status: _, ...defaulted } = fieldsOf(applyDefaults(schema, { ...trimmed, apiVersion, kind, metadata }));
   const unread = findUnreadFields(kind, schema, defaulted);
   const object = unread.length === 0 ? defaulted : { ...fieldsOf(withTypesOf(schema, withoutData(defaulted))), unread };
   const change = { kind, key: storeKeyOf({ metadata }), object: status === undefined ? object : { ...object, status } };
@@ -40,7 +40,7 @@ export function readClusterObject(kind: StoredKind, raw: RawObject, keepsAllData
     ? {
         kind: "change",
         change,
-        ...(kind in keptData && countEntries(given) < countEntries(raw) && { isPartial: true }),
+        ...(kind in dataRetentionRules && countEntries(trimmed) < countEntries(raw) && { isPartial: true }),
       }
     : { kind: "problems", problems: ["the object has another kind"] };
 }
@@ -53,7 +53,7 @@ const isChange = (change: UncheckedChange): change is Change =>
 function slimMetadata(metadata: Fields): Fields {
   const { managedFields: _, annotations, ...others } = metadata;
   if (!isFields(annotations)) return others;
-  const { [lastApplied]: __, ...kept } = annotations;
+  const { [lastAppliedAnnotation]: __, ...kept } = annotations;
   return { ...others, annotations: kept };
 }
 
@@ -71,7 +71,9 @@ const countEntries = (object: Fields): number =>
  * that a new reference most often needs, so that it need not wait for another read. Other data, such as passwords,
  * costs memory and could leak.
  */
-const keptData: Readonly<Partial<Record<StoredKind, (name: string, isSmall: boolean, object: Fields) => boolean>>> = {
+const dataRetentionRules: Readonly<
+  Partial<Record<StoredKind, (name: string, isSmall: boolean, object: Fields) => boolean>>
+> = {
   ConfigMap: (name, isSmall, { metadata }) =>
     isSmall &&
     (name === "ca.crt" || fieldOf(fieldOf(metadata, "labels"), "app.kubernetes.io/managed-by") === "gatewright"),
@@ -80,7 +82,7 @@ const keptData: Readonly<Partial<Record<StoredKind, (name: string, isSmall: bool
 };
 
 function dropUnneededData(kind: StoredKind, object: Fields): Fields {
-  const isKept = keptData[kind];
+  const isKept = dataRetentionRules[kind];
   if (isKept === undefined) return object;
   const slimmed = { ...object };
   // `ca.crl` is kept along with `ca.crt`. Otherwise a new reference to the CA would admit revoked clients until the
@@ -92,7 +94,7 @@ function dropUnneededData(kind: StoredKind, object: Fields): Fields {
     slimmed[field] = Object.fromEntries(
       Object.entries(entries).filter(
         ([name, value]) =>
-          (hasAuthority && name === "ca.crl") || isKept(name, textOf(value).length <= largeValue, object),
+          (hasAuthority && name === "ca.crl") || isKept(name, textOf(value).length <= maxRetainedValueLength, object),
       ),
     );
   }

@@ -28,59 +28,60 @@ export type ReferencedData = {
 const kindAndKey = ({ kind, key }: Pick<Change, "kind" | "key">): string => `${kind} ${key}`;
 
 export function createReferencedData({ refsOf, reread }: ReferencedDataOptions): ReferencedData {
-  const refs = new Map<string, readonly DataRef[]>();
-  const referrers = new Map<string, number>();
+  const refsByReferrer = new Map<string, readonly DataRef[]>();
+  const referenceCounts = new Map<string, number>();
   /** Secrets and ConfigMaps of which data was dropped. */
-  const partial = new Set<string>();
-  const rereads = new Map<string, () => void>();
-  const waiting = new Map<string, Change>();
+  const trimmedObjects = new Set<string>();
+  const activeRereads = new Map<string, () => void>();
+  const waitingReferrers = new Map<string, Change>();
 
-  const isReady = (name: string) => !refs.get(name)?.some((ref) => rereads.has(kindAndKey(ref)));
+  const isReady = (name: string) => !refsByReferrer.get(name)?.some((ref) => activeRereads.has(kindAndKey(ref)));
 
-  function count(counted: readonly DataRef[], step: number): void {
+  function adjustReferenceCounts(counted: readonly DataRef[], step: number): void {
     for (const name of counted.map(kindAndKey)) {
-      const sum = (referrers.get(name) ?? 0) + step;
-      if (sum === 0) referrers.delete(name);
-      else referrers.set(name, sum);
+      const sum = (referenceCounts.get(name) ?? 0) + step;
+      if (sum === 0) referenceCounts.delete(name);
+      else referenceCounts.set(name, sum);
     }
   }
 
-  function passData(change: Change): readonly Change[] {
+  function handleDataChange(change: Change): readonly Change[] {
     const name = kindAndKey(change);
-    if (change.object === undefined) partial.delete(name);
-    rereads.get(name)?.();
-    if (!rereads.delete(name)) return [change];
-    const ready = [...waiting.values()].filter((referrer) => isReady(kindAndKey(referrer)));
-    for (const referrer of ready) waiting.delete(kindAndKey(referrer));
+    if (change.object === undefined) trimmedObjects.delete(name);
+    activeRereads.get(name)?.();
+    if (!activeRereads.delete(name)) return [change];
+    const ready = [...waitingReferrers.values()].filter((referrer) => isReady(kindAndKey(referrer)));
+    for (const referrer of ready) waitingReferrers.delete(kindAndKey(referrer));
     return [change, ...ready];
   }
 
-  function passReferrer(change: Change): readonly Change[] {
+  function handleReferrerChange(change: Change): readonly Change[] {
     const name = kindAndKey(change);
-    const wanted = refsOf(change);
-    count(wanted, 1);
-    count(refs.get(name) ?? [], -1);
-    if (wanted.length === 0) refs.delete(name);
-    else refs.set(name, wanted);
-    for (const ref of wanted) if (partial.delete(kindAndKey(ref))) rereads.set(kindAndKey(ref), reread(ref));
-    waiting.delete(name);
+    const newRefs = refsOf(change);
+    adjustReferenceCounts(newRefs, 1);
+    adjustReferenceCounts(refsByReferrer.get(name) ?? [], -1);
+    if (newRefs.length === 0) refsByReferrer.delete(name);
+    else refsByReferrer.set(name, newRefs);
+    for (const ref of newRefs)
+      if (trimmedObjects.delete(kindAndKey(ref))) activeRereads.set(kindAndKey(ref), reread(ref));
+    waitingReferrers.delete(name);
     if (isReady(name)) return [change];
-    waiting.set(name, change);
+    waitingReferrers.set(name, change);
     return [];
   }
 
   return {
-    isReferenced: (object) => referrers.has(kindAndKey(object)),
+    isReferenced: (object) => referenceCounts.has(kindAndKey(object)),
     note: (object, isPartial) => {
-      if (isPartial) partial.add(kindAndKey(object));
-      else partial.delete(kindAndKey(object));
+      if (isPartial) trimmedObjects.add(kindAndKey(object));
+      else trimmedObjects.delete(kindAndKey(object));
     },
     pass: (change) =>
-      change.kind === "Secret" || change.kind === "ConfigMap" ? passData(change) : passReferrer(change),
-    isWaiting: () => waiting.size > 0,
-    holds: (kinds) => waiting.values().some(({ kind }) => kinds.includes(kind)),
+      change.kind === "Secret" || change.kind === "ConfigMap" ? handleDataChange(change) : handleReferrerChange(change),
+    isWaiting: () => waitingReferrers.size > 0,
+    holds: (kinds) => waitingReferrers.values().some(({ kind }) => kinds.includes(kind)),
     close: () => {
-      for (const stop of rereads.values()) stop();
+      for (const stop of activeRereads.values()) stop();
     },
   };
 }

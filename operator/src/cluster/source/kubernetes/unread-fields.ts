@@ -10,10 +10,10 @@ const maxProblems = 100;
 
 /** The fields of an object that translation cannot read. */
 export function findUnreadFields(kind: StoredKind, schema: Schema, object: unknown): readonly UnreadField[] {
-  if (kinds[kind].source === "kubernetes") return validate(typesOf(schema), object).map(mistypedField);
+  if (kinds[kind].source === "kubernetes") return validate(typeOnlySchemaOf(schema), object).map(mistypedField);
   const isStrict = !storedKinds[kind].group.startsWith("gateway.networking.");
   const strict = validate(schema, object);
-  const invalid = isStrict || strict.length === 0 ? strict : validate(relaxed(kind, schema), object);
+  const invalid = isStrict || strict.length === 0 ? strict : validate(relaxedSchemaOf(kind, schema), object);
   const unread = [...unknownFields(schema, object), ...invalid].map(unreadField);
   return unread.length < maxProblems
     ? unread
@@ -43,17 +43,17 @@ const typeSchemas = new WeakMap<Schema, Schema>();
  * Only the types of a built-in kind's schema. The API server validates such kinds in Go, and stores much that their
  * schemas forbid: an empty value in a Secret, an address twice in an EndpointSlice, or a value of a newer release.
  */
-function typesOf(schema: Schema): Schema {
+function typeOnlySchemaOf(schema: Schema): Schema {
   const known = typeSchemas.get(schema);
   if (known !== undefined) return known;
   const { type, required, items, properties, additionalProperties } = schema;
-  const members = Object.entries(properties ?? {}).map(([name, member]) => [name, typesOf(member)] as const);
+  const members = Object.entries(properties ?? {}).map(([name, member]) => [name, typeOnlySchemaOf(member)] as const);
   const types: Schema = {
     ...(type !== undefined && { type }),
     ...(required !== undefined && { required }),
-    ...(items !== undefined && { items: typesOf(items) }),
+    ...(items !== undefined && { items: typeOnlySchemaOf(items) }),
     ...(properties !== undefined && { properties: Object.fromEntries(members) }),
-    ...(typeof additionalProperties === "object" && { additionalProperties: typesOf(additionalProperties) }),
+    ...(typeof additionalProperties === "object" && { additionalProperties: typeOnlySchemaOf(additionalProperties) }),
   };
   typeSchemas.set(schema, types);
   return types;
@@ -68,7 +68,7 @@ const headerValuePattern = String.raw`^[!-~]+([\t ]?[!-~]+)*$`;
 const relaxedSchemas = new WeakMap<Schema, Schema>();
 
 /** The schema without the limits in which releases and channels of the Gateway API differ, and which translation does not need. */
-function relaxed(kind: StoredKind, schema: Schema): Schema {
+function relaxedSchemaOf(kind: StoredKind, schema: Schema): Schema {
   const relax = (key: string, value: unknown): unknown => {
     if (typeof value === "number") return key === "minItems" || key === "maxItems" ? undefined : value;
     if (value === headerValuePattern) return undefined;
@@ -82,13 +82,14 @@ function relaxed(kind: StoredKind, schema: Schema): Schema {
   return found;
 }
 
-const zeros: Readonly<Record<string, unknown>> = { string: "", integer: 0, number: 0, boolean: false };
+const zeroValues: Readonly<Record<string, unknown>> = { string: "", integer: 0, number: 0, boolean: false };
 
 /** Gives a value the types of its schema: a mistyped or missing required value becomes the empty one, as in Go. Lists keep their indexes. */
 export function withTypesOf(schema: Schema, value: unknown): unknown {
   const { type = "", items = {}, properties = {}, required = [], additionalProperties } = schema;
   if (type === "array") return Array.isArray(value) ? value.map((item) => withTypesOf(items, item)) : [];
-  if (type !== "object") return type in zeros && typeof value !== typeof zeros[type] ? zeros[type] : value;
+  if (type !== "object")
+    return type in zeroValues && typeof value !== typeof zeroValues[type] ? zeroValues[type] : value;
   const fields = fieldsOf(value);
   const other = typeof additionalProperties === "object" ? additionalProperties : {};
   return Object.fromEntries(

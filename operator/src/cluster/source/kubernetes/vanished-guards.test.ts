@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { until } from "../../../../../test/support/wait.ts";
-import { keptCauseOf, unreadFieldsOf } from "../../../core/store/index.ts";
+import { retentionCauseOf, unreadFieldsOf } from "../../../core/store/index.ts";
 import { filter, filterDefinition, route, startCluster, type TestCluster } from "./testing/cluster.ts";
 
 describe("a guard that Kubernetes deletes", () => {
@@ -13,7 +13,7 @@ describe("a guard that Kubernetes deletes", () => {
   afterEach(() => cluster.close());
 
   const ending = { deletionTimestamp: "2026-01-03T00:00:00Z" };
-  const cause = () => keptCauseOf(cluster.store.get("HTTPFilter a/admin"));
+  const cause = () => retentionCauseOf(cluster.store.get("HTTPFilter a/admin"));
   const define = (metadata: object) =>
     cluster.server.put("customresourcedefinitions", { metadata: { ...filterDefinition.metadata, ...metadata } });
 

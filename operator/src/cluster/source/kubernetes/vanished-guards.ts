@@ -2,7 +2,7 @@
 // Kubernetes deletes such objects in any order, so its routes could otherwise be served unprotected.
 import type { ApiServer } from "../../kubernetes/index.ts";
 import { type Clock, type Logger, namespaceOf } from "../../../core/lib/index.ts";
-import { type Change, type KeptCause, keptCauseOf, type StoredKind } from "../../../core/store/index.ts";
+import { type Change, type KeptCause, retentionCauseOf, type StoredKind } from "../../../core/store/index.ts";
 import type { DelayedChange } from "./change-order.ts";
 import { crdPath, type DeletionState, goneState, namespacePath, readDeletionState } from "./lifetimes.ts";
 import { guardKinds, type StoredResource, withStoreFields } from "./protection.ts";
@@ -40,73 +40,73 @@ export type VanishedGuards = {
 /** How long we wait for the watch to show that a namespace is being deleted, before we ask the API server again. */
 const recheckMs = 2_000;
 
-function causeOf(guard: StoredResource, namespace: DeletionState, definition: DeletionState): KeptCause | undefined {
+function reasonToKeepGuard(guard: StoredResource, namespace: DeletionState, crd: DeletionState): KeptCause | undefined {
   const { creationTimestamp } = guard.metadata;
   if (namespace.isGoneSince(creationTimestamp)) return undefined;
   if (namespace.isEnding) return "namespace";
   // A namespace that is no longer being deleted is a new one, even if it was created within the same second.
-  if (keptCauseOf(guard) === "namespace") return undefined;
-  return definition.isEnding || definition.isGoneSince(creationTimestamp) ? "CRD" : undefined;
+  if (retentionCauseOf(guard) === "namespace") return undefined;
+  return crd.isEnding || crd.isGoneSince(creationTimestamp) ? "CRD" : undefined;
 }
 
 export function createVanishedGuards(options: VanishedGuardsOptions): VanishedGuards {
   const { api, deliver, exists, isServed, logger, clock } = options;
-  const terminating = new Set<string>();
+  const terminatingNamespaces = new Set<string>();
   /** The deletions of the guards that stay until their namespace is gone. */
-  const deferred = new Map<string, Change>();
-  const discards = new WeakSet<Change>();
+  const deferredDeletions = new Map<string, Change>();
+  const forcedDeletions = new WeakSet<Change>();
   let cancelRecheck: (() => void) | undefined;
 
   async function revise(delayed: readonly DelayedChange[]): Promise<ReadonlyMap<DelayedChange, Change> | string> {
     const deleted = delayed.filter(
-      ({ change }) => !change.object && guardKinds.includes(change.kind) && !discards.has(change),
+      ({ change }) => !change.object && guardKinds.includes(change.kind) && !forcedDeletions.has(change),
     );
     const unserved = guardKinds.filter((kind) => !isServed(kind));
     const pathsOf = ({ change }: DelayedChange) => [namespacePath(namespaceOf(change.key)), crdPath(change.kind)];
     const reads = [...new Set(deleted.flatMap(pathsOf))].map(
       async (path) => [path, await readDeletionState(api, path)] as const,
     );
-    const lifetimes = new Map(await Promise.all(reads));
-    for (const kind of unserved) lifetimes.set(crdPath(kind), goneState);
+    const deletionStates = new Map(await Promise.all(reads));
+    for (const kind of unserved) deletionStates.set(crdPath(kind), goneState);
     const revised = new Map<DelayedChange, Change>();
     for (const each of deleted) {
-      const [namespace = "", definition = ""] = pathsOf(each).map((path) => lifetimes.get(path));
+      const [namespace = "", crd = ""] = pathsOf(each).map((path) => deletionStates.get(path));
       if (typeof namespace === "string") return namespace;
-      if (typeof definition === "string") return definition;
-      const kept = each.before && causeOf(each.before, namespace, definition);
+      if (typeof crd === "string") return crd;
+      const kept = each.before && reasonToKeepGuard(each.before, namespace, crd);
       if (each.before && kept) revised.set(each, withStoreFields(each.change, each.before, { kept }));
     }
     return revised;
   }
 
   /** Retries the deferred deletions whose namespace is no longer being deleted, as far as its watch knows. */
-  function recheck(): void {
-    const due = [...deferred].filter(([, { key }]) => !terminating.has(namespaceOf(key)));
-    for (const [name] of due) deferred.delete(name);
+  function retryDeferredDeletions(): void {
+    const due = [...deferredDeletions].filter(([, { key }]) => !terminatingNamespaces.has(namespaceOf(key)));
+    for (const [name] of due) deferredDeletions.delete(name);
     for (const [, deletion] of due) if (!exists(deletion)) deliver(deletion);
   }
 
   function observe(changes: readonly Change[]): void {
-    let hasEnded = false;
+    let hasNamespaceGone = false;
     for (const change of changes) {
       const { kind, key, object } = change;
-      if (keptCauseOf(object) !== undefined && !exists(change)) options.refer(change);
-      if (kind === "Namespace" && object?.metadata.deletionTimestamp !== undefined) terminating.add(key);
-      else if (kind === "Namespace") hasEnded = terminating.delete(key) || hasEnded;
-      else if (keptCauseOf(object) === "namespace") {
+      if (retentionCauseOf(object) !== undefined && !exists(change)) options.refer(change);
+      if (kind === "Namespace" && object?.metadata.deletionTimestamp !== undefined) terminatingNamespaces.add(key);
+      else if (kind === "Namespace") hasNamespaceGone = terminatingNamespaces.delete(key) || hasNamespaceGone;
+      else if (retentionCauseOf(object) === "namespace") {
         logger.info({}, `${kind} ${key} stays in force until its namespace is gone`);
-        deferred.set(`${kind} ${key}`, { kind, key, object: undefined });
+        deferredDeletions.set(`${kind} ${key}`, { kind, key, object: undefined });
         cancelRecheck?.();
-        cancelRecheck = clock.after(recheckMs, recheck);
+        cancelRecheck = clock.after(recheckMs, retryDeferredDeletions);
       }
     }
-    if (hasEnded) recheck();
+    if (hasNamespaceGone) retryDeferredDeletions();
   }
 
   return {
     revise,
     observe,
-    isEnding: (namespace) => terminating.has(namespace),
+    isEnding: (namespace) => terminatingNamespaces.has(namespace),
     keep: (change) => {
       if (change.object === undefined || exists(change)) return "exists";
       deliver(withStoreFields(change, change.object, { kept: "CRD" }));
@@ -115,7 +115,7 @@ export function createVanishedGuards(options: VanishedGuardsOptions): VanishedGu
     discard: (kind, key) => {
       if (exists({ kind, key })) return;
       const deletion: Change = { kind, key, object: undefined };
-      discards.add(deletion);
+      forcedDeletions.add(deletion);
       deliver(deletion);
     },
     close: () => cancelRecheck?.(),

@@ -37,10 +37,10 @@ export type StatusFiles = {
 /** How many files are written at once. */
 const parallelWrites = 16;
 
-const asideSuffix = ".old";
+const backupSuffix = ".old";
 
-const withoutAsideSuffix = (path: string): string =>
-  path.endsWith(asideSuffix) ? path.slice(0, -asideSuffix.length) : path;
+const withoutBackupSuffix = (path: string): string =>
+  path.endsWith(backupSuffix) ? path.slice(0, -backupSuffix.length) : path;
 
 export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
   const { directory, controllerName, clock, logger } = options;
@@ -49,24 +49,24 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
   const desired = new Map<string, DesiredStatus>();
   let pending = new Map<string, DesiredStatus | undefined>();
   let working: Promise<void> | undefined;
-  let retry: (() => void) | undefined;
-  let nextCheck: (() => void) | undefined;
+  let cancelRetry: (() => void) | undefined;
+  let cancelFolderCheck: (() => void) | undefined;
   /** The `identityOf` the folder at the last write, by which we notice that it has been replaced. */
   let folderIdentity: string | undefined;
   /** The last logged failure: a full disk is logged once, not for every object. */
   let loggedFailure = "";
   let isClosed = false;
-  let settingAside: Promise<void> | undefined;
+  let backupInProgress: Promise<void> | undefined;
 
-  function wake(): void {
-    working ??= work().finally(() => {
+  function startWriting(): void {
+    working ??= writePending().finally(() => {
       working = undefined;
     });
   }
 
-  async function work(): Promise<void> {
-    await settingAside;
-    await renew();
+  async function writePending(): Promise<void> {
+    await backupInProgress;
+    await rewriteIfFolderReplaced();
     while (pending.size > 0) {
       const batch = pending;
       pending = new Map();
@@ -76,18 +76,19 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
       if (failed.size === 0) continue;
       // Newer statuses replace the failed ones.
       pending = new Map([...failed, ...pending]);
-      retry?.();
-      retry = clock.after(options.retryMs ?? 5_000, wake);
+      cancelRetry?.();
+      cancelRetry = clock.after(options.retryMs ?? 5_000, startWriting);
       return;
     }
     if (loggedFailure !== "") logger.info({ directory }, "statuses can be written again");
     loggedFailure = "";
-    nextCheck?.();
-    if (folderIdentity !== undefined && !isClosed) nextCheck = clock.after(options.checkMs ?? 2_000, wake);
+    cancelFolderCheck?.();
+    if (folderIdentity !== undefined && !isClosed)
+      cancelFolderCheck = clock.after(options.checkMs ?? 2_000, startWriting);
   }
 
   /** If the folder was removed or replaced, all statuses are written again. */
-  async function renew(): Promise<void> {
+  async function rewriteIfFolderReplaced(): Promise<void> {
     if (folderIdentity === undefined || folderIdentity === (await identityOf(directory))) return;
     folderIdentity = undefined;
     stored.clear();
@@ -117,7 +118,7 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
         continue;
       }
       try {
-        await (status === undefined ? remove(key, path) : store(key, path, status));
+        await (status === undefined ? remove(key, path) : writeStatusFile(key, path, status));
       } catch (error) {
         failed.set(key, status);
         const message = messageOf(error);
@@ -128,52 +129,52 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
     }
   }
 
-  async function store(key: string, path: string, wanted: DesiredStatus): Promise<void> {
+  async function writeStatusFile(key: string, path: string, desiredStatus: DesiredStatus): Promise<void> {
     const present = stored.get(key) ?? (await readStored(directory, path));
     if (present === "foreign") return logger.error({}, `${path} is not a status file, so it is not replaced`);
-    const aside = present || settingAside === undefined ? undefined : await readOwn(path + asideSuffix);
-    const previous = present ?? aside;
+    const backup = present || backupInProgress === undefined ? undefined : await readOwnFile(path + backupSuffix);
+    const previous = present ?? backup;
     const now = formatTime(options.now());
     const status = mergeStatus(
-      previous && withoutDroppedFields(previous.status, wanted),
-      wanted.status,
+      previous && withoutDroppedFields(previous.status, desiredStatus),
+      desiredStatus.status,
       controllerName,
       now,
     );
-    const isUnchanged = previous?.generation === wanted.generation && sameStatus(previous.status, status);
-    if (!isUnchanged) await replace(path, fileOf(wanted, status));
-    if (aside) await (isUnchanged ? rename(path + asideSuffix, path) : rm(path + asideSuffix, { force: true }));
-    stored.set(key, { generation: wanted.generation, status });
+    const isUnchanged = previous?.generation === desiredStatus.generation && sameStatus(previous.status, status);
+    if (!isUnchanged) await replaceAtomically(path, statusFileText(desiredStatus, status));
+    if (backup) await (isUnchanged ? rename(path + backupSuffix, path) : rm(path + backupSuffix, { force: true }));
+    stored.set(key, { generation: desiredStatus.generation, status });
   }
 
   async function remove(key: string, path: string): Promise<void> {
     stored.delete(key);
-    await removeOwn(path);
+    await removeOwnFile(path);
   }
 
   /** Reads a file if we have written it. The folder may also contain users' files, even their manifests. */
-  async function readOwn(path: string): Promise<StoredStatusFile | undefined> {
+  async function readOwnFile(path: string): Promise<StoredStatusFile | undefined> {
     const found = await readStored(directory, path);
     return found === "foreign" ? undefined : found;
   }
 
-  async function removeOwn(path: string): Promise<void> {
-    if (await readOwn(path)) await rm(path, { force: true });
+  async function removeOwnFile(path: string): Promise<void> {
+    if (await readOwnFile(path)) await rm(path, { force: true });
   }
 
   /** The files that may hold statuses, including those that are set aside. */
   async function listFiles(): Promise<readonly string[]> {
     const files = await readdir(directory, { recursive: true, withFileTypes: true }).catch(() => []);
     const paths = files.filter((file) => file.isFile()).map(({ parentPath, name }) => join(parentPath, name));
-    return paths.filter((path) => withoutAsideSuffix(path).endsWith(".yaml"));
+    return paths.filter((path) => withoutBackupSuffix(path).endsWith(".yaml"));
   }
 
-  async function setAside(): Promise<void> {
+  async function renameToBackups(): Promise<void> {
     for (const path of await listFiles())
-      if (path === withoutAsideSuffix(path) && (await readOwn(path))) await rename(path, path + asideSuffix);
+      if (path === withoutBackupSuffix(path) && (await readOwnFile(path))) await rename(path, path + backupSuffix);
   }
 
-  const fileOf = ({ kind, key, generation }: DesiredStatus, status: StoredStatus): string => {
+  const statusFileText = ({ kind, key, generation }: DesiredStatus, status: StoredStatus): string => {
     const slash = key.indexOf("/");
     const metadata = slash === -1 ? { name: key } : { namespace: key.slice(0, slash), name: key.slice(slash + 1) };
     return stringify(
@@ -201,26 +202,26 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
         if (status === undefined) desired.delete(key);
         else desired.set(key, status);
       }
-      wake();
+      startWriting();
     },
     setAside: () => {
-      settingAside = setAside().catch((error: unknown) =>
+      backupInProgress = renameToBackups().catch((error: unknown) =>
         logger.error({ directory, err: messageOf(error) }, "the statuses of the last run cannot be moved aside"),
       );
     },
     prune: async (keys) => {
-      await settingAside;
+      await backupInProgress;
       const paths = new Set([...keys].map(pathOf));
-      for (const path of await listFiles()) if (!paths.has(withoutAsideSuffix(path))) await removeOwn(path);
+      for (const path of await listFiles()) if (!paths.has(withoutBackupSuffix(path))) await removeOwnFile(path);
     },
     flushed: async () => {
       await working;
     },
     close: async () => {
       isClosed = true;
-      retry?.();
-      nextCheck?.();
-      await settingAside;
+      cancelRetry?.();
+      cancelFolderCheck?.();
+      await backupInProgress;
       await working;
     },
   };
@@ -257,7 +258,7 @@ async function readStored(directory: string, path: string): Promise<StoredStatus
     const [kind, metadata, status] = ["kind", "metadata", "status"].map((name) => fieldOf(file, name));
     const names = [kind, fieldOf(metadata, "namespace"), fieldOf(metadata, "name")];
     const ownPath = `${join(directory, ...names.filter((name) => typeof name === "string"))}.yaml`;
-    if (withoutAsideSuffix(path) !== ownPath || typeof status !== "object" || status === null) return "foreign";
+    if (withoutBackupSuffix(path) !== ownPath || typeof status !== "object" || status === null) return "foreign";
     const generation = fieldOf(metadata, "generation");
     return { generation: typeof generation === "number" ? generation : undefined, status: { ...status } };
   } catch {
@@ -266,7 +267,7 @@ async function readStored(directory: string, path: string): Promise<StoredStatus
 }
 
 /** Replaces the file atomically. */
-async function replace(path: string, text: string): Promise<void> {
+async function replaceAtomically(path: string, text: string): Promise<void> {
   await mkdir(dirname(path), { recursive: true });
   const temporary = `${path}.tmp`;
   try {

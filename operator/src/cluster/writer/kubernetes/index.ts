@@ -21,5 +21,5 @@ export {
   type EventRecorder,
   type EventRecorderOptions,
   type EventRecorderStats,
-  type Regarding,
+  type EventRegarding,
 } from "./events/event-recorder.ts";

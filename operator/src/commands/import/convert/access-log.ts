@@ -7,7 +7,7 @@ import { expandVariables } from "../nginx/values.ts";
 import { commandOperatorFor } from "./headers.ts";
 import type { NginxConversion } from "./scope.ts";
 
-const logCommands: ReadonlyMap<string, string> = new Map(
+const logCommandOperators: ReadonlyMap<string, string> = new Map(
   Object.entries({
     time_local: "%START_TIME(%d/%b/%Y:%H:%M:%S %z)%",
     time_iso8601: "%START_TIME%",
@@ -50,7 +50,7 @@ function convertLogFormat({ controller, notes }: NginxConversion): AccessLog {
   const missing = new Set<string>();
   const convert = (text: string) =>
     expandVariables(text.replaceAll("%", "%%"), (name) => {
-      const command = logCommands.get(name) ?? commandOperatorFor(name);
+      const command = logCommandOperators.get(name) ?? commandOperatorFor(name);
       if (command === undefined) missing.add(`$${name}`);
       return command ?? "-";
     });

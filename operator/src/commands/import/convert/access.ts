@@ -2,7 +2,7 @@
 // merged into one.
 import { parseCidr } from "../../../core/lib/index.ts";
 import { addressRulesAt, conditionHolds, type HttpScheme } from "../nginx/locations.ts";
-import { wholeMatch } from "../nginx/patterns.ts";
+import { toFullMatchRegex } from "../nginx/patterns.ts";
 import { type AddressRule, type NginxCondition, type NginxStatement, statementsOfKind } from "../nginx/snippet.ts";
 import { headerOfVariable } from "../nginx/values.ts";
 import { chunked, type ConvertedFilter, type LocationScope, noteSubject } from "./scope.ts";
@@ -16,15 +16,15 @@ const maxEntries = 32;
 
 /**
  * The filters that allow or deny clients. In nginx a redirect runs before the address lists, so for a rule that
- * redirects, `hasAddresses` is false and the address lists are left out.
+ * redirects, `includesAddressLists` is false and the address lists are left out.
  */
 export function accessFilters(
   scope: LocationScope,
   statements: readonly NginxStatement[],
   scheme: HttpScheme,
-  hasAddresses: boolean,
+  includesAddressLists: boolean,
 ): readonly ConvertedFilter[] {
-  const rules = hasAddresses ? addressRulesAt(scope.server, scope.location) : [];
+  const rules = includesAddressLists ? addressRulesAt(scope.server, scope.location) : [];
   const denials = statementsOfKind(statements, "denial").filter(
     ({ when }) => when?.variable !== "scheme" || conditionHolds(when, scheme),
   );
@@ -32,11 +32,11 @@ export function accessFilters(
     if (status !== 403)
       scope.notes.add(noteSubject(scope, topic, "denial-status"), "differs", `denied requests get 403, not ${status}`);
   if (denials.length === 0 && rules.every(({ allows }) => allows)) return [];
-  const plain = denials.length === 0 ? plainList(rules) : undefined;
+  const plain = denials.length === 0 ? simpleRbacFilter(rules) : undefined;
   if (plain !== undefined) return [plain];
   const policies = [
-    ...denials.map(({ when }) => ({ permissions: [permission(when)], principals: [any] })),
-    ...deniedClients(rules).map((principal) => ({ permissions: [any], principals: [principal] })),
+    ...denials.map(({ when }) => ({ permissions: [toRbacPermission(when)], principals: [any] })),
+    ...deniedPrincipals(rules).map((principal) => ({ permissions: [any], principals: [principal] })),
   ];
   const typedConfig = {
     "@type": "type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBACPerRoute",
@@ -53,7 +53,7 @@ export function accessFilters(
 /**
  * The HTTPFilter with the simple `rbac` field, for a list that only allows or only denies. Undefined for other lists.
  */
-function plainList(rules: readonly AddressRule[]): ConvertedFilter | undefined {
+function simpleRbacFilter(rules: readonly AddressRule[]): ConvertedFilter | undefined {
   const isAllowlist = rules.at(-1)?.range === "all" && rules.at(-1)?.allows === false;
   const listed = isAllowlist ? rules.slice(0, -1) : rules;
   if (
@@ -62,9 +62,9 @@ function plainList(rules: readonly AddressRule[]): ConvertedFilter | undefined {
     listed.some(({ allows, range }) => allows !== isAllowlist || range === "all")
   )
     return undefined;
-  const policies = chunked(listed, maxEntries).map((some, index) => ({
+  const policies = chunked(listed, maxEntries).map((chunk, index) => ({
     name: `addresses-${index + 1}`,
-    principals: some.map(({ range }) => ({ cidr: range })),
+    principals: chunk.map(({ range }) => ({ cidr: range })),
   }));
   return { purpose: "access", spec: { rbac: { action: isAllowlist ? "ALLOW" : "DENY", policies } } };
 }
@@ -80,7 +80,7 @@ function clientPrincipal({ range }: AddressRule): object {
  * Converts nginx's address rules to the clients that they deny. A client is denied by a rule unless an earlier one
  * allows it.
  */
-const deniedClients = (rules: readonly AddressRule[]): readonly object[] =>
+const deniedPrincipals = (rules: readonly AddressRule[]): readonly object[] =>
   rules.flatMap((rule, index) => {
     if (rule.allows) return [];
     const ids = rules
@@ -92,14 +92,14 @@ const deniedClients = (rules: readonly AddressRule[]): readonly object[] =>
       : { andIds: { ids: [clientPrincipal(rule), { notId: { orIds: { ids } } }] } };
   });
 
-function permission(when: NginxCondition | undefined): object {
+function toRbacPermission(when: NginxCondition | undefined): object {
   if (when === undefined || when.variable === "scheme") return any;
   const { variable, pattern, isNegated } = when;
   // nginx's $host is in lower case and has no port, so the pattern for `:authority` must accept any case and a port.
   const regex =
     variable === "host"
-      ? `(?i)${wholeMatch(pattern.replaceAll("$", String.raw`\.?(?::\d*)?$$`))}`
-      : wholeMatch(pattern);
+      ? `(?i)${toFullMatchRegex(pattern.replaceAll("$", String.raw`\.?(?::\d*)?$$`))}`
+      : toFullMatchRegex(pattern);
   const stringMatch = { safeRegex: { regex } };
   const name =
     headerOfVariable(variable) ?? { request_uri: ":path", request_method: ":method", host: ":authority" }[variable];

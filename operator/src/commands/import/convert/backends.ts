@@ -10,7 +10,7 @@ import {
   headerOfVariable,
   hostVariables,
   isHostname,
-  isReference,
+  isValidNamespacedName,
   parseCount,
   parseNamespacedRef,
 } from "../nginx/values.ts";
@@ -35,8 +35,8 @@ export function toBackendRef(scope: LocationScope, backend: IngressBackend, kind
 /** nginx connects to the `targetPort` of an external name. Kubernetes ignores that field, and so does Gatewright. */
 function checkTargetPort(scope: LocationScope, backend: IngressBackend): void {
   const spec = dig(scope.controller.lookup("Service", namespacedName(backend))?.value, "spec");
-  const given = listOf(dig(spec, "ports")).find((each) => dig(each, "port") === backend.port);
-  const targetPort = dig(given, "targetPort");
+  const configured = listOf(dig(spec, "ports")).find((each) => dig(each, "port") === backend.port);
+  const targetPort = dig(configured, "targetPort");
   if (dig(spec, "type") === "ExternalName" && typeof targetPort === "number" && targetPort !== backend.port)
     scope.notes.confirm(
       noteSubject(scope, `target-port-${backend.name}`),
@@ -90,7 +90,12 @@ function addTlsPolicy(scope: LocationScope, backend: IngressBackend, validation:
   );
 }
 
-function askUnverified(scope: LocationScope, topic: string, backend: IngressBackend, hostname?: string): void {
+function askToAllowUnverifiedTls(
+  scope: LocationScope,
+  topic: string,
+  backend: IngressBackend,
+  hostname?: string,
+): void {
   const why = `nginx does not verify the certificate of Service ${namespacedName(backend)}, and Gatewright does unless you allow it`;
   const choices = { unverified: "use TLS without verification, and allow that in the GatewayClass" };
   if (blockLocation(scope, topic, why, choices) === undefined) return;
@@ -107,27 +112,27 @@ export function addBackendPolicies(scope: LocationScope, backend: IngressBackend
     blockLocation(scope, "backend-protocol", "a port of a Service can have only one protocol: choose HTTP or HTTPS", {
       open: "use HTTP",
     });
-  if (protocol === "HTTPS" || protocol === "GRPCS") addTls(scope, backend);
+  if (protocol === "HTTPS" || protocol === "GRPCS") addBackendTls(scope, backend);
   if (scope.closed.has(scope.location)) return;
   if (protocol.startsWith("GRPC")) addServicePolicy(scope, backend, { protocol: "HTTP2" });
   const connectSeconds = parseCount(get("proxy-connect-timeout"));
   if (connectSeconds && connectSeconds !== 5)
     addServicePolicy(scope, backend, { connectTimeout: formatSeconds(connectSeconds) });
-  addMaxAge(scope, backend);
-  if (!addClusterIp(scope, backend)) addBalancing(scope, backend);
+  addMaxConnectionAge(scope, backend);
+  if (!convertServiceUpstream(scope, backend)) addLoadBalancing(scope, backend);
 }
 
-function addMaxAge(scope: LocationScope, backend: IngressBackend): void {
+function addMaxConnectionAge(scope: LocationScope, backend: IngressBackend): void {
   const [topic, { config, configMap: source }] = ["upstream-keepalive-time", scope.controller];
-  const given = config.get(topic)?.trim().replace(/^\d+$/, "$&s");
-  if (given === undefined) return;
-  const seconds = Math.ceil((parseDurationMs(given) ?? 0) / 1000);
+  const configured = config.get(topic)?.trim().replace(/^\d+$/, "$&s");
+  if (configured === undefined) return;
+  const seconds = Math.ceil((parseDurationMs(configured) ?? 0) / 1000);
   if (seconds > 0 && seconds <= 86_400) addServicePolicy(scope, backend, { maxConnectionAge: formatSeconds(seconds) });
   else scope.notes.add({ source, topic }, "differs", "it is not imported: maxConnectionAge takes a time up to 24h");
 }
 
 /** Converts `service-upstream`, unless another Ingress balances among the pods. Returns whether the cluster IP is used. */
-function addClusterIp(scope: LocationScope, backend: IngressBackend): boolean {
+function convertServiceUpstream(scope: LocationScope, backend: IngressBackend): boolean {
   const earlier = fieldsOf(scope.output.specOf("ServicePolicy", policyTarget(scope, backend).metadata));
   const { isOn, get } = scope.location.settings;
   const isWanted = isOn("service-upstream");
@@ -139,24 +144,24 @@ function addClusterIp(scope: LocationScope, backend: IngressBackend): boolean {
   return isUsed;
 }
 
-function addTls(scope: LocationScope, backend: IngressBackend): void {
+function addBackendTls(scope: LocationScope, backend: IngressBackend): void {
   const { get } = scope.location.settings;
-  const [given, hostname] = [get("proxy-ssl-secret"), get("proxy-ssl-name")];
-  const secret = parseNamespacedRef(given ?? "", backend.namespace);
+  const [configured, hostname] = [get("proxy-ssl-secret"), get("proxy-ssl-name")];
+  const secret = parseNamespacedRef(configured ?? "", backend.namespace);
   const hasName = hostname !== undefined && isHostname(hostname);
-  if (given !== undefined)
+  if (configured !== undefined)
     scope.notes.confirm(
       noteSubject(scope, "proxy-ssl-secret"),
       "the client certificate is not sent: a Gateway has a single certificate for all backends, in spec.tls.backend",
     );
-  if (given === undefined || get("proxy-ssl-verify") !== "on")
-    askUnverified(
+  if (configured === undefined || get("proxy-ssl-verify") !== "on")
+    askToAllowUnverifiedTls(
       scope,
       "backend-protocol",
       backend,
       hasName && get("proxy-ssl-server-name") === "on" ? hostname : undefined,
     );
-  else if (hasName && isReference(secret) && secret.namespace === backend.namespace)
+  else if (hasName && isValidNamespacedName(secret) && secret.namespace === backend.namespace)
     addTlsPolicy(scope, backend, { hostname, caCertificateRefs: [{ group: "", kind: "Secret", name: secret.name }] });
   else
     blockLocation(
@@ -167,7 +172,7 @@ function addTls(scope: LocationScope, backend: IngressBackend): void {
     );
 }
 
-function hashKey(variable: string) {
+function hashKeyOfVariable(variable: string) {
   if (hostVariables.includes(variable)) return { type: "Host" } as const;
   if (variable.endsWith("remote_addr")) return { type: "ClientAddress" } as const;
   if (variable === "uri" || variable === "request_uri") return { type: variable === "uri" ? "Path" : "URL" } as const;
@@ -179,20 +184,20 @@ function hashKey(variable: string) {
   } as const;
 }
 
-function addBalancing(scope: LocationScope, backend: IngressBackend): void {
+function addLoadBalancing(scope: LocationScope, backend: IngressBackend): void {
   const { get } = scope.location.settings;
-  const given = get("upstream-hash-by");
-  const keys = [...(given ?? "").matchAll(/\$\{?(\w+)/g)].map(([, variable = ""]) => hashKey(variable));
+  const configured = get("upstream-hash-by");
+  const keys = [...(configured ?? "").matchAll(/\$\{?(\w+)/g)].map(([, variable = ""]) => hashKeyOfVariable(variable));
   // nginx chooses between a Service and its canary at random. Setting that explicitly avoids a warning on the rule.
   const hasCanary = () => [...scope.servers.values()].some(({ locations }) => locations.some(({ canary }) => canary));
   if (keys.length > 0 && keys.every((key) => key !== undefined))
     addServicePolicy(scope, backend, {
       loadBalancing: { algorithm: "Maglev", hashBy: keys, ...(hasCanary() && { hashAcrossBackends: false }) },
     });
-  else if (given !== undefined)
+  else if (configured !== undefined)
     scope.notes.confirm(
       noteSubject(scope, "upstream-hash-by"),
-      `Envoy cannot hash by ${given}, so requests go to any pod`,
+      `Envoy cannot hash by ${configured}, so requests go to any pod`,
     );
   else if (get("load-balance") === "round_robin")
     addServicePolicy(scope, backend, { loadBalancing: { algorithm: "RoundRobin" } });
@@ -205,32 +210,32 @@ export type UrlTarget = { readonly backend: IngressBackend; readonly path: strin
  * Finds the Service behind a URL: by its name in the cluster, through the Ingresses, or as an external name. If there
  * is none, returns a string that says why.
  */
-export function resolveUrlBackend(scope: LocationScope, given: string, topic = "auth-url"): UrlTarget | string {
+export function resolveUrlBackend(scope: LocationScope, configured: string, topic = "auth-url"): UrlTarget | string {
   const { server, servers, controller } = scope;
-  const own = "own.invalid";
-  const text = expandVariables(given, (name) =>
-    hostVariables.includes(name) ? own : name === "scheme" ? "https" : undefined,
+  const sameHostPlaceholder = "own.invalid";
+  const text = expandVariables(configured, (name) =>
+    hostVariables.includes(name) ? sameHostPlaceholder : name === "scheme" ? "https" : undefined,
   );
   const url = URL.parse(text);
   if (url === null || !/^https?:\/\/[^$@]*$/.test(text) || !isHostname(url.hostname))
     return `${topic} must be an HTTP URL with a hostname, and only its host can be a variable`;
   const { hostname: host, pathname, search } = url;
   const path = pathname + search;
-  if (host === own) return throughIngress(scope, server, pathname, { path });
+  if (host === sameHostPlaceholder) return resolveThroughIngress(scope, server, pathname, { path });
   const isTls = url.protocol === "https:";
   const port = Number(url.port || (isTls ? 443 : 80));
   const [name = "", namespace = "", domain] = host.split(".");
   if (domain === "svc" || (domain === undefined && controller.lookup("Service", `${namespace}/${name}`))) {
-    if (isTls) askUnverified(scope, topic, { namespace, name, port });
+    if (isTls) askToAllowUnverifiedTls(scope, topic, { namespace, name, port });
     return { backend: { namespace, name, port }, path, host };
   }
   const serving = servers.get(host) ?? servers.get(wildcardOf(host));
   return serving
-    ? throughIngress(scope, serving, pathname, { path, host })
-    : { backend: externalService(scope, topic, host, port, isTls), path, host };
+    ? resolveThroughIngress(scope, serving, pathname, { path, host })
+    : { backend: addExternalNameService(scope, topic, host, port, isTls), path, host };
 }
 
-function throughIngress(
+function resolveThroughIngress(
   scope: LocationScope,
   server: NginxServer,
   pathname: string,
@@ -248,7 +253,7 @@ function throughIngress(
   return { ...target, backend: location.backend };
 }
 
-function externalService(
+function addExternalNameService(
   scope: LocationScope,
   topic: string,
   host: string,

@@ -3,7 +3,7 @@ import type { HTTPBackendRef, HTTPHeaderMatch } from "@gatewright/crd-types/gate
 import { deepEqual, escapeRegex, isToken } from "../../../core/lib/index.ts";
 import { namespacedName } from "../input/objects.ts";
 import type { IngressBackend } from "../nginx/ingress.ts";
-import { re2Groups, wholeMatch } from "../nginx/patterns.ts";
+import { re2GroupCount, toFullMatchRegex } from "../nginx/patterns.ts";
 import type { NginxLocation } from "../nginx/servers.ts";
 import { canaryShare } from "../nginx/settings.ts";
 import { addBackendPolicies, addServicePolicy, toBackendRef } from "./backends.ts";
@@ -27,12 +27,12 @@ function addFailover(
     (namespacedName(backend) === key ||
       (other !== undefined && namespacedName(other.backend) === key && !deepEqual(backend, scope.location.backend)));
   const { get, isOn } = scope.location.settings;
-  const whyNot = [...scope.servers.values()].some(({ locations }) => locations.some(isUsedOtherwise))
+  const failoverObstacle = [...scope.servers.values()].some(({ locations }) => locations.some(isUsedOtherwise))
     ? `other paths use Service ${key} too`
     : get("affinity") !== undefined || isOn("service-upstream")
       ? "the Ingress has affinity or service-upstream"
       : undefined;
-  if (whyNot === undefined) {
+  if (failoverObstacle === undefined) {
     const from = { kind: "ServicePolicy", namespace: canary.backend.namespace };
     addServicePolicy(scope, canary.backend, {
       failover: [{ ...scope.output.refer(from, "Service", main), port: main.port }],
@@ -40,7 +40,7 @@ function addFailover(
   } else
     scope.notes.confirm(
       { source: canary.settings.ingress, topic: "canary", hosts: [scope.server.host] },
-      `while Service ${key} has no ready pod, its requests get 503. nginx sends them to Service ${namespacedName(main)}, which failover cannot do because ${whyNot}`,
+      `while Service ${key} has no ready pod, its requests get 503. nginx sends them to Service ${namespacedName(main)}, which failover cannot do because ${failoverObstacle}`,
     );
 }
 
@@ -64,7 +64,7 @@ export function canaryBranches(scope: LocationScope, backend: IngressBackend): r
 
   function byHeader(): readonly CanaryBranch[] {
     if (name === undefined) return [];
-    if (!isToken(name) || re2Groups(pattern ?? "") === undefined) {
+    if (!isToken(name) || re2GroupCount(pattern ?? "") === undefined) {
       scope.notes.confirm(
         { source: ingress, topic: "canary-by-header", hosts: [scope.server.host] },
         "Envoy cannot match this header, so it is ignored",
@@ -73,7 +73,7 @@ export function canaryBranches(scope: LocationScope, backend: IngressBackend): r
     }
     if (value !== undefined) return [{ header: { name, value }, backendRefs: [other] }];
     if (pattern === undefined) return byAlwaysNever((choice) => ({ name, value: choice }));
-    return [{ header: { type: "RegularExpression", name, value: wholeMatch(pattern) }, backendRefs: [other] }];
+    return [{ header: { type: "RegularExpression", name, value: toFullMatchRegex(pattern) }, backendRefs: [other] }];
   }
 
   const { weight, total } = canaryShare(canary.settings);

@@ -11,7 +11,7 @@ import { geoIPDatabases } from "./geoip.ts";
 import { configGroup, createManifest, gatewayFile, joinObjectName } from "./output.ts";
 import { formatSeconds, type NginxConversion } from "./scope.ts";
 
-const envoyFilter = (name: string): string => `envoy.filters.http.${name}`;
+const envoyFilterName = (name: string): string => `envoy.filters.http.${name}`;
 const maxTrustedRanges = 64;
 
 /** Adds the GatewayClass and its MeshConfig. Returns the name of the class. */
@@ -34,8 +34,8 @@ export function addNginxGatewayClass(conversion: NginxConversion): string {
     clients: { ...convertClientPolicy(controller), ...sessionCookiesOf(conversion) },
     extensionFilters: {
       // The order in which nginx runs the equivalent directives.
-      order: ["local_ratelimit", "rbac", "basic_auth"].map(envoyFilter),
-      ...(needs.has("fault") && { allowed: [...defaultExtensionFilters, envoyFilter("fault")] }),
+      order: ["local_ratelimit", "rbac", "basic_auth"].map(envoyFilterName),
+      ...(needs.has("fault") && { allowed: [...defaultExtensionFilters, envoyFilterName("fault")] }),
     },
     ...(slashes === "keep" && { paths: { escapedSlashes: "KeepUnchanged" } }),
     ...(slashes === "keep-all" && { paths: { escapedSlashes: "KeepUnchanged", repeatedSlashes: "KeepUnchanged" } }),
@@ -84,7 +84,7 @@ function sessionCookiesOf({ servers }: NginxConversion): ClientPolicy {
 }
 
 /** The settings for TLS session resumption. By default, ingress-nginx has a session cache, and no session tickets. */
-const resumptionOf = (controller: NginxController): ClientPolicy["tls"] =>
+const sessionResumptionOf = (controller: NginxController): ClientPolicy["tls"] =>
   parseFlag(controller.config.get("ssl-session-cache")) === false && !isConfigEnabled(controller, "ssl-session-tickets")
     ? { sessionResumption: "Disabled" }
     : {};
@@ -100,7 +100,7 @@ function convertClientPolicy(controller: NginxController): ClientPolicy {
   const tls = {
     ...(minVersion && maxVersion && { minVersion, maxVersion }),
     ...(ciphers.length > 0 && { ciphers }),
-    ...resumptionOf(controller),
+    ...sessionResumptionOf(controller),
   };
   const keepAlive = parseCount(config.get("keep-alive"));
   return {
@@ -191,12 +191,12 @@ function convertLoadBalancer({ notes, controller: { service } }: NginxConversion
   const loadBalancerClass = textOf(dig(spec, "loadBalancerClass"));
   const type = (["ClusterIP", "NodePort"] as const).find((each) => each === (dig(spec, "type") ?? "ClusterIP"));
   const topic = { source: service, topic: "load-balancer" };
-  const doubts = [
+  const warnings = [
     type && `the Gateway gets a new Service of type ${type}, so point your DNS records or clients to it`,
     lost &&
       `these annotations of the controller's Service are not imported, so the Gateway may be public: ${lost.map(([name]) => name).join(", ")}`,
   ].filter((doubt) => doubt !== undefined);
-  if (doubts.length > 0) notes.confirm(topic, doubts.join("; "));
+  if (warnings.length > 0) notes.confirm(topic, warnings.join("; "));
   const settings = {
     ...(type && { type }),
     ...(kept && { annotations: Object.fromEntries(kept) }),

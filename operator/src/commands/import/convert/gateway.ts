@@ -5,13 +5,13 @@ import { namespacedName } from "../input/objects.ts";
 import { isConfigEnabled } from "../nginx/controller.ts";
 import { anyHost } from "../nginx/ingress.ts";
 import { isPassthrough, type NginxServer, oldestWithAnnotation, wildcardOf } from "../nginx/servers.ts";
-import { isReference, type NamespacedName, parseCount, parseNamespacedRef } from "../nginx/values.ts";
+import { isValidNamespacedName, type NamespacedName, parseCount, parseNamespacedRef } from "../nginx/values.ts";
 import { addNginxGatewayClass, convertCiphers } from "./gateway-class.ts";
-import { clientAuthority, mayUseSecret } from "./guards.ts";
+import { clientCertificateCA, mayUseSecret } from "./guards.ts";
 import { createManifest, gatewayFile, gatewayGroup, joinObjectName, sourceAnnotation } from "./output.ts";
-import { addRoutes } from "./routes.ts";
+import { addServerRoutes } from "./routes.ts";
 import type { NginxConversion } from "./scope.ts";
-import { addStreams } from "./streams.ts";
+import { addStreamServices } from "./streams.ts";
 
 const maxListeners = 64;
 
@@ -50,12 +50,12 @@ export function addIngressGateway(
     return parent;
   }
 
-  const filters = compression(conversion);
+  const filters = addCompressionFilters(conversion);
   const http = addListener("http", () => ({ port: 80, protocol: "HTTP", ...filters }));
-  if (hasStreams) addStreams(conversion, (name, listener) => addListener(name, () => listener));
-  const chosen = new Map(servers.map((server) => [server.host, server]));
+  if (hasStreams) addStreamServices(conversion, (name, listener) => addListener(name, () => listener));
+  const serversByHost = new Map(servers.map((server) => [server.host, server]));
 
-  function secureParent(server: NginxServer): ParentReference | undefined {
+  function addTlsListener(server: NginxServer): ParentReference | undefined {
     if (isPassthrough(server))
       return addListener(joinObjectName("tls", server.host), () => ({
         hostname: server.host,
@@ -63,10 +63,13 @@ export function addIngressGateway(
         protocol: "TLS",
         tls: { mode: "Passthrough" },
       }));
-    const tls = tlsOf(conversion, server);
+    const tls = listenerTlsOf(conversion, server);
     if (tls === undefined) return undefined;
-    const wider = chosen.get(wildcardOf(server.host));
-    const { host } = wider && !isPassthrough(wider) && deepEqual(tlsOf(conversion, wider), tls) ? wider : server;
+    const wildcardServer = serversByHost.get(wildcardOf(server.host));
+    const { host } =
+      wildcardServer && !isPassthrough(wildcardServer) && deepEqual(listenerTlsOf(conversion, wildcardServer), tls)
+        ? wildcardServer
+        : server;
     return addListener(joinObjectName("https", host), (owner) => {
       if (tls.authority) output.refer(owner, "Secret", tls.authority);
       const certificateRefs = [output.refer(owner, "Secret", tls.secret)];
@@ -82,7 +85,7 @@ export function addIngressGateway(
 
   for (const server of servers) {
     const { host, members } = server;
-    addRoutes(conversion, server, { http, https: secureParent(server) });
+    addServerRoutes(conversion, server, { http, https: addTlsListener(server) });
     if (host.startsWith("*."))
       notes.add(
         { source: members[0].ingress, topic: "rules", hosts: [host], difference: "wildcard-depth" },
@@ -90,7 +93,10 @@ export function addIngressGateway(
         `${host} also matches ${host.replace("*", "a.b")}; in nginx, * is one label`,
       );
   }
-  const annotations = { [sourceAnnotation]: `IngressClass ${gateway.name}`, ...movedAnnotations(conversion, servers) };
+  const annotations = {
+    [sourceAnnotation]: `IngressClass ${gateway.name}`,
+    ...externalDnsAnnotations(conversion, servers),
+  };
   const allowedListeners = parents.size > maxListeners ? { allowedListeners: { namespaces: { from: "Same" } } } : {};
   if (gateway.namespace === defaultGatewayNamespace)
     output.add(gatewayFile, createManifest("Namespace", { name: defaultGatewayNamespace }));
@@ -110,10 +116,10 @@ export function addIngressGateway(
  */
 export const defaultGatewayNamespace = "gatewright-ingress";
 
-function tlsOf(conversion: NginxConversion, server: NginxServer) {
+function listenerTlsOf(conversion: NginxConversion, server: NginxServer) {
   const secret = server.tls?.secret ?? defaultCertificate(conversion, server);
   if (secret === undefined) return undefined;
-  const client = clientAuthority(server);
+  const client = clientCertificateCA(server);
   // If the Secret may not be read, there is no CA, and the rules of the host refuse all requests.
   const authority =
     client &&
@@ -133,8 +139,8 @@ function defaultCertificate(
   { controller, notes }: NginxConversion,
   { tls, host, members }: NginxServer,
 ): NamespacedName | undefined {
-  const stated = parseNamespacedRef(controller.flags.get("default-ssl-certificate") ?? "", "");
-  if (isReference(stated)) return stated;
+  const configuredSecret = parseNamespacedRef(controller.flags.get("default-ssl-certificate") ?? "", "");
+  if (isValidNamespacedName(configuredSecret)) return configuredSecret;
   const topic = "default-certificate";
   const answer = notes.ask(
     { topic },
@@ -157,7 +163,7 @@ function defaultCertificate(
   return undefined;
 }
 
-function compression({ controller, options, output, notes }: NginxConversion): Pick<Listener, "filters"> {
+function addCompressionFilters({ controller, options, output, notes }: NginxConversion): Pick<Listener, "filters"> {
   const { config, configMap, className } = controller;
   const requests = (
     [
@@ -196,7 +202,7 @@ const dnsWarning =
   "external-dns needs --source=gateway-httproute, and may move the DNS record as soon as it sees the route";
 
 /** Returns the external-dns annotations that belong on a Gateway, and reports those and cert-manager's. */
-function movedAnnotations(
+function externalDnsAnnotations(
   { notes }: NginxConversion,
   servers: readonly NginxServer[],
 ): Readonly<Record<string, string>> {

@@ -3,14 +3,14 @@
 import { normalizeHtpasswd } from "../../../core/lib/index.ts";
 import { dataOf, namespacedName } from "../input/objects.ts";
 import { isConfigEnabled, realIpRanges } from "../nginx/controller.ts";
-import { addressRulesAt, skipsLogin, statementsAt } from "../nginx/locations.ts";
+import { addressRulesAt, skipsAuthentication, statementsAt } from "../nginx/locations.ts";
 import { type NginxServer, oldestWithAnnotation } from "../nginx/servers.ts";
-import { identityHeaders, signInUrl, verifyClient } from "../nginx/settings.ts";
+import { clientVerificationMode, identityHeaders, signInUrl } from "../nginx/settings.ts";
 import { parseSnippet, statementsOfKind } from "../nginx/snippet.ts";
 import {
   expandVariables,
   hostVariables,
-  isReference,
+  isValidNamespacedName,
   type NamespacedName,
   parseNamespacedRef,
   schemeVariables,
@@ -20,11 +20,11 @@ import { createManifest, joinObjectName } from "./output.ts";
 import { blockLocation, type ConvertedFilter, type LocationScope, noteSubject } from "./scope.ts";
 
 /** The CA for client certificates of a host, if it asks for any. */
-export function clientAuthority(
+export function clientCertificateCA(
   server: NginxServer,
 ): { readonly secret: NamespacedName; readonly mode: string } | undefined {
   const settings = oldestWithAnnotation(server, "auth-tls-secret");
-  const mode = settings === undefined ? "off" : verifyClient(settings);
+  const mode = settings === undefined ? "off" : clientVerificationMode(settings);
   return settings === undefined || mode === "off"
     ? undefined
     : { secret: parseNamespacedRef(settings.get("auth-tls-secret") ?? "", settings.ingress.namespace), mode };
@@ -36,7 +36,7 @@ export const mayUseSecret = (
   from: string,
   secret: NamespacedName,
 ): boolean =>
-  isReference(secret) &&
+  isValidNamespacedName(secret) &&
   (secret.namespace === from || isConfigEnabled(controller, "allow-cross-namespace-resources", controller.minor < 12));
 
 export function checkNginxGuards(scope: LocationScope): void {
@@ -78,7 +78,7 @@ function checkClientCertificates(scope: LocationScope): void {
       "auth-tls-match-cn",
       "subjects of client certificates cannot be matched: use a CA that signs only these clients",
     );
-  const authority = clientAuthority(server);
+  const authority = clientCertificateCA(server);
   if (authority === undefined || owner === undefined) return;
   if (!mayUseSecret(scope, owner.ingress.namespace, authority.secret))
     blockLocation(
@@ -99,11 +99,11 @@ function checkClientCertificates(scope: LocationScope): void {
     );
 }
 
-export function loginFilters(scope: LocationScope): readonly ConvertedFilter[] {
+export function nginxAuthFilters(scope: LocationScope): readonly ConvertedFilter[] {
   const { server, location, controller, notes } = scope;
   const { get } = location.settings;
-  if (skipsLogin(location, controller)) return [];
-  const filters = [...basicAuth(scope), ...forwardAuth(scope)];
+  if (skipsAuthentication(location, controller)) return [];
+  const filters = [...convertBasicAuth(scope), ...convertExternalAuth(scope)];
   if (
     get("satisfy") === "any" &&
     filters.length + Number(addressRulesAt(server, location).length > 0) > 1 &&
@@ -115,7 +115,7 @@ export function loginFilters(scope: LocationScope): readonly ConvertedFilter[] {
   return filters;
 }
 
-function basicAuth(scope: LocationScope): readonly ConvertedFilter[] {
+function convertBasicAuth(scope: LocationScope): readonly ConvertedFilter[] {
   const { get, ingress } = scope.location.settings;
   const [type, realm] = [get("auth-type"), get("auth-realm")];
   if (type === undefined) return [];
@@ -124,7 +124,7 @@ function basicAuth(scope: LocationScope): readonly ConvertedFilter[] {
   else if (!mayUseSecret(scope, ingress.namespace, secret))
     blockLocation(scope, "auth-secret", "the annotation must name a Secret that the controller may read");
   else {
-    const users = usableUsers(scope, secret);
+    const users = usableUsersSecret(scope, secret);
     const from = users && scope.output.refer({ kind: "HTTPFilter", namespace: ingress.namespace }, "Secret", users);
     if (from)
       return [
@@ -138,7 +138,7 @@ function basicAuth(scope: LocationScope): readonly ConvertedFilter[] {
  * The Secret with the users whose passwords Envoy can check. Envoy rejects a whole list if one hash is not SHA-1, so in
  * that case the usable users are copied into a new Secret.
  */
-function usableUsers(scope: LocationScope, reference: NamespacedName): NamespacedName | undefined {
+function usableUsersSecret(scope: LocationScope, reference: NamespacedName): NamespacedName | undefined {
   const { controller, location, notes, output } = scope;
   const topic = "auth-secret";
   const secret = controller.lookup("Secret", namespacedName(reference));
@@ -177,7 +177,7 @@ function usableUsers(scope: LocationScope, reference: NamespacedName): Namespace
   return copy;
 }
 
-/** Replaces variables by the placeholders of forwardAuth. */
+/** Replaces variables by the placeholders of `forwardAuth`. */
 const withPlaceholders = (text: string): string =>
   expandVariables(text, (name) => {
     if (name === "request_method") return "{method}";
@@ -185,7 +185,7 @@ const withPlaceholders = (text: string): string =>
     return hostVariables.includes(name) ? "{host}" : schemeVariables.includes(name) ? "{scheme}" : undefined;
   });
 
-function forwardAuth(scope: LocationScope): readonly ConvertedFilter[] {
+function convertExternalAuth(scope: LocationScope): readonly ConvertedFilter[] {
   const {
     location: { settings },
     notes,
@@ -226,33 +226,36 @@ function forwardAuth(scope: LocationScope): readonly ConvertedFilter[] {
     path: target.path,
     ...(target.host && { host: target.host }),
     ...(method && { method }),
-    setHeaders: serverHeaders(scope),
+    setHeaders: authRequestHeaders(scope),
     ...(responseHeaders.length > 0 && { responseHeaders: [...responseHeaders] }),
     ...(hasSignIn && { signInURL }),
   };
   return [{ purpose: "auth", spec: { forwardAuth: spec } }];
 }
 
-/** The headers that forwardAuth sets itself. */
-const usualServerHeader = /^x-(?:original-(?:url|method)|forwarded-(?:host|uri|method|for|proto))$/;
+/** The headers that `forwardAuth` sets itself. */
+const builtInAuthHeader = /^x-(?:original-(?:url|method)|forwarded-(?:host|uri|method|for|proto))$/;
 
-function serverHeaders(scope: LocationScope): { name: string; value: string }[] {
+function authRequestHeaders(scope: LocationScope): { name: string; value: string }[] {
   const { get, ingress } = scope.location.settings;
   const headers = new Map([
     ["x-sent-from", "nginx-ingress-controller"],
     ["x-auth-request-redirect", "{path}"],
   ]);
   function set(topic: string, name: string, value: string): void {
-    if (usualServerHeader.test(name) && value.includes("$")) return;
+    if (builtInAuthHeader.test(name) && value.includes("$")) return;
     if (withPlaceholders(value).includes("$"))
       blockLocation(scope, topic, `the header ${name} for the auth server cannot have the value ${value}`);
     else headers.set(name, withPlaceholders(value));
   }
   set("auth-request-redirect", "x-auth-request-redirect", get("auth-request-redirect") ?? "$request_uri");
-  const stated = get("auth-proxy-set-headers");
-  const map = scope.controller.lookup("ConfigMap", namespacedName(parseNamespacedRef(stated ?? "", ingress.namespace)));
-  if (stated !== undefined && map === undefined)
-    blockLocation(scope, "auth-proxy-set-headers", `ConfigMap ${stated} is not in the input`);
+  const configMapRef = get("auth-proxy-set-headers");
+  const map = scope.controller.lookup(
+    "ConfigMap",
+    namespacedName(parseNamespacedRef(configMapRef ?? "", ingress.namespace)),
+  );
+  if (configMapRef !== undefined && map === undefined)
+    blockLocation(scope, "auth-proxy-set-headers", `ConfigMap ${configMapRef} is not in the input`);
   for (const [name, value] of dataOf(map)) set("auth-proxy-set-headers", name.toLowerCase(), value);
   for (const statement of parseSnippet("auth-snippet", get("auth-snippet")))
     if (statement.kind === "header" && statement.of === "request")

@@ -1,9 +1,9 @@
 // Converts the request and response headers that ingress-nginx sets. Literal values use the filters of the Gateway API,
 // and values with variables share one HTTPFilter.
-import { verifyClient } from "../nginx/settings.ts";
+import { clientVerificationMode } from "../nginx/settings.ts";
 import { isFramingHeader } from "../../../core/lib/index.ts";
 import { hstsOf, isConfigEnabled } from "../nginx/controller.ts";
-import { type HttpScheme, skipsLogin, statementsAt } from "../nginx/locations.ts";
+import { type HttpScheme, skipsAuthentication, statementsAt } from "../nginx/locations.ts";
 import { oldestWithAnnotation } from "../nginx/servers.ts";
 import { type NginxHeaderEdit, statementsOfKind } from "../nginx/snippet.ts";
 import { expandVariables, headerOfVariable, hostVariables, schemeVariables } from "../nginx/values.ts";
@@ -17,7 +17,7 @@ import { type ConvertedFilter, type LocationScope, noteSubject } from "./scope.t
 export type ClientScheme = { readonly scheme: HttpScheme; readonly listener: HttpScheme };
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/advanced/substitution_formatter */
-const commands: ReadonlyMap<string, string> = new Map([
+const commandOperators: ReadonlyMap<string, string> = new Map([
   ...hostVariables.map((name) => [name, "%REQ(:authority)%"] as const),
   ...schemeVariables.map((name) => [name, "%REQ(x-forwarded-proto)%"] as const),
   ["forwarded_host", "%REQ(x-forwarded-host?:authority)%"],
@@ -35,11 +35,11 @@ const commands: ReadonlyMap<string, string> = new Map([
 ]);
 
 export const commandOperatorFor = (name: string): string | undefined =>
-  commands.get(name) ?? (headerOfVariable(name) && `%REQ(${headerOfVariable(name)})%`);
+  commandOperators.get(name) ?? (headerOfVariable(name) && `%REQ(${headerOfVariable(name)})%`);
 const hasVariables = (text: string): boolean => /\$[\w{]/.test(text);
 
 /** Replaces the variables that are the same for all requests of a location. */
-export function withConstants({ location: { settings, backend } }: LocationScope, text: string): string {
+export function expandConstantVariables({ location: { settings, backend } }: LocationScope, text: string): string {
   if (!text.includes("$")) return text;
   const { namespace, name } = settings.ingress;
   const constants = new Map([
@@ -54,12 +54,15 @@ export function withConstants({ location: { settings, backend } }: LocationScope
 /** The name of both the header and its annotation. */
 const prefixHeader = "x-forwarded-prefix";
 
-/** A header's value with its constants, or undefined if it has a variable that Envoy lacks, such as `$1`. */
-function knownValue(
+/**
+ * Returns a header's value with its constant variables expanded. Undefined if it has a variable that Envoy lacks, such
+ * as `$1`.
+ */
+function resolveHeaderValue(
   scope: LocationScope,
-  { name, value: stated, topic }: Pick<NginxHeaderEdit, "name" | "value"> & { readonly topic: string },
+  { name, value: rawValue, topic }: Pick<NginxHeaderEdit, "name" | "value"> & { readonly topic: string },
 ) {
-  const value = withConstants(scope, stated);
+  const value = expandConstantVariables(scope, rawValue);
   if (!hasVariables(expandVariables(value, (variable) => commandOperatorFor(variable) && ""))) return value;
   scope.notes.confirm(
     noteSubject(scope, topic),
@@ -87,10 +90,10 @@ function defaultRequestHeaders(scope: LocationScope, { scheme, listener }: Clien
     "x-scheme": "$scheme",
     proxy: "",
     ...(prefix && {
-      [prefixHeader]: knownValue(scope, { name: prefixHeader, value: prefix, topic: prefixHeader }) ?? "",
+      [prefixHeader]: resolveHeaderValue(scope, { name: prefixHeader, value: prefix, topic: prefixHeader }) ?? "",
     }),
     ...(isConfigEnabled(controller, "proxy-add-original-uri-header") && { "x-original-uri": "$request_uri" }),
-    ...(get("auth-type") && !skipsLogin(location, controller) && { authorization: "" }),
+    ...(get("auth-type") && !skipsAuthentication(location, controller) && { authorization: "" }),
     ...certificateHeaders(server, listener),
   };
 }
@@ -98,7 +101,7 @@ function defaultRequestHeaders(scope: LocationScope, { scheme, listener }: Clien
 function certificateHeaders(server: LocationScope["server"], listener: HttpScheme): DefaultHeaders {
   const settings = oldestWithAnnotation(server, "auth-tls-secret");
   if (settings === undefined) return {};
-  const isVerified = listener === "https" && verifyClient(settings) === "on";
+  const isVerified = listener === "https" && clientVerificationMode(settings) === "on";
   return {
     "ssl-client-verify": isVerified ? "SUCCESS" : "NONE",
     "ssl-client-subject-dn": "$ssl_client_s_dn",
@@ -113,27 +116,27 @@ type HeaderModifier = {
   remove?: string[];
 };
 
-const maxChanges = 16;
+const maxModifierEntries = 16;
 
 function mergeEdits(
   scope: LocationScope,
   direction: NginxHeaderEdit["of"],
   defaults: DefaultHeaders,
-  final: DefaultHeaders,
+  overrides: DefaultHeaders,
 ) {
   const { server, location } = scope;
   const edits = new Map(Object.entries(defaults).map(([name, value]) => [name, { value, isAdded: false }]));
-  const lookedUp = direction === "request" ? Object.values(convertGeoIPHeaders(scope)) : [];
+  const geoIPHeaders = direction === "request" ? Object.values(convertGeoIPHeaders(scope)) : [];
   for (const edit of statementsOfKind(statementsAt(server, location), "header")) {
     const { name, isAdded = false } = edit;
     if (
       edit.of !== direction ||
       isFramingHeader(name) ||
-      lookedUp.includes(name) ||
+      geoIPHeaders.includes(name) ||
       (name.startsWith("access-control-") && location.settings.isOn("enable-cors"))
     )
       continue;
-    const value = knownValue(scope, edit);
+    const value = resolveHeaderValue(scope, edit);
     const earlier = edits.get(name);
     const before = isAdded && earlier?.value ? `${earlier.value}, ` : "";
     edits.set(name, {
@@ -141,20 +144,20 @@ function mergeEdits(
       isAdded: isAdded && (earlier?.isAdded ?? true),
     });
   }
-  for (const [name, value] of Object.entries(final)) edits.set(name, { value, isAdded: false });
+  for (const [name, value] of Object.entries(overrides)) edits.set(name, { value, isAdded: false });
   return edits;
 }
 
-function changesOf(
+function buildHeaderModifiers(
   scope: LocationScope,
   direction: NginxHeaderEdit["of"],
   defaults: DefaultHeaders,
-  final: DefaultHeaders = {},
+  overrides: DefaultHeaders = {},
 ) {
   const [literal, computed]: [HeaderModifier, HeaderModifier] = [{}, {}];
-  for (const [name, { value, isAdded }] of mergeEdits(scope, direction, defaults, final)) {
+  for (const [name, { value, isAdded }] of mergeEdits(scope, direction, defaults, overrides)) {
     const list = value === "" ? "remove" : isAdded ? "add" : "set";
-    const changes = hasVariables(value) || literal[list]?.length === maxChanges ? computed : literal;
+    const changes = hasVariables(value) || literal[list]?.length === maxModifierEntries ? computed : literal;
     const text = changes === literal ? value : expandVariables(value.replaceAll("%", "%%"), commandOperatorFor);
     if (list === "remove") (changes.remove ??= []).push(name);
     else (changes[list] ??= []).push({ name, value: text });
@@ -177,9 +180,9 @@ export function headerFilters(
   const hsts = schemes.listener === "https" ? hstsOf(controller) : undefined;
   const hidden = isForwarding && !isConfigEnabled(controller, "allow-backend-server-header") ? { server: "" } : {};
   const [requestHeaderModifier, request] = isForwarding
-    ? changesOf(scope, "request", defaultRequestHeaders(scope, schemes), host ? { host } : {})
+    ? buildHeaderModifiers(scope, "request", defaultRequestHeaders(scope, schemes), host ? { host } : {})
     : [];
-  const [responseHeaderModifier, response] = changesOf(scope, "response", hidden, {
+  const [responseHeaderModifier, response] = buildHeaderModifiers(scope, "response", hidden, {
     ...(hsts && { "strict-transport-security": hsts }),
     ...(location && { location }),
   });

@@ -2,7 +2,7 @@
 // shaped to make both select the same rule.
 import { escapeRegex } from "../../../core/lib/index.ts";
 import { isLocationGuarded, locationRegex } from "../nginx/locations.ts";
-import { literalStart, re2Groups, wholeMatch } from "../nginx/patterns.ts";
+import { literalPathPrefix, re2GroupCount, toFullMatchRegex } from "../nginx/patterns.ts";
 import { blockLocation, type LocationScope, noteSubject } from "./scope.ts";
 
 export type LocationMatch = {
@@ -12,17 +12,17 @@ export type LocationMatch = {
   readonly start: string;
 };
 
-const regex = (value: string, start: string): LocationMatch => ({
+const regexLocationMatch = (value: string, start: string): LocationMatch => ({
   type: "RegularExpression",
   value,
   start: start.toLowerCase(),
 });
 
 /** Whether the path has only one spelling after Envoy has normalized it. */
-const isPlain = (path: string): boolean => /^[\w/.~-]+$/.test(path) && !/\/\/|\/\.\.?(?:\/|$)/.test(path);
+const hasSingleSpelling = (path: string): boolean => /^[\w/.~-]+$/.test(path) && !/\/\/|\/\.\.?(?:\/|$)/.test(path);
 
 /** A regex for a literal path. nginx compares the decoded path, but Envoy compares the encoded one. */
-const literal = (path: string): string =>
+const literalPathRegex = (path: string): string =>
   path.replaceAll(/[^\w/~-]/gu, (char) => {
     const encoded = Buffer.from(char).toString("hex").toUpperCase().replaceAll(/../g, "%$&");
     if (char === ".") return escapeRegex(char);
@@ -30,28 +30,31 @@ const literal = (path: string): string =>
   });
 
 export const exactMatch = (path: string): LocationMatch =>
-  isPlain(path) ? { type: "Exact", value: path, start: path.toLowerCase() } : regex(literal(path), path);
+  hasSingleSpelling(path)
+    ? { type: "Exact", value: path, start: path.toLowerCase() }
+    : regexLocationMatch(literalPathRegex(path), path);
 
-const prefixRegex = (path: string): LocationMatch => regex(`${literal(path.replace(/\/$/, ""))}(?:/.*)?`, path);
+const prefixRegex = (path: string): LocationMatch =>
+  regexLocationMatch(`${literalPathRegex(path.replace(/\/$/, ""))}(?:/.*)?`, path);
 
-function prefix(path: string): LocationMatch {
+function prefixMatch(path: string): LocationMatch {
   const value = path.replace(/\/$/, "") || "/";
-  return isPlain(value) ? { type: "PathPrefix", value, start: value.toLowerCase() } : prefixRegex(value);
+  return hasSingleSpelling(value) ? { type: "PathPrefix", value, start: value.toLowerCase() } : prefixRegex(value);
 }
 
 export const matchesEveryPath = (pattern: string): boolean =>
   /^(?:\(\?i\))?\^?(?:\/\??)?(?:(?:\(\/?\.\*\)|\.\*)\$?|\*)?$/.test(pattern);
 
 export function patternMatch(pattern: string): LocationMatch {
-  const start = literalStart(pattern);
-  if (matchesEveryPath(pattern)) return prefix("/");
+  const start = literalPathPrefix(pattern);
+  if (matchesEveryPath(pattern)) return prefixMatch("/");
   return pattern.replaceAll(/[()]/g, "") === `^${escapeRegex(start)}$`
     ? exactMatch(start)
-    : regex(wholeMatch(pattern), start);
+    : regexLocationMatch(toFullMatchRegex(pattern), start);
 }
 
 /** Recognizes patterns such as `/shop(/|$)(.*)`. `rest` is the group with the remainder of the path. */
-export function asPrefix(path: string): { readonly start: string; readonly rest: string } | undefined {
+export function parsePrefixPattern(path: string): { readonly start: string; readonly rest: string } | undefined {
   const [, start, slash] = /^((?:\/[\w-]+)*)(\(\/\|\$\)|\/\??)\(\.\*\)\$?$/.exec(path) ?? [];
   return start === undefined ? undefined : { start, rest: slash?.startsWith("(") ? "$2" : "$1" };
 }
@@ -61,10 +64,12 @@ export function locationMatch(scope: LocationScope): LocationMatch {
   const { path, type } = location;
   const tidied = tidyMatch(scope);
   if (tidied !== undefined) return tidied;
-  if (server.isRegex) return regexMatch(scope);
+  if (server.isRegex) return convertRegexLocation(scope);
   if (type === "Exact") return exactMatch(path);
-  const hasTwin = path.endsWith("/") && server.locations.some((other) => `${other.path}/` === path);
-  return type === "Prefix" && !hasTwin ? prefix(path) : regex(`${literal(path)}.*`, path);
+  const hasSlashlessSibling = path.endsWith("/") && server.locations.some((other) => `${other.path}/` === path);
+  return type === "Prefix" && !hasSlashlessSibling
+    ? prefixMatch(path)
+    : regexLocationMatch(`${literalPathRegex(path)}.*`, path);
 }
 
 /**
@@ -86,7 +91,7 @@ function noteEncoding(scope: LocationScope): void {
 function tidyMatch(scope: LocationScope): LocationMatch | undefined {
   const { server, location, options, notes } = scope;
   const { path, type } = location;
-  const start = /^[\w/.-]+$/.test(path) ? path : asPrefix(path)?.start;
+  const start = /^[\w/.-]+$/.test(path) ? path : parsePrefixPattern(path)?.start;
   if (!options.tidy || !start || path === "/" || (!server.isRegex && type !== "ImplementationSpecific"))
     return undefined;
   // `--tidy` leaves a guarded location alone: with a narrower match, /ADMIN would reach another rule, past the guards
@@ -97,28 +102,32 @@ function tidyMatch(scope: LocationScope): LocationMatch | undefined {
     "differs",
     `--tidy: ${path} matches only ${start}${type === "Exact" ? "" : " and paths below it"}, and not ${start.toUpperCase()} or ${start.replace(/\/$/, "")}s${server.isRegex ? "; paths.case: Insensitive in the MeshConfig makes matching case-insensitive" : ""}`,
   );
-  return type === "Exact" ? exactMatch(start) : prefix(start);
+  return type === "Exact" ? exactMatch(start) : prefixMatch(start);
 }
 
-const exclusion = /^(\(\?i\)\^[\w/-]*)\(?\(\?!(?:\((?:\?:)?)?((?:[\w/|-]|\\[./-])+)\)?\)(?:(?:\.\*\)?|\(\.\*\))\$?)?$/;
+const negativeLookahead =
+  /^(\(\?i\)\^[\w/-]*)\(?\(\?!(?:\((?:\?:)?)?((?:[\w/|-]|\\[./-])+)\)?\)(?:(?:\.\*\)?|\(\.\*\))\$?)?$/;
 
 /**
  * Removes a negative look-ahead for literal words, such as `(?!api)`, which RE2 does not support. That is safe in a
  * rewrite, because the rule's match has already excluded those words.
  */
-export const withoutExclusion = (pattern: string): string =>
-  exclusion.test(pattern)
+export const withoutNegativeLookahead = (pattern: string): string =>
+  negativeLookahead.test(pattern)
     ? pattern.replace(/\(\?!(?:\([^()]*\)|[^()]*)\)/, (ahead) => (/^\(\?!\((?!\?)/.test(ahead) ? "()" : ""))
     : pattern;
 
-function regexMatch(scope: LocationScope): LocationMatch {
+function convertRegexLocation(scope: LocationScope): LocationMatch {
   const pattern = locationRegex(scope.server, scope.location);
-  const start = literalStart(pattern);
+  const start = literalPathPrefix(pattern);
   noteEncoding(scope);
-  const [, head, words] = exclusion.exec(pattern) ?? [];
+  const [, head, words] = negativeLookahead.exec(pattern) ?? [];
   if (head !== undefined && words !== undefined)
-    return regex(head.replace("^", "") + noneOf(words.toLowerCase().replaceAll("\\", "").split("|")), start);
-  if (re2Groups(pattern) !== undefined) return patternMatch(pattern);
+    return regexLocationMatch(
+      head.replace("^", "") + notStartingWithRegex(words.toLowerCase().replaceAll("\\", "").split("|")),
+      start,
+    );
+  if (re2GroupCount(pattern) !== undefined) return patternMatch(pattern);
   blockLocation(
     scope,
     "rules",
@@ -129,10 +138,10 @@ function regexMatch(scope: LocationScope): LocationMatch {
 }
 
 /** Matches every text that begins with none of the words. RE2 has no look-ahead. */
-function noneOf(words: readonly string[]): string {
+function notStartingWithRegex(words: readonly string[]): string {
   const byFirst = [...Map.groupBy(words, (word) => word.charAt(0))];
   const deeper = byFirst.flatMap(([first, all]) =>
-    all.includes(first) ? [] : `|${escapeRegex(first)}${noneOf(all.map((word) => word.slice(1)))}`,
+    all.includes(first) ? [] : `|${escapeRegex(first)}${notStartingWithRegex(all.map((word) => word.slice(1)))}`,
   );
   return `(?:[^${byFirst.map(([first]) => first.replace("-", "\\-")).join("")}].*${deeper.join("")})?`;
 }
@@ -140,7 +149,7 @@ function noneOf(words: readonly string[]): string {
 /**
  * Makes Gatewright try matches in nginx's order, which is that of `entries`. Gatewright tries regular expressions
  * before prefixes, the longest first. So a match that must win over a regular expression is turned into a longer
- * regular expression.
+ * regular expression, padded with empty groups.
  */
 export function preserveNginxOrder<T extends { readonly match: LocationMatch }>(entries: readonly T[]): readonly T[] {
   const later: LocationMatch[] = [];
@@ -150,9 +159,12 @@ export function preserveNginxOrder<T extends { readonly match: LocationMatch }>(
       const { type, value, start } = entry.match;
       const overlapping = later.filter((other) => other.start.startsWith(start) || start.startsWith(other.start));
       if (type === "Exact" || (type === "PathPrefix" && overlapping.length === 0)) return entry;
-      const own = type === "PathPrefix" ? prefixRegex(value).value : value;
-      const missing = overlapping.reduce((most, other) => Math.max(most, other.value.length + 1 - own.length), 0);
-      const match = regex(own + "()".repeat(Math.ceil(missing / 2)), start);
+      const ownRegex = type === "PathPrefix" ? prefixRegex(value).value : value;
+      const paddingLength = overlapping.reduce(
+        (most, other) => Math.max(most, other.value.length + 1 - ownRegex.length),
+        0,
+      );
+      const match = regexLocationMatch(ownRegex + "()".repeat(Math.ceil(paddingLength / 2)), start);
       later.push(match);
       return { ...entry, match };
     })

@@ -22,7 +22,7 @@ export type OutputManifest = Fields & {
   readonly metadata: OutputMetadata;
 };
 
-function groupOf(kind: string): string {
+function apiGroupOf(kind: string): string {
   if (["ConfigMap", "Namespace", "Secret", "Service"].includes(kind)) return "";
   if (kind === "EndpointSlice") return "discovery.k8s.io";
   if (kind === "XBackendTrafficPolicy") return "gateway.networking.x-k8s.io";
@@ -32,7 +32,7 @@ function groupOf(kind: string): string {
 
 export const createManifest = (kind: string, metadata: OutputMetadata, spec?: object): OutputManifest => ({
   apiVersion:
-    groupOf(kind) === "" ? "v1" : `${groupOf(kind)}/${/^(X|TrafficExtension)/.test(kind) ? "v1alpha1" : "v1"}`,
+    apiGroupOf(kind) === "" ? "v1" : `${apiGroupOf(kind)}/${/^(X|TrafficExtension)/.test(kind) ? "v1alpha1" : "v1"}`,
   kind,
   metadata,
   ...(spec && { spec }),
@@ -72,8 +72,8 @@ export function createImportOutput() {
     hasKind: (kind: string) => objects.values().some(({ object }) => object.kind === kind),
     /** Adds an HTTPFilter, and returns the route's filter that refers to it. */
     addFilter(file: string, metadata: OutputMetadata & NamespacedName, spec: HTTPFilterSpec) {
-      const isFree = deepEqual(specOf("HTTPFilter", metadata) ?? spec, spec);
-      const name = isFree ? metadata.name : joinObjectName(metadata.name, shortHash(spec));
+      const isNameAvailable = deepEqual(specOf("HTTPFilter", metadata) ?? spec, spec);
+      const name = isNameAvailable ? metadata.name : joinObjectName(metadata.name, shortHash(spec));
       add(file, createManifest("HTTPFilter", { ...metadata, name }, spec));
       return { type: "ExtensionRef", extensionRef: { group: configGroup, kind: "HTTPFilter", name } } as const;
     },
@@ -88,7 +88,7 @@ export function createImportOutput() {
         name: joinObjectName(name, `${kind}-for-${from.kind}`.toLowerCase(), from.namespace),
         namespace,
       };
-      const spec = { from: [{ group: groupOf(from.kind), ...from }], to: [{ group: "", kind, name }] };
+      const spec = { from: [{ group: apiGroupOf(from.kind), ...from }], to: [{ group: "", kind, name }] };
       add(`${namespace}/_grants.yaml`, createManifest("ReferenceGrant", metadata, spec));
       return { name, namespace };
     },

@@ -1,10 +1,10 @@
 // Converts nginx's rewrites, redirects and fixed responses to filters of an HTTPRoute's rule.
 import type { HTTPPathModifier } from "@gatewright/crd-types/gateway/v1";
 import type { HttpScheme } from "../nginx/locations.ts";
-import { re2Groups } from "../nginx/patterns.ts";
+import { re2GroupCount } from "../nginx/patterns.ts";
 import type { NginxRewrite } from "../nginx/snippet.ts";
 import { expandVariables, hostVariables, schemeVariables } from "../nginx/values.ts";
-import { asPrefix, type LocationMatch, matchesEveryPath, withoutExclusion } from "./matches.ts";
+import { type LocationMatch, matchesEveryPath, parsePrefixPattern, withoutNegativeLookahead } from "./matches.ts";
 import { blockLocation, type ConvertedFilter, type LocationScope, noteSubject } from "./scope.ts";
 
 export type SourceRewrite = NginxRewrite & { readonly topic: string };
@@ -17,9 +17,9 @@ export const isUnconditional = ({ topic, pattern }: SourceRewrite): boolean =>
   topic === "rewrite-target" || matchesEveryPath(pattern);
 
 /** Converts a rewrite to the simplest path modifier or filter that does the same. Undefined if there is none. */
-function pathChange(rewrite: SourceRewrite, match: LocationMatch): ConvertedRewrite | undefined {
-  const pattern = withoutExclusion(rewrite.pattern);
-  const groups = re2Groups(pattern) ?? 0;
+function convertPathRewrite(rewrite: SourceRewrite, match: LocationMatch): ConvertedRewrite | undefined {
+  const pattern = withoutNegativeLookahead(rewrite.pattern);
+  const groups = re2GroupCount(pattern) ?? 0;
   const target =
     rewrite.target.replaceAll(/\$(\d)/g, (group, number: string) => (Number(number) <= groups ? group : "")) || "/";
   if (/[?#\s]|\$(?![1-9])/.test(target)) return undefined;
@@ -29,12 +29,12 @@ function pathChange(rewrite: SourceRewrite, match: LocationMatch): ConvertedRewr
       .replace(/^\^?\(\.\*\)/, "^(/.*)")
       .replace(/^((?:\(\?i\))?[^(]*)\(\/(?![?*+])([^|()]*)\)(?![?*+{])/, "$1/($2)");
     return target.startsWith("$1") && moved !== pattern
-      ? pathChange({ ...rewrite, pattern: moved, target: `/${target}` }, match)
+      ? convertPathRewrite({ ...rewrite, pattern: moved, target: `/${target}` }, match)
       : undefined;
   }
   if (!target.includes("$") && (isUnconditional(rewrite) || rewrite.status !== undefined))
     return { path: { type: "ReplaceFullPath", replaceFullPath: target }, filters: [] };
-  const { start, rest } = asPrefix(pattern.replace(/^(?:\(\?i\))?\^/, "")) ?? {};
+  const { start, rest } = parsePrefixPattern(pattern.replace(/^(?:\(\?i\))?\^/, "")) ?? {};
   if (start === "" && target === `/${rest}`) return noRewrite;
   if (match.type === "PathPrefix" && match.value === start && target === `/${rest}`)
     return { path: { type: "ReplacePrefixMatch", replacePrefixMatch: "/" }, filters: [] };
@@ -44,7 +44,7 @@ function pathChange(rewrite: SourceRewrite, match: LocationMatch): ConvertedRewr
 export function convertRewrite(scope: LocationScope, rewrite: SourceRewrite, match: LocationMatch): ConvertedRewrite {
   const { notes, location } = scope;
   const { topic, target } = rewrite;
-  const change = rewrite.keepsQuery ? pathChange(rewrite, match) : undefined;
+  const change = rewrite.keepsQuery ? convertPathRewrite(rewrite, match) : undefined;
   if (change === undefined)
     blockLocation(
       scope,
@@ -69,8 +69,8 @@ const noteEncoding = (scope: LocationScope, topic: string): void =>
 
 export type Redirect = { readonly filters: readonly ConvertedFilter[]; readonly location?: string };
 
-const urlParts = /^(?:(https?):\/\/(?:\$host|([a-zA-Z0-9.-]+))(?::(\d+))?)?([/$?#].*)?$/;
-const ownPath = /^([^$?]*)\$(?:request_uri|uri(?:\$is_args\$args)?)$/;
+const redirectUrlPattern = /^(?:(https?):\/\/(?:\$host|([a-zA-Z0-9.-]+))(?::(\d+))?)?([/$?#].*)?$/;
+const requestPathSuffix = /^([^$?]*)\$(?:request_uri|uri(?:\$is_args\$args)?)$/;
 
 export function convertRedirect(
   scope: LocationScope,
@@ -83,13 +83,13 @@ export function convertRedirect(
   const url = expandVariables(rewrite.target, (name) =>
     schemeVariables.includes(name) ? scheme : hostVariables.includes(name) ? "$host" : undefined,
   );
-  const [whole, stated = scheme, hostname, port, target = "/"] = urlParts.exec(url) ?? [];
-  const before = ownPath.exec(target)?.[1];
+  const [whole, targetScheme = scheme, hostname, port, target = "/"] = redirectUrlPattern.exec(url) ?? [];
+  const pathPrefix = requestPathSuffix.exec(target)?.[1];
   // RequestRedirect has no field for a query or a fragment, so a fixed URL that has one is set as the Location header.
   const isVerbatim = /^[^$]*[?#][^$]*$/.test(url) && !keepsQuery;
-  const ofPath =
-    before === undefined ? { ...rewrite, target } : { ...rewrite, pattern: "^/(.*)", target: `${before}/$1` };
-  const change = isVerbatim ? noRewrite : pathChange(ofPath, match);
+  const pathRewrite =
+    pathPrefix === undefined ? { ...rewrite, target } : { ...rewrite, pattern: "^/(.*)", target: `${pathPrefix}/$1` };
+  const change = isVerbatim ? noRewrite : convertPathRewrite(pathRewrite, match);
   const statusCode = ([301, 302, 303, 307, 308] as const).find((status) => status === rewrite.status);
   if (whole === undefined || change === undefined || statusCode === undefined) {
     blockLocation(scope, topic, `a RequestRedirect cannot return ${rewrite.status} with ${rewrite.target}`);
@@ -106,7 +106,11 @@ export function convertRedirect(
     filters: [
       {
         type: "RequestRedirect",
-        requestRedirect: { ...origin(stated, hostname, port), ...(change.path && { path: change.path }), statusCode },
+        requestRedirect: {
+          ...redirectOrigin(targetScheme, hostname, port),
+          ...(change.path && { path: change.path }),
+          statusCode,
+        },
       },
       ...change.filters,
     ],
@@ -119,7 +123,7 @@ function convertDirectResponse({ status = 200, content }: SourceRewrite): Redire
   return { filters: [{ purpose: "answer", spec: { directResponse } }] };
 }
 
-const origin = (scheme: string, hostname: string | undefined, port: string | undefined) =>
+const redirectOrigin = (scheme: string, hostname: string | undefined, port: string | undefined) =>
   ({
     scheme: scheme === "https" ? "https" : "http",
     ...(hostname && { hostname: hostname.toLowerCase() }),

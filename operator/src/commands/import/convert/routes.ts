@@ -22,7 +22,7 @@ const maxMatches = 8;
 
 type ListenerRules = PathRules & { readonly listener: HttpScheme; readonly isOffloaded: boolean };
 
-export function addRoutes(conversion: NginxConversion, server: NginxServer, parents: ListenerParentRefs): void {
+export function addServerRoutes(conversion: NginxConversion, server: NginxServer, parents: ListenerParentRefs): void {
   const { controller, output } = conversion;
   const hasPassthrough = isPassthrough(server);
   if (hasPassthrough) addPassthrough(conversion, server, parents);
@@ -38,12 +38,12 @@ export function addRoutes(conversion: NginxConversion, server: NginxServer, pare
     ...rulesFor("http", "http"),
   ];
   for (const rules of all) {
-    const problem = findRuleRejection(rules);
+    const problem = ruleRejectionReason(rules);
     if (problem !== undefined)
       blockLocation(rules.scope, "rules", `the rule for ${rules.scope.location.path} would be invalid: ${problem}`, {});
   }
-  for (const [ingress, own] of Map.groupBy(all, ({ scope }) => scope.location.settings.ingress))
-    for (const [listener, listenerRules] of Map.groupBy(own, (rules) => rules.listener)) {
+  for (const [ingress, ingressRules] of Map.groupBy(all, ({ scope }) => scope.location.settings.ingress))
+    for (const [listener, listenerRules] of Map.groupBy(ingressRules, (rules) => rules.listener)) {
       const parent = parents[listener];
       for (const [index, rules] of (parent === undefined ? [] : packRules(listenerRules)).entries()) {
         const metadata = routeMetadata(ingress, server.host, index === 0 ? listener : `${listener}-${index + 1}`);
@@ -92,9 +92,9 @@ function packRules(listenerRules: readonly ListenerRules[]): readonly (readonly 
     if (first === undefined) continue;
     const action = JSON.stringify({ ...first, matches: undefined });
     const mayShare = rules.length === 1 && !action.includes("ReplacePrefixMatch");
-    const twin = mayShare ? byAction.get(action) : undefined;
-    if (twin !== undefined && twin.matches.length < maxMatches) {
-      twin.matches.push(...first.matches);
+    const sameActionRule = mayShare ? byAction.get(action) : undefined;
+    if (sameActionRule !== undefined && sameActionRule.matches.length < maxMatches) {
+      sameActionRule.matches.push(...first.matches);
       continue;
     }
     if (mayShare) byAction.set(action, first);
@@ -112,7 +112,7 @@ function toRouteRules(listenerRules: ListenerRules): MatchingRule[] {
     isOffloaded,
   } = listenerRules;
   const { ingress } = location.settings;
-  const path = isTooLong(listenerRules)
+  const path = isPathTooLong(listenerRules)
     ? ({ type: "RegularExpression", value: `(?i)${escapeRegex(start.slice(0, 256))}.*` } as const)
     : { type, value };
   const actions: ListenerRules["actions"] = closed.has(location) ? [{ filters: [denyAll] }] : listenerRules.actions;
@@ -123,7 +123,7 @@ function toRouteRules(listenerRules: ListenerRules): MatchingRule[] {
     ];
     return {
       matches: [{ path, ...(headers.length > 0 && { headers }) }],
-      filters: inRunningOrder(filters).map((filter) =>
+      filters: sortInExecutionOrder(filters).map((filter) =>
         "spec" in filter
           ? output.addFilter(ingressFileName(ingress), metadataOf(ingress, server.host, filter.purpose), filter.spec)
           : filter,
@@ -153,20 +153,20 @@ function addPassthrough(conversion: NginxConversion, server: NginxServer, { http
  * The purposes of HTTPFilters, in the order in which the imported class runs them. The filter for `access` is an
  * `rbac`.
  */
-const purposes = ["errors", "geoip", "auth", "rate", "access", "blocked", "login", "body", "not-found", "headers"];
+const filterOrder = ["errors", "geoip", "auth", "rate", "access", "blocked", "login", "body", "not-found", "headers"];
 
-function rankOf(filter: ConvertedFilter): number {
-  const rank = "spec" in filter ? purposes.indexOf(filter.purpose) : -1;
+function filterRank(filter: ConvertedFilter): number {
+  const rank = "spec" in filter ? filterOrder.indexOf(filter.purpose) : -1;
   if (rank >= 0) return rank;
-  return "type" in filter && filter.type === "CORS" ? -1 : purposes.length;
+  return "type" in filter && filter.type === "CORS" ? -1 : filterOrder.length;
 }
 
 /**
  * Sorts the filters of a rule into the order in which they run, so that they behave the same in a class with `ordering:
  * AsWritten`.
  */
-const inRunningOrder = (filters: readonly ConvertedFilter[]): readonly ConvertedFilter[] =>
-  filters.toSorted((left, right) => rankOf(left) - rankOf(right));
+const sortInExecutionOrder = (filters: readonly ConvertedFilter[]): readonly ConvertedFilter[] =>
+  filters.toSorted((left, right) => filterRank(left) - filterRank(right));
 
 // Annotations can have values that the Gateway API does not allow. An API server would then reject the whole route, and
 // its requests would reach other routes of the host, and bypass this route's guards.
@@ -187,11 +187,11 @@ function schemaRejection(kind: string, spec: object): string | undefined {
   return rejectionCache.get(key);
 }
 
-const isTooLong = ({ match }: PathRules): boolean => match.value.length > maxPathLength;
+const isPathTooLong = ({ match }: PathRules): boolean => match.value.length > maxPathLength;
 
 /** Why an API server would reject the rules. */
-function findRuleRejection(rules: PathRules): string | undefined {
-  if (isTooLong(rules)) return `its path needs more than ${maxPathLength} characters`;
+function ruleRejectionReason(rules: PathRules): string | undefined {
+  if (isPathTooLong(rules)) return `its path needs more than ${maxPathLength} characters`;
   return rules.actions
     .flatMap(({ filters, header, backendRefs = [], ...rest }) => [
       backendRefs.some(({ weight = 0, port = 0 }) => weight > maxWeight || port > 65_535)

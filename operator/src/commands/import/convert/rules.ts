@@ -2,15 +2,21 @@
 import type { HTTPHeaderMatch } from "@gatewright/crd-types/gateway/v1";
 import { isConfigEnabled, redirectStatusOf } from "../nginx/controller.ts";
 import { anyHost, type IngressBackend } from "../nginx/ingress.ts";
-import { conditionHolds, findLocation, redirectsToHttps, slashLocation, statementsAt } from "../nginx/locations.ts";
-import { literalStart } from "../nginx/patterns.ts";
+import {
+  conditionHolds,
+  findLocation,
+  redirectsToHttps,
+  slashRedirectLocation,
+  statementsAt,
+} from "../nginx/locations.ts";
+import { literalPathPrefix } from "../nginx/patterns.ts";
 import type { NginxServer } from "../nginx/servers.ts";
 import { statementsOfKind } from "../nginx/snippet.ts";
-import { hostVariables, isName } from "../nginx/values.ts";
+import { hostVariables, isRfc1123Subdomain } from "../nginx/values.ts";
 import { accessFilters } from "./access.ts";
 import { canaryBranches } from "./canary.ts";
-import { checkNginxGuards, loginFilters } from "./guards.ts";
-import { type ClientScheme, headerFilters, withConstants } from "./headers.ts";
+import { checkNginxGuards, nginxAuthFilters } from "./guards.ts";
+import { type ClientScheme, expandConstantVariables, headerFilters } from "./headers.ts";
 import { exactMatch, locationMatch, type LocationMatch, patternMatch, preserveNginxOrder } from "./matches.ts";
 import { convertRedirect, convertRewrite, isUnconditional, noRewrite, type SourceRewrite } from "./rewrite.ts";
 import {
@@ -41,11 +47,13 @@ export function convertServerRules(
   server: NginxServer,
   schemes: ClientScheme,
 ): readonly PathRules[] {
-  const entries = server.locations.flatMap((location) => entriesOf({ ...conversion, server, location }, schemes));
+  const entries = server.locations.flatMap((location) =>
+    locationEntriesOf({ ...conversion, server, location }, schemes),
+  );
   const isOfServer = ({ redirect }: LocationEntry) =>
     Number(redirect !== undefined && server.statements.includes(redirect));
   const ordered = preserveNginxOrder(
-    reachable(entries.toSorted((left, right) => isOfServer(right) - isOfServer(left))),
+    dropShadowedEntries(entries.toSorted((left, right) => isOfServer(right) - isOfServer(left))),
   );
   return ordered.map((entry) => ({ ...entry, actions: actionsOf(entry, schemes) }));
 }
@@ -71,12 +79,12 @@ function rewritesAt(scope: LocationScope, { scheme }: ClientScheme): readonly So
   return last === -1 ? all : all.slice(0, last + 1);
 }
 
-function entriesOf(scope: LocationScope, schemes: ClientScheme): readonly LocationEntry[] {
+function locationEntriesOf(scope: LocationScope, schemes: ClientScheme): readonly LocationEntry[] {
   const { server, location, notes } = scope;
   const entries: LocationEntry[] = [];
   const match = locationMatch(scope);
   const stem = location.path.slice(0, -1);
-  if (location.path.endsWith("/") && slashLocation(server, stem) === location) {
+  if (location.path.endsWith("/") && slashRedirectLocation(server, stem) === location) {
     const redirect = {
       kind: "rewrite",
       topic: "rules",
@@ -89,10 +97,14 @@ function entriesOf(scope: LocationScope, schemes: ClientScheme): readonly Locati
   }
   for (const redirect of rewritesAt(scope, schemes)) {
     if (redirect.status === undefined || isUnconditional(redirect)) continue;
-    const own = patternMatch(redirect.pattern);
-    if (findLocation(server, literalStart(redirect.pattern)) === location)
-      entries.push({ scope, match: own, redirect });
-    else if (own.type !== "Exact" && match.start.startsWith(own.start) && !server.statements.includes(redirect))
+    const redirectMatch = patternMatch(redirect.pattern);
+    if (findLocation(server, literalPathPrefix(redirect.pattern)) === location)
+      entries.push({ scope, match: redirectMatch, redirect });
+    else if (
+      redirectMatch.type !== "Exact" &&
+      match.start.startsWith(redirectMatch.start) &&
+      !server.statements.includes(redirect)
+    )
       notes.confirm(
         noteSubject(scope, redirect.topic, "left-out"),
         `the redirect for ${redirect.pattern} is not imported for the path ${location.path}`,
@@ -105,21 +117,21 @@ function entriesOf(scope: LocationScope, schemes: ClientScheme): readonly Locati
  * Drops the entries that no request reaches. nginx takes the first regular expression that matches, so one can hide
  * later ones.
  */
-function reachable(entries: readonly LocationEntry[]): readonly LocationEntry[] {
+function dropShadowedEntries(entries: readonly LocationEntry[]): readonly LocationEntry[] {
   const seen = new Set<string>();
   const prefixes: string[] = [];
   return entries.filter(({ scope, match: { type, value, start } }) => {
     const { server, location, notes } = scope;
-    const isHidden = seen.has(`${type} ${value}`) || prefixes.some((prefix) => `${start}/`.startsWith(prefix));
+    const isShadowed = seen.has(`${type} ${value}`) || prefixes.some((prefix) => `${start}/`.startsWith(prefix));
     seen.add(`${type} ${value}`);
     if (server.isRegex && type === "PathPrefix") prefixes.push(start.replace(/\/?$/, "/"));
-    if (isHidden && !location.isFallback)
+    if (isShadowed && !location.isFallback)
       notes.add(
         noteSubject(scope, "rules"),
         "not served",
         `path ${location.path}: another path of the host takes all its requests`,
       );
-    return !isHidden;
+    return !isShadowed;
   });
 }
 
@@ -129,14 +141,14 @@ function actionsOf(entry: LocationEntry, schemes: ClientScheme): readonly RuleAc
   checkNginxGuards(scope);
   const statements = statementsAt(server, location);
   const rewrites = rewritesAt(scope, schemes);
-  const stated = entry.redirect ?? rewrites.find((each) => each.status !== undefined && isUnconditional(each));
-  const redirect = stated && convertRedirect(scope, stated, match, schemes.scheme);
-  if (stated && redirect) {
-    if (entry.redirect === undefined && !server.statements.includes(stated) && !stated.when)
-      confirmFallback(scope, stated.content ? "answer" : "redirect");
+  const nginxRedirect = entry.redirect ?? rewrites.find((each) => each.status !== undefined && isUnconditional(each));
+  const redirect = nginxRedirect && convertRedirect(scope, nginxRedirect, match, schemes.scheme);
+  if (nginxRedirect && redirect) {
+    if (entry.redirect === undefined && !server.statements.includes(nginxRedirect) && !nginxRedirect.when)
+      confirmCatchAllLocation(scope, nginxRedirect.content ? "answer" : "redirect");
     const access = accessFilters(
       scope,
-      statements.includes(stated) ? statements.slice(0, statements.indexOf(stated)) : statements,
+      statements.includes(nginxRedirect) ? statements.slice(0, statements.indexOf(nginxRedirect)) : statements,
       schemes.scheme,
       false,
     );
@@ -151,12 +163,12 @@ function actionsOf(entry: LocationEntry, schemes: ClientScheme): readonly RuleAc
       },
     ];
   }
-  if (schemes.scheme === "http" && redirectsToHttps(server, location, controller)) return [httpsRedirect(scope)];
-  const logins = loginFilters(scope);
-  if (logins.length > 0) confirmFallback(scope, "login");
+  if (schemes.scheme === "http" && redirectsToHttps(server, location, controller)) return [httpsRedirectAction(scope)];
+  const logins = nginxAuthFilters(scope);
+  if (logins.length > 0) confirmCatchAllLocation(scope, "login");
   const guards = [...accessFilters(scope, statements, schemes.scheme, true), ...logins];
-  if (location.backend === undefined) return notFound(scope, guards);
-  const actions = forward(
+  if (location.backend === undefined) return notFoundActions(scope, guards);
+  const actions = forwardingActions(
     entry,
     schemes,
     location.backend,
@@ -165,7 +177,7 @@ function actionsOf(entry: LocationEntry, schemes: ClientScheme): readonly RuleAc
   return actions.map((action) => ({ ...action, filters: [...guards, ...action.filters] }));
 }
 
-function confirmFallback(scope: LocationScope, what: string): void {
+function confirmCatchAllLocation(scope: LocationScope, what: string): void {
   if (scope.location.isFallback)
     scope.notes.confirm(
       noteSubject(scope, "other-paths"),
@@ -173,7 +185,7 @@ function confirmFallback(scope: LocationScope, what: string): void {
     );
 }
 
-function httpsRedirect({ notes, controller }: LocationScope): RuleAction {
+function httpsRedirectAction({ notes, controller }: LocationScope): RuleAction {
   notes.add(
     { topic: "ssl-redirect", difference: "https-redirect" },
     "differs",
@@ -186,7 +198,7 @@ function httpsRedirect({ notes, controller }: LocationScope): RuleAction {
   };
 }
 
-export const widerHosts = (host: string): readonly string[] =>
+export const coveringWildcards = (host: string): readonly string[] =>
   host
     .split(".")
     .map((_, index, labels) => [anyHost, ...labels.slice(index + 1)].join("."))
@@ -196,11 +208,11 @@ export const widerHosts = (host: string): readonly string[] =>
  * A rule that returns 404. Without it, unmatched requests would fall through to the rules of wildcard hostnames, which
  * does not happen in nginx.
  */
-function notFound(
+function notFoundActions(
   { server, servers, needs }: LocationScope,
   guards: readonly ConvertedFilter[],
 ): readonly RuleAction[] {
-  if (guards.length === 0 && !widerHosts(server.host).some((host) => servers.has(host))) return [];
+  if (guards.length === 0 && !coveringWildcards(server.host).some((host) => servers.has(host))) return [];
   needs.add("fault");
   const typedConfig = {
     "@type": "type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault",
@@ -211,7 +223,7 @@ function notFound(
   ];
 }
 
-function forward(
+function forwardingActions(
   { scope, match }: LocationEntry,
   schemes: ClientScheme,
   backend: IngressBackend,
@@ -231,7 +243,7 @@ function forward(
   const { path, filters: rewriting } = rewrite ? convertRewrite(scope, rewrite, match) : noRewrite;
   const host = upstreamHost(scope);
   // URLRewrite takes no port, so a host with one is set by `headerFilters` instead.
-  const hostname = host !== undefined && isName(host) ? host : undefined;
+  const hostname = host !== undefined && isRfc1123Subdomain(host) ? host : undefined;
   const filters: readonly ConvertedFilter[] = [
     ...(path || hostname
       ? [{ type: "URLRewrite", urlRewrite: { ...(hostname && { hostname }), ...(path && { path }) } } as const]
@@ -246,7 +258,7 @@ function forward(
 }
 
 function upstreamHost(scope: LocationScope): string | undefined {
-  const host = withConstants(scope, scope.location.settings.get("upstream-vhost") ?? "$host");
+  const host = expandConstantVariables(scope, scope.location.settings.get("upstream-vhost") ?? "$host");
   if (/^[\w.-]+(?::\d{1,5})?$/.test(host)) return host;
   if (!hostVariables.includes(host.slice(1)))
     scope.notes.confirm(

@@ -4,7 +4,13 @@ import type { HTTPRouteFilter, HTTPRouteRule } from "@gatewright/crd-types/gatew
 import type { DatabaseKind } from "../../../core/lib/index.ts";
 import type { Channel } from "../../../inspect/check/index.ts";
 import { type NginxConfig, type NginxLocation, type NginxServer, oldestWithAnnotation } from "../nginx/servers.ts";
-import { blockedChoices, denial, type ImportNotes, type KnownDifference, type NoteSubject } from "../report/notes.ts";
+import {
+  blockedChoices,
+  denyChoice,
+  type ImportNotes,
+  type KnownDifference,
+  type NoteSubject,
+} from "../report/notes.ts";
 import type { ImportOutput } from "./output.ts";
 
 export type ConvertOptions = {
@@ -60,7 +66,7 @@ export function blockLocation(
   choices: Readonly<Record<string, string>> = blockedChoices,
 ): string | undefined {
   const { notes, closed, location } = scope;
-  const answer = notes.ask(noteSubject(scope, topic), why, { ...denial, ...choices }, "blocked");
+  const answer = notes.ask(noteSubject(scope, topic), why, { ...denyChoice, ...choices }, "blocked");
   if (answer === "open") notes.add(noteSubject(scope, topic, "left-out"), "differs", "requests are served without it");
   if (answer !== undefined && answer !== "deny") return answer;
   closed.add(location);

@@ -5,7 +5,7 @@ import { dataOf, namespacedName } from "../input/objects.ts";
 import { isConfigEnabled, type NginxController } from "../nginx/controller.ts";
 import { isPort } from "../nginx/ingress.ts";
 import { resolvePort } from "../nginx/servers.ts";
-import { isReference, parseCount, parseNamespacedRef } from "../nginx/values.ts";
+import { isValidNamespacedName, parseCount, parseNamespacedRef } from "../nginx/values.ts";
 import { addServicePolicy } from "./backends.ts";
 import { createManifest, joinObjectName, sourceAnnotation } from "./output.ts";
 import type { NginxConversion } from "./scope.ts";
@@ -23,7 +23,8 @@ export const parseStreamServices = (controller: NginxController) =>
             controller,
           );
           const port = parseCount(topic) ?? 0;
-          const isValid = isPort(port) && port !== 80 && port !== 443 && isReference(backend) && isPort(backend.port);
+          const isValid =
+            isPort(port) && port !== 80 && port !== 443 && isValidNamespacedName(backend) && isPort(backend.port);
           return {
             source,
             topic,
@@ -37,7 +38,7 @@ export const parseStreamServices = (controller: NginxController) =>
         });
   });
 
-export function addStreams(
+export function addStreamServices(
   conversion: NginxConversion,
   addListener: (name: string, listener: Omit<Listener, "name">) => ParentReference,
 ): void {

@@ -1,5 +1,5 @@
 // Converts the annotations of ingress-nginx for limits, timeouts, CORS, mirrors, error pages, sessions and retries.
-import { errorBackend } from "../nginx/servers.ts";
+import { errorPageBackendOf } from "../nginx/servers.ts";
 import { corsSettingsOf, defaultIdleSeconds, type RateLimit } from "../nginx/settings.ts";
 import { normalizeCidr, parseCount, parseList } from "../nginx/values.ts";
 import { resolveUrlBackend, toBackendRef } from "./backends.ts";
@@ -7,9 +7,11 @@ import { convertCache } from "./cache.ts";
 import { type ConvertedFilter, formatSeconds, type LocationScope, noteSubject, type RuleBody } from "./scope.ts";
 
 export const trafficFilters = (scope: LocationScope): readonly ConvertedFilter[] =>
-  [rateLimit, bodyLimit, idleTimeout, mirror, errorPages, convertCache].flatMap((convert) => convert(scope) ?? []);
+  [convertNginxRateLimit, convertBodyLimit, convertIdleTimeout, convertMirror, convertErrorPages, convertCache].flatMap(
+    (convert) => convert(scope) ?? [],
+  );
 
-function bodyLimit({
+function convertBodyLimit({
   location: {
     settings: { maxBodyBytes },
   },
@@ -19,7 +21,7 @@ function bodyLimit({
   return { purpose: "body", spec: { bodyLimit: { maxSize } } };
 }
 
-function idleTimeout({
+function convertIdleTimeout({
   location: {
     settings: { idleSeconds },
   },
@@ -30,7 +32,7 @@ function idleTimeout({
     : { purpose: "idle", spec: { idleTimeout: formatSeconds(idleSeconds) } };
 }
 
-function rateLimit(scope: LocationScope): ConvertedFilter | undefined {
+function convertNginxRateLimit(scope: LocationScope): ConvertedFilter | undefined {
   const { location, controller, notes } = scope;
   const { limits, get } = location.settings;
   const perMinute = ({ requests, per }: RateLimit) => (per === "1s" ? requests * 60 : requests);
@@ -68,42 +70,42 @@ export function corsFilters(scope: LocationScope): readonly ConvertedFilter[] {
     location: { settings },
     notes,
   } = scope;
-  const stated = corsSettingsOf(settings);
-  if (stated === undefined) return [];
+  const configured = corsSettingsOf(settings);
+  if (configured === undefined) return [];
   const subject = noteSubject(scope, settings.own.has("enable-cors") ? "enable-cors" : "configuration-snippet", "cors");
-  const allowOrigins = stated.allowOrigins.filter((origin) =>
+  const allowOrigins = configured.allowOrigins.filter((origin) =>
     /^(?:\*|https?:\/\/(?:\*\.)?[a-z0-9.-]+(?::\d+)?)$/i.test(origin),
   );
-  const allowMethods = corsMethods.filter((method) => stated.allowMethods.includes(method));
-  const unsupported = new Set([...stated.allowOrigins, ...stated.allowMethods]).difference(
+  const allowMethods = corsMethods.filter((method) => configured.allowMethods.includes(method));
+  const unsupported = new Set([...configured.allowOrigins, ...configured.allowMethods]).difference(
     new Set([...allowOrigins, ...allowMethods]),
   );
   if (unsupported.size > 0) notes.confirm(subject, `the CORS filter cannot allow ${[...unsupported].join(", ")}`);
-  const isForAll = allowOrigins.includes("*");
+  const allowsAnyOrigin = allowOrigins.includes("*");
   notes.add(
     subject,
     "differs",
-    `Envoy answers preflights with 200 instead of 204, passes other OPTIONS requests on, and returns the request's origin instead of *${isForAll ? "; credentials are off, because browsers reject them with the origin *" : ""}`,
+    `Envoy answers preflights with 200 instead of 204, passes other OPTIONS requests on, and returns the request's origin instead of *${allowsAnyOrigin ? "; credentials are off, because browsers reject them with the origin *" : ""}`,
   );
   if (allowOrigins.some((origin) => origin.includes("*.")))
     notes.add(subject, "differs", "* in an origin matches any number of DNS labels; in nginx it matches only one");
   const cors = {
     allowOrigins,
     allowMethods,
-    allowHeaders: [...stated.allowHeaders],
-    ...(stated.exposeHeaders.length > 0 && { exposeHeaders: [...stated.exposeHeaders] }),
+    allowHeaders: [...configured.allowHeaders],
+    ...(configured.exposeHeaders.length > 0 && { exposeHeaders: [...configured.exposeHeaders] }),
     // Envoy echoes the origin instead of `*`, so credentials would be allowed for every site.
-    ...(stated.allowCredentials && !isForAll && { allowCredentials: true }),
-    maxAge: Math.max(1, stated.maxAge),
+    ...(configured.allowCredentials && !allowsAnyOrigin && { allowCredentials: true }),
+    maxAge: Math.max(1, configured.maxAge),
   };
   return allowOrigins.length === 0 ? [] : [{ type: "CORS", cors }];
 }
 
-function mirror(scope: LocationScope): ConvertedFilter | undefined {
+function convertMirror(scope: LocationScope): ConvertedFilter | undefined {
   const topic = "mirror-target";
-  const stated = scope.location.settings.get(topic);
-  if (stated === undefined) return undefined;
-  const origin = /^(https?:\/\/[^/$]+)\/?(?:\$request_uri)$/.exec(stated)?.[1];
+  const configured = scope.location.settings.get(topic);
+  if (configured === undefined) return undefined;
+  const origin = /^(https?:\/\/[^/$]+)\/?(?:\$request_uri)$/.exec(configured)?.[1];
   const target =
     origin === undefined
       ? "a mirror gets the path of the request, so the URL must be a host and $request_uri"
@@ -114,7 +116,7 @@ function mirror(scope: LocationScope): ConvertedFilter | undefined {
   return undefined;
 }
 
-function errorPages(scope: LocationScope): ConvertedFilter | undefined {
+function convertErrorPages(scope: LocationScope): ConvertedFilter | undefined {
   const {
     location: { settings, backend },
     controller,
@@ -122,8 +124,8 @@ function errorPages(scope: LocationScope): ConvertedFilter | undefined {
   } = scope;
   const statuses = parseList(settings.get("custom-http-errors")).flatMap((status) => parseCount(status) ?? []);
   if (statuses.length === 0 || settings.isOn("disable-proxy-intercept-errors")) return undefined;
-  const pages = errorBackend(settings, controller);
-  if (pages === undefined) {
+  const errorPageBackend = errorPageBackendOf(settings, controller);
+  if (errorPageBackend === undefined) {
     notes.confirm(
       noteSubject(scope, "custom-http-errors"),
       "there is no default backend to serve the error pages, so clients get the errors of the Service",
@@ -140,17 +142,17 @@ function errorPages(scope: LocationScope): ConvertedFilter | undefined {
   const setHeaders = Object.entries(headers).map(([header, value]) => ({ name: header, value: String(value) }));
   return {
     purpose: "errors",
-    spec: { errorPages: { backendRef: toBackendRef(scope, pages, "HTTPFilter"), statuses, setHeaders } },
+    spec: { errorPages: { backendRef: toBackendRef(scope, errorPageBackend, "HTTPFilter"), statuses, setHeaders } },
   };
 }
 
 /** The fields of a rule that only the experimental channel has. */
 export const experimentalFields = (scope: LocationScope): Omit<RuleBody, "filters"> => ({
-  ...session(scope),
+  ...convertSessionAffinity(scope),
   ...retry(scope),
 });
 
-function session(scope: LocationScope): Pick<RuleBody, "sessionPersistence"> {
+function convertSessionAffinity(scope: LocationScope): Pick<RuleBody, "sessionPersistence"> {
   const { location, server, options, notes } = scope;
   const { get } = location.settings;
   if (get("affinity") !== "cookie") return {};

@@ -10,12 +10,12 @@
 import { namespacedName, type SourceObject } from "../input/objects.ts";
 import type { ImportNotes } from "../report/notes.ts";
 import {
-  closedFilter,
-  closedPurpose,
   describeObject,
   type EnvoyGatewayConversion,
+  failClosedFilter,
+  failClosedPurpose,
+  hasReferenceGrant,
   importedName,
-  isGranted,
   type PolicyFilter,
 } from "./conversion.ts";
 import {
@@ -31,11 +31,11 @@ import { type SpecField, specFieldOf } from "./field.ts";
 import type { FilterWriter } from "./filter-writer.ts";
 import { objectsSelectedBy, type PolicyIndex, type PolicyTargetRef, toPolicyTarget } from "./policies.ts";
 import {
-  choosesNamespace,
   hostnamesAt,
   isHttpKind,
-  mayRefuseRoute,
+  lacksNamespaceLabels,
   routeKinds,
+  selectsNamespace,
   type SourceListener,
   type SourceRoute,
   type Topology,
@@ -52,7 +52,7 @@ const maxExceptions = 31;
 
 const hasFilter = (filters: readonly PolicyFilter[], { key }: PolicyFilter): boolean =>
   filters.some((each) => each.key === key);
-const distinct = (filters: readonly PolicyFilter[]): readonly PolicyFilter[] =>
+const distinctFilters = (filters: readonly PolicyFilter[]): readonly PolicyFilter[] =>
   filters.filter((filter, index) => !hasFilter(filters.slice(0, index), filter));
 
 /** The features that concern only HTTP. */
@@ -72,14 +72,14 @@ function applicableFilters(
     if ("idleTimeout" in spec) return isHttpKind(kind) ? filter : [];
     if (field.feature === "tls" && listener?.field.at("tls").isSet === false) return [];
     if (isHttp) return filter;
-    if (field.source.kind === "ClientTrafficPolicy") return filter.purpose === closedPurpose ? filter : [];
+    if (field.source.kind === "ClientTrafficPolicy") return filter.purpose === failClosedPurpose ? filter : [];
     if (field.source.kind !== "SecurityPolicy" || httpFeatures.test(field.feature)) return [];
     if ("rbac" in spec) return filter;
     notes.confirm(
       field.subject,
       "TCP, TLS and UDP refuse all clients, since the policy has rules that need an HTTP request: give these listeners a list of IP ranges",
     );
-    return closedFilter(field);
+    return failClosedFilter(field);
   });
 }
 
@@ -98,10 +98,10 @@ export function attachToListeners(
   const all = context.listeners.filter((listener) => listener.gateway === gateway);
   if (all.every((listener) => listener.isHttp && listeners.includes(listener))) return attach(toPolicyTarget(gateway));
   for (const { parent, name } of listeners) attach(toPolicyTarget(parent, name));
-  const mayHaveSets = (specFieldOf(gateway).at("allowedListeners.namespaces.from").text ?? "None") !== "None";
+  const allowsListenerSets = (specFieldOf(gateway).at("allowedListeners.namespaces.from").text ?? "None") !== "None";
   const message = `its filters target single listeners of ${describeObject(gateway)}: import again when you add a listener`;
   const subject = { source: filter.field.source, topic: "listeners" };
-  if (mayHaveSets && isGuardFeature(filter.field)) notes.confirm(subject, `${message} or a ListenerSet`);
+  if (allowsListenerSets && isGuardFeature(filter.field)) notes.confirm(subject, `${message} or a ListenerSet`);
   else notes.add(subject, "differs", message);
 }
 
@@ -109,7 +109,7 @@ export function attachToListeners(
  * An exception stays in effect when routes are edited later, so the user must agree before a guard gets one. A saved
  * answer must not allow another namespace, or a catch-all rule, to skip the guard.
  */
-function maySkip(
+function askToSkipGuard(
   notes: ImportNotes,
   { field }: PolicyFilter,
   policy: SourceObject,
@@ -136,25 +136,25 @@ function maySkip(
 }
 
 /** Lets the requests of a rule skip the filters that its own policy replaces. */
-function exempt(
+function exemptFromReplacedFilters(
   { notes }: AttachingConversion,
   attached: readonly FilterWithExceptions[],
-  wanted: readonly PolicyFilter[],
+  desiredFilters: readonly PolicyFilter[],
   scopes: readonly MatchScope[],
   policy: SourceObject,
 ): void {
-  const isLacking = ({ filter }: FilterWithExceptions) => !hasFilter(wanted, filter);
+  const isReplaced = ({ filter }: FilterWithExceptions) => !hasFilter(desiredFilters, filter);
   // A guard may need what an earlier one has verified, so the guards are replaced together.
-  const replacesGuards = attached.some((each) => isGuardFeature(each.filter.field) && isLacking(each));
+  const replacesGuards = attached.some((each) => isGuardFeature(each.filter.field) && isReplaced(each));
   for (const each of attached) {
     const { field } = each.filter;
-    if (isGuardFeature(field) ? !replacesGuards : !isLacking(each)) continue;
+    if (isGuardFeature(field) ? !replacesGuards : !isReplaced(each)) continue;
     const isPossible =
       scopes.length > 0 &&
       scopes.every(canBeExcepted) &&
       exceptionsFor([...each.excepted, ...scopes]).length <= maxExceptions;
-    if (isPossible && maySkip(notes, each.filter, policy, scopes)) each.excepted.push(...scopes);
-    else if (!isPossible && isLacking(each))
+    if (isPossible && askToSkipGuard(notes, each.filter, policy, scopes)) each.excepted.push(...scopes);
+    else if (!isPossible && isReplaced(each))
       notes.confirm(
         { source: policy, topic: "replaces" },
         `its requests also pass ${field.feature} of ${describeObject(field.source)}: no exception fits the matches of its rules`,
@@ -163,7 +163,7 @@ function exempt(
 }
 
 /** The filters that every request of a rule is certain to pass. */
-const certainFilters = (
+const guaranteedFilters = (
   attached: readonly FilterWithExceptions[],
   scopes: readonly MatchScope[],
 ): readonly PolicyFilter[] =>
@@ -181,7 +181,7 @@ function attachBySelectors(
 ): ReadonlyMap<SourceObject, readonly PolicyFilter[]> {
   const { all, writer, notes } = context;
   const selected = new Map<SourceObject, readonly PolicyFilter[]>();
-  const granting = all("ReferenceGrant").map(({ namespace }) => namespace);
+  const grantingNamespaces = all("ReferenceGrant").map(({ namespace }) => namespace);
   for (const selector of policies.all.flatMap((policy) => specFieldOf(policy).at("targetSelectors").items)) {
     const { source: policy } = selector;
     const kind = selector.at("kind").text ?? "";
@@ -191,10 +191,10 @@ function attachBySelectors(
       matchLabels: selector.at("matchLabels").value,
       matchExpressions: selector.at("matchExpressions").value,
     };
-    const namespaces = [...new Set([policy.namespace, ...granting])].filter(
+    const namespaces = [...new Set([policy.namespace, ...grantingNamespaces])].filter(
       (namespace) =>
-        choosesNamespace(context, selector.at("namespaces"), namespace) &&
-        isGranted(context, policy, { kind, namespace }),
+        selectsNamespace(context, selector.at("namespaces"), namespace) &&
+        hasReferenceGrant(context, policy, { kind, namespace }),
     );
     for (const namespace of namespaces)
       for (const filter of filters) writer.select(filter, namespace, { kind, ...labels });
@@ -225,41 +225,44 @@ function attachToRoute(
 ): void {
   const { source, rules } = route;
   const listeners = route.listeners.length > 0 ? route.listeners : [undefined];
-  const wantedBy = (rule?: SpecField, at: readonly (SourceListener | undefined)[] = listeners) =>
+  const desiredFiltersOf = (rule?: SpecField, at: readonly (SourceListener | undefined)[] = listeners) =>
     at.flatMap((listener) =>
       applicableFilters(context, policies.filtersOf(policies.chain(route, rule, listener)), source.kind),
     );
-  const missingAt = (rule?: SpecField) =>
+  const missingFiltersOf = (rule?: SpecField) =>
     listeners.flatMap((listener) => {
       const scopes = rule === undefined ? [] : matchScopesAt(route, rule, listener);
-      const present = [...selected, ...certainFilters((listener && byListener.get(listener)) ?? [], scopes)];
-      return wantedBy(rule, [listener]).filter((filter) => !hasFilter(present, filter));
+      const present = [...selected, ...guaranteedFilters((listener && byListener.get(listener)) ?? [], scopes)];
+      return desiredFiltersOf(rule, [listener]).filter((filter) => !hasFilter(present, filter));
     });
   const nameOf = (rule: SpecField) => (isHttpKind(source.kind) ? rule.at("name").text : undefined);
   const policyOf = (rule: SpecField) =>
     nameOf(rule) === undefined ? undefined : policies.of(toPolicyTarget(source, nameOf(rule)));
-  const hasOwn = policies.of(toPolicyTarget(source)) !== undefined;
-  const shared = rules.filter((rule) => policyOf(rule) === undefined && (hasOwn || nameOf(rule) === undefined));
-  const attached = distinct([undefined, ...shared].flatMap((rule) => missingAt(rule))).map(
+  const hasRoutePolicy = policies.of(toPolicyTarget(source)) !== undefined;
+  const routeLevelRules = rules.filter(
+    (rule) => policyOf(rule) === undefined && (hasRoutePolicy || nameOf(rule) === undefined),
+  );
+  const attached = distinctFilters([undefined, ...routeLevelRules].flatMap((rule) => missingFiltersOf(rule))).map(
     (filter): FilterWithExceptions => ({ filter, excepted: [] }),
   );
   const target = { ...toPolicyTarget(source), name: route.name };
   for (const rule of rules) {
     const policy = policyOf(rule);
     const scopes = matchScopesAt(route, rule);
-    const isTaken = shared
+    const overlapsOtherRule = routeLevelRules
       .flatMap((other) => matchScopesAt(route, other))
       .some((other) => scopes.some((each) => mayOverlapException(other, each)));
-    if (policy !== undefined) exempt(context, attached, wantedBy(rule), isTaken ? [] : scopes, policy);
-    for (const { field } of selected.filter((filter) => !hasFilter(wantedBy(rule), filter)))
+    if (policy !== undefined)
+      exemptFromReplacedFilters(context, attached, desiredFiltersOf(rule), overlapsOtherRule ? [] : scopes, policy);
+    for (const { field } of selected.filter((filter) => !hasFilter(desiredFiltersOf(rule), filter)))
       context.notes.confirm(
         { source: field.source, topic: "targetSelectors" },
         `${describeObject(source)} gets ${field.feature} by its labels, although another policy takes precedence there`,
       );
   }
-  for (const rule of rules.filter((each) => !shared.includes(each))) {
-    const present = certainFilters(attached, matchScopesAt(route, rule));
-    for (const filter of distinct(missingAt(rule)).filter((each) => !hasFilter(present, each)))
+  for (const rule of rules.filter((each) => !routeLevelRules.includes(each))) {
+    const present = guaranteedFilters(attached, matchScopesAt(route, rule));
+    for (const filter of distinctFilters(missingFiltersOf(rule)).filter((each) => !hasFilter(present, each)))
       context.writer.attach(filter, { ...target, sectionName: nameOf(rule) });
   }
   for (const { filter, excepted } of attached) context.writer.attach(filter, target, exceptionsFor(excepted));
@@ -308,7 +311,7 @@ function listenerFilters(
       const filters = policies.filtersOf([policies.above(listener) ?? []].flat());
       return [
         listener,
-        distinct(applicableFilters(context, filters, "Gateway", listener)).map(
+        distinctFilters(applicableFilters(context, filters, "Gateway", listener)).map(
           (filter): FilterWithExceptions => ({ filter, excepted: [] }),
         ),
       ];
@@ -318,40 +321,45 @@ function listenerFilters(
     for (const listener of route.listeners)
       for (const { rule, regions: scopes } of exceptionUnitsOf(policies, route, listener)) {
         const chain = policies.chain(route, rule, listener);
-        const [own, attached = []] = [chain.at(-1), byListener.get(listener)];
-        if (own === undefined || own === policies.above(listener)) continue;
-        const wanted = policies.filtersOf(chain);
+        const [routePolicy, attached = []] = [chain.at(-1), byListener.get(listener)];
+        if (routePolicy === undefined || routePolicy === policies.above(listener)) continue;
+        const desiredFilters = policies.filtersOf(chain);
         // If the listener does not admit the route, another route gets these requests, and an exception would leave
         // that route unprotected.
         const isGuardReplaced = attached.some(
-          ({ filter }) => isGuardFeature(filter.field) && !hasFilter(wanted, filter),
+          ({ filter }) => isGuardFeature(filter.field) && !hasFilter(desiredFilters, filter),
         );
-        if (isGuardReplaced && mayRefuseRoute(context, listener, route)) {
+        if (isGuardReplaced && lacksNamespaceLabels(context, listener, route)) {
           context.notes.confirm(
-            { source: own, topic: "replaces" },
+            { source: routePolicy, topic: "replaces" },
             `its requests also pass the policy of the listener, which may refuse the route: add Namespace ${route.source.namespace} to the input`,
           );
           continue;
         }
         if (!listener.isHttp) {
-          // Such a listener serves one route. Only an address list of that route replaces the listener's.
-          if (applicableFilters(context, wanted, route.source.kind).length === 0) continue;
+          // A TCP, TLS or UDP listener serves one route. Only an address list of that route replaces the listener's.
+          if (applicableFilters(context, desiredFilters, route.source.kind).length === 0) continue;
           if (routes.every((other) => other === route || !other.listeners.includes(listener))) {
             byListener.set(
               listener,
-              attached.filter(({ filter }) => hasFilter(wanted, filter) || !maySkip(context.notes, filter, own)),
+              attached.filter(
+                ({ filter }) =>
+                  hasFilter(desiredFilters, filter) || !askToSkipGuard(context.notes, filter, routePolicy),
+              ),
             );
             continue;
           }
         }
-        exempt(context, attached, wanted, scopes, own);
-        const isGuarded = certainFilters(attached, scopes).some(({ field }) => isGuardFeature(field));
+        exemptFromReplacedFilters(context, attached, desiredFilters, scopes, routePolicy);
+        const isGuarded = guaranteedFilters(attached, scopes).some(({ field }) => isGuardFeature(field));
         if (
           isGuarded &&
-          wanted.some((filter) => filter.purpose === "cors" && !attached.some((each) => each.filter.key === filter.key))
+          desiredFilters.some(
+            (filter) => filter.purpose === "cors" && !attached.some((each) => each.filter.key === filter.key),
+          )
         )
           context.notes.confirm(
-            { source: own, topic: "cors" },
+            { source: routePolicy, topic: "cors" },
             "CORS preflights must pass the guards of the Gateway first, and a refusal by those guards lacks this policy's Access-Control-* headers",
           );
       }

@@ -2,33 +2,33 @@
 // rbac policies have no order, so each excludes the requests of earlier rules with the opposite action.
 import { escapeRegex, parseCidr } from "../../../core/lib/index.ts";
 import { createPolicyFilter, type EnvoyGatewayConversion, opaqueFilterSpec, type PolicyFilter } from "./conversion.ts";
-import { type SpecField, unlessEmpty } from "./field.ts";
-import { authFeatures, headersOverlap, readBy, setBy } from "./guard-headers.ts";
+import { type SpecField, undefinedIfEmpty } from "./field.ts";
+import { authFeatures, headersOverlap, headersReadBy, headersSetBy } from "./guard-headers.ts";
 import type { FeatureReader } from "./policies.ts";
 import { chunked } from "../convert/scope.ts";
 
-const allows = (rule: SpecField): boolean => rule.at("action").text === "Allow";
-const rangesOf = (rule: SpecField): readonly string[] => rule.at("principal.clientCIDRs").texts;
+const isAllowRule = (rule: SpecField): boolean => rule.at("action").text === "Allow";
+const clientCidrsOf = (rule: SpecField): readonly string[] => rule.at("principal.clientCIDRs").texts;
 const geolocationsOf = (rule: SpecField): readonly SpecField[] => rule.at("principal.clientIPGeoLocations").items;
 
-const join =
+const joinPrincipals =
   (operator: string) =>
   (ids: readonly object[]): readonly object[] =>
     ids.length > 1 ? [{ [operator]: { ids } }] : ids;
 /** These functions return no principal for an empty list, and otherwise one principal. */
-const [anyOf, allOf] = [join("orIds"), join("andIds")];
+const [anyOf, allOf] = [joinPrincipals("orIds"), joinPrincipals("andIds")];
 const noneOf = (ids: readonly object[]) => anyOf(ids).map((notId) => ({ notId }));
-const never = { notId: { any: true } };
+const matchesNobody = { notId: { any: true } };
 
 export function cidrRange(cidr: string) {
   const { address, prefixLength } = parseCidr(cidr);
   return { addressPrefix: address, prefixLen: prefixLength };
 }
 
-const hasHeader = (name: string, values: readonly string[]) =>
+const headerPrincipals = (name: string, values: readonly string[]) =>
   anyOf(values.map((exact) => ({ header: { name, stringMatch: { exact } } })));
 
-function hasPath(field: SpecField): readonly object[] {
+function pathPrincipals(field: SpecField): readonly object[] {
   if (!field.isSet) return [];
   const [type, value] = [field.at("type").text, field.at("value").text ?? "/"];
   const prefix = value.replace(/\/$/, "");
@@ -42,17 +42,22 @@ function hasPath(field: SpecField): readonly object[] {
   return field.at("invert").isTrue ? noneOf(ids) : ids;
 }
 
-function hasClaim(names: readonly string[], value: object): object {
+function claimPrincipal(names: readonly string[], value: object): object {
   const path = ["claims", ...names].map((key) => ({ key }));
   return { sourcedMetadata: { metadataMatcher: { filter: "envoy.filters.http.jwt_authn", path, value } } };
 }
 
-function hasClaims({ verdicts }: EnvoyGatewayConversion, field: SpecField, features: FeatureReader): readonly object[] {
+function jwtPrincipals(
+  { verdicts }: EnvoyGatewayConversion,
+  field: SpecField,
+  features: FeatureReader,
+): readonly object[] {
   if (!field.isSet) return [];
   const text = (exact: string) => ({ stringMatch: { exact } });
   const inList = (exact: string) => ({ listMatch: { oneOf: text(exact) } });
   const asWord = (word: string) => ({ stringMatch: { safeRegex: { regex: `(?:.* )?${escapeRegex(word)}(?: .*)?` } } });
-  const hasWord = (name: string, word: string) => [inList(word), asWord(word)].map((value) => hasClaim([name], value));
+  const wordPrincipals = (name: string, word: string) =>
+    [inList(word), asWord(word)].map((value) => claimPrincipal([name], value));
   // All providers store their claims under one key, so only the issuer distinguishes them.
   const providers = features("jwt").at("providers").items;
   const issuerOf = (provider: SpecField | undefined) => provider?.at("issuer").text ?? "";
@@ -64,15 +69,17 @@ function hasClaims({ verdicts }: EnvoyGatewayConversion, field: SpecField, featu
       "it must name a jwt provider that has a unique issuer, and that a policy in the input defines",
     );
   return [
-    ...(providers.length > 1 ? [hasClaim(["iss"], text(issuer))] : []),
-    ...field.at("scopes").texts.flatMap((scope) => anyOf([...hasWord("scope", scope), ...hasWord("scp", scope)])),
+    ...(providers.length > 1 ? [claimPrincipal(["iss"], text(issuer))] : []),
+    ...field
+      .at("scopes")
+      .texts.flatMap((scope) => anyOf([...wordPrincipals("scope", scope), ...wordPrincipals("scp", scope)])),
     ...field.at("claims").items.flatMap((claim) => {
       const name = claim.at("name").text ?? "";
       const matcher = claim.at("valueType").text === "StringArray" ? inList : text;
       const has = (value: string) =>
         /^(scope|scp)$/.test(name) && matcher === inList
-          ? hasWord(name, value)
-          : [hasClaim(name.split("."), matcher(value))];
+          ? wordPrincipals(name, value)
+          : [claimPrincipal(name.split("."), matcher(value))];
       return anyOf(claim.at("values").texts.flatMap(has));
     }),
   ];
@@ -90,11 +97,11 @@ function conditionsOf(conversion: EnvoyGatewayConversion, rule: SpecField, featu
   const headers = rule.at("principal.headers");
   checkExtensionOrder(conversion, headers);
   return [
-    ...anyOf(rangesOf(rule).map((cidr) => ({ remoteIp: cidrRange(cidr) }))),
-    ...hasHeader(":method", rule.at("operation.methods").texts),
-    ...hasPath(rule.at("operation.path")),
-    ...headers.items.flatMap((header) => hasHeader(header.at("name").text ?? "", header.at("values").texts)),
-    ...hasClaims(conversion, rule.at("principal.jwt"), features),
+    ...anyOf(clientCidrsOf(rule).map((cidr) => ({ remoteIp: cidrRange(cidr) }))),
+    ...headerPrincipals(":method", rule.at("operation.methods").texts),
+    ...pathPrincipals(rule.at("operation.path")),
+    ...headers.items.flatMap((header) => headerPrincipals(header.at("name").text ?? "", header.at("values").texts)),
+    ...jwtPrincipals(conversion, rule.at("principal.jwt"), features),
   ];
 }
 
@@ -107,14 +114,14 @@ function principalsOf({ needs }: EnvoyGatewayConversion, rule: SpecField): reado
   if (countries.length > 0) needs.push(["databases", "country"]);
   if (asns.length > 0) needs.push(["databases", "asn"]);
   return [
-    ...rangesOf(rule).map((cidr) => ({ cidr })),
+    ...clientCidrsOf(rule).map((cidr) => ({ cidr })),
     ...(countries.length > 0 ? [{ countries }] : []),
     ...(asns.length > 0 ? [{ asns }] : []),
   ];
 }
 
 /** Converts the rules to the typed `rbac`, which also works for TCP, TLS and UDP. */
-function addressLists(
+function addressListFilters(
   conversion: EnvoyGatewayConversion,
   field: SpecField,
   rules: readonly SpecField[],
@@ -128,15 +135,15 @@ function addressLists(
     })),
   });
   const denials = rules.flatMap((rule, index) => {
-    const allowed = unlessEmpty(rules.slice(0, index).filter(allows).flatMap(rangesOf));
+    const allowed = undefinedIfEmpty(rules.slice(0, index).filter(isAllowRule).flatMap(clientCidrsOf));
     const spec = {
       rbac: listOf("DENY", principalsOf(conversion, rule)),
       except: allowed && [{ clientCIDRs: allowed }],
     };
-    return allows(rule) ? [] : createPolicyFilter(field, `deny-${index + 1}`, spec);
+    return isAllowRule(rule) ? [] : createPolicyFilter(field, `deny-${index + 1}`, spec);
   });
   if (allowsByDefault) return denials;
-  const allowed = rules.filter(allows).flatMap((rule) => principalsOf(conversion, rule));
+  const allowed = rules.filter(isAllowRule).flatMap((rule) => principalsOf(conversion, rule));
   const rbac =
     allowed.length > 0 ? listOf("ALLOW", allowed) : listOf("DENY", [{ cidr: "0.0.0.0/0" }, { cidr: "::/0" }]);
   return [...denials, createPolicyFilter(field, "allow", { rbac })];
@@ -148,9 +155,9 @@ function addressLists(
  */
 function isAddressList(rule: SpecField, conditions: readonly object[], later: readonly SpecField[]): boolean {
   const geolocations = geolocationsOf(rule);
-  if (geolocations.length === 0) return rangesOf(rule).length > 0 && conditions.length === 1;
+  if (geolocations.length === 0) return clientCidrsOf(rule).length > 0 && conditions.length === 1;
   const isPlain = geolocations.every((place) => place.at("country").isSet !== place.at("asn").isSet);
-  return isPlain && conditions.length === 0 && (!allows(rule) || later.every(allows));
+  return isPlain && conditions.length === 0 && (!isAllowRule(rule) || later.every(isAllowRule));
 }
 
 export function convertAuthorization(
@@ -162,7 +169,7 @@ export function convertAuthorization(
   const allowsByDefault = field.at("defaultAction").text === "Allow";
   const conditions = rules.map((rule) => conditionsOf(conversion, rule, features));
   if (rules.every((rule, index) => isAddressList(rule, conditions[index] ?? [], rules.slice(index + 1))))
-    return addressLists(conversion, field, rules, allowsByDefault);
+    return addressListFilters(conversion, field, rules, allowsByDefault);
   for (const rule of rules.filter((each) => geolocationsOf(each).length > 0))
     conversion.verdicts.refuse(
       rule.at("principal.clientIPGeoLocations"),
@@ -172,25 +179,27 @@ export function convertAuthorization(
   // If none of a rule's conditions can be converted, the rule fails closed: an allow rule admits nobody, and a deny
   // rule refuses everybody.
   const matches = rules.map(
-    (rule, index) => allOf(conditions[index] ?? [])[0] ?? (allows(rule) ? never : { any: true }),
+    (rule, index) => allOf(conditions[index] ?? [])[0] ?? (isAllowRule(rule) ? matchesNobody : { any: true }),
   );
-  const unlessDenied = (ids: readonly object[], end: number) => {
-    const denied = matches.filter((_, index) => index < end && !allows(rules[index] ?? field));
+  const policyExcludingDenied = (ids: readonly object[], end: number) => {
+    const denied = matches.filter((_, index) => index < end && !isAllowRule(rules[index] ?? field));
     return {
       permissions: [{ any: true }],
-      principals: unlessEmpty(allOf([...ids, ...noneOf(denied)])) ?? [{ any: true }],
+      principals: undefinedIfEmpty(allOf([...ids, ...noneOf(denied)])) ?? [{ any: true }],
     };
   };
   const policies = [
     ...rules.flatMap((rule, index) =>
-      allows(rule) ? [[`rule-${index + 1}`, unlessDenied(matches.slice(index, index + 1), index)]] : [],
+      isAllowRule(rule) ? [[`rule-${index + 1}`, policyExcludingDenied(matches.slice(index, index + 1), index)]] : [],
     ),
-    ...(allowsByDefault ? [["default", unlessDenied([], rules.length)]] : []),
+    ...(allowsByDefault ? [["default", policyExcludingDenied([], rules.length)]] : []),
   ];
   const rbac = { rules: { action: "ALLOW", policies: Object.fromEntries(policies) } };
   const filter = createPolicyFilter(field, "authorization", opaqueFilterSpec("rbac", "RBACPerRoute", { rbac }));
   // After a different authentication filter, the same rules see different headers. So a route with its own
   // authentication needs its own copy of this filter.
-  const earlier = authFeatures.map(features).filter((login) => headersOverlap(setBy(login), readBy(field)));
+  const earlier = authFeatures
+    .map(features)
+    .filter((login) => headersOverlap(headersSetBy(login), headersReadBy(field)));
   return [{ ...filter, key: filter.key + JSON.stringify(earlier.map(({ value }) => value)) }];
 }

@@ -7,13 +7,13 @@ import {
   addObject,
   describeObject,
   type EnvoyGatewayConversion,
-  isGranted,
+  hasReferenceGrant,
   metadataFor,
   readReference,
-  withoutRejected,
+  withoutRejectedSettings,
 } from "./conversion.ts";
-import { deepMerge, type SpecField, specFieldOf, unlessEmpty } from "./field.ts";
-import { featuresOf, type PolicyIndex } from "./policies.ts";
+import { deepMerge, type SpecField, specFieldOf, undefinedIfEmpty } from "./field.ts";
+import { mergedFeatureReader, type PolicyIndex } from "./policies.ts";
 import { isOfEnvoyGateway, type SourceRoute } from "./topology.ts";
 
 export type BackendService = {
@@ -29,14 +29,14 @@ const portName = "backend";
 const bundleGroup = "certificates.k8s.io";
 
 /** Envoy Gateway finds a ClusterTrustBundle in any group. */
-const lacksGroup = (ref: SpecField): boolean =>
+const isBundleInWrongGroup = (ref: SpecField): boolean =>
   ref.at("kind").text === "ClusterTrustBundle" && ref.at("group").text !== bundleGroup;
 
-const authoritiesIn = (field: SpecField) =>
-  unlessEmpty(
+const caCertificateRefsOf = (field: SpecField) =>
+  undefinedIfEmpty(
     field
       .at("caCertificateRefs")
-      .items.map((ref) => deepMerge(ref.value, lacksGroup(ref) ? { group: bundleGroup } : {})),
+      .items.map((ref) => deepMerge(ref.value, isBundleInWrongGroup(ref) ? { group: bundleGroup } : {})),
   );
 
 /** Both implementations read the user's own BackendTLSPolicies, so the import only says what to change in them. */
@@ -44,7 +44,7 @@ export function noteTrustBundles({ all, notes }: EnvoyGatewayConversion): void {
   const refs = all("BackendTLSPolicy").flatMap(
     (policy) => specFieldOf(policy).at("validation.caCertificateRefs").items,
   );
-  for (const ref of refs.filter(lacksGroup))
+  for (const ref of refs.filter(isBundleInWrongGroup))
     notes.confirm(
       ref.at("group").subject,
       `a Service with this policy gets no requests until the group is ${bundleGroup}`,
@@ -59,11 +59,15 @@ function validationOf({ all }: EnvoyGatewayConversion, backend: SourceObject, ho
     (each) => each.namespace === backend.namespace && specFieldOf(each).at("targetRefs").items.some(isTarget),
   );
   const sni = tls.at("sni").text;
-  const own = policy && specFieldOf(policy).at("validation");
-  if (own !== undefined) return deepMerge(own.value, { hostname: sni, caCertificateRefs: authoritiesIn(own) });
+  const policyValidation = policy && specFieldOf(policy).at("validation");
+  if (policyValidation !== undefined)
+    return deepMerge(policyValidation.value, {
+      hostname: sni,
+      caCertificateRefs: caCertificateRefsOf(policyValidation),
+    });
   const wellKnownCACertificates = tls.at("wellKnownCACertificates").value;
   return tls.isSet
-    ? { hostname: sni ?? host, caCertificateRefs: authoritiesIn(tls), wellKnownCACertificates }
+    ? { hostname: sni ?? host, caCertificateRefs: caCertificateRefsOf(tls), wellKnownCACertificates }
     : undefined;
 }
 
@@ -78,19 +82,19 @@ function clusterServiceOf(
   if (named.isSet)
     return { name: named.at("name").text ?? "", namespace: backend.namespace, port: named.at("port").value };
   const [name = "", namespace = "", domain] = (host ?? "").split(".");
-  const isShort =
+  const isShortServiceName =
     domain === undefined &&
     (namespace === backend.namespace || lookup("Namespace", `default/${namespace}`) !== undefined);
-  return domain === "svc" || isShort ? { name, namespace, port, host } : undefined;
+  return domain === "svc" || isShortServiceName ? { name, namespace, port, host } : undefined;
 }
 
-const h2cOf = (backend: SourceObject): SpecField | undefined =>
+const h2cProtocolField = (backend: SourceObject): SpecField | undefined =>
   specFieldOf(backend)
     .at("appProtocols")
     .items.find(({ text }) => text?.endsWith("/h2c"));
 
 /** The import does not edit a Service of the cluster, so the user must give it the Backend's TLS and protocol. */
-function asExisting(
+function reuseClusterService(
   { notes, verdicts }: EnvoyGatewayConversion,
   backend: SourceObject,
   service: BackendService,
@@ -106,7 +110,7 @@ function asExisting(
       },
     );
   if (verdicts.isClosed(backend)) return undefined;
-  const h2c = h2cOf(backend);
+  const h2c = h2cProtocolField(backend);
   const alpn = specFieldOf(backend).at("tls.alpnProtocols");
   if (alpn.isSet) notes.confirm(alpn.subject, `it is left out: set protocol in a ServicePolicy for ${name}`);
   if (h2c) notes.confirm(h2c.subject, `it is left out: give the port of ${name} the appProtocol kubernetes.io/h2c`);
@@ -114,7 +118,7 @@ function asExisting(
 }
 
 /** Writes the Service for a Backend. Returns undefined if it cannot be converted. */
-function serviceFor(conversion: EnvoyGatewayConversion, backend: SourceObject): BackendService | undefined {
+function addServiceForBackend(conversion: EnvoyGatewayConversion, backend: SourceObject): BackendService | undefined {
   const { verdicts } = conversion;
   const spec = specFieldOf(backend);
   const endpoints = spec.at("endpoints").items.map((each) => {
@@ -126,11 +130,11 @@ function serviceFor(conversion: EnvoyGatewayConversion, backend: SourceObject): 
   const host = endpoints.length === 1 && first?.addressType === "FQDN" ? first.address : undefined;
   const validation = validationOf(conversion, backend, host);
   const existing = clusterServiceOf(conversion, backend, host, first?.port);
-  if (existing !== undefined) return asExisting(conversion, backend, existing, validation !== undefined);
+  if (existing !== undefined) return reuseClusterService(conversion, backend, existing, validation !== undefined);
   if (verdicts.isClosed(backend)) return undefined;
   const name = joinObjectName(backend.name.replaceAll(".", "-"), "backend").replace(/^\d/, "b$&");
   const metadata = metadataFor(backend, name);
-  const ports = [{ name: portName, port: first?.port, appProtocol: h2cOf(backend) && "kubernetes.io/h2c" }];
+  const ports = [{ name: portName, port: first?.port, appProtocol: h2cProtocolField(backend) && "kubernetes.io/h2c" }];
   const slices = (host === undefined ? endpoints : []).map(({ address, addressType, port }, index) => {
     const labelled = { ...metadata, name: `${name}-${index + 1}`, labels: { "kubernetes.io/service-name": name } };
     return {
@@ -140,7 +144,7 @@ function serviceFor(conversion: EnvoyGatewayConversion, backend: SourceObject): 
       endpoints: [{ addresses: [address] }],
     };
   });
-  const skips = spec.at("tls.insecureSkipVerify").isTrue;
+  const skipsVerification = spec.at("tls.insecureSkipVerify").isTrue;
   const targetRefs = [{ group: "", kind: "Service", name }];
   const objects = [
     createManifest(
@@ -149,7 +153,7 @@ function serviceFor(conversion: EnvoyGatewayConversion, backend: SourceObject): 
       host === undefined ? { clusterIP: "None", ports } : { type: "ExternalName", externalName: host, ports },
     ),
     ...slices,
-    ...(validation === undefined || skips
+    ...(validation === undefined || skipsVerification
       ? []
       : [createManifest("BackendTLSPolicy", metadata, { targetRefs, validation })]),
   ];
@@ -166,10 +170,10 @@ function addTlsSettings(
   service: BackendService,
 ): void {
   const tls = specFieldOf(backend).at("tls");
-  const offers = tls.at("alpnProtocols").texts;
+  const alpnProtocols = tls.at("alpnProtocols").texts;
   const spec = {
     ...(tls.at("insecureSkipVerify").isTrue && { unverifiedTLS: { hostname: tls.at("sni").text ?? service.host } }),
-    ...(offers.includes("h2") && { protocol: offers.includes("http/1.1") ? "Auto" : "HTTP2" }),
+    ...(alpnProtocols.includes("h2") && { protocol: alpnProtocols.includes("http/1.1") ? "Auto" : "HTTP2" }),
   };
   if (Object.keys(spec).length === 0 || servicePolicies.has(namespacedName(service))) return;
   if (spec.unverifiedTLS) needs.push(["unverifiedTLS", "Allow"]);
@@ -190,11 +194,11 @@ export function resolveBackendService(
   // Envoy Gateway refuses all Backends unless its administrator has enabled them.
   if (listOf(dig(backend.value, "status", "conditions")).some((each) => dig(each, "status") === "False"))
     return `the status of Backend ${key} says that Envoy Gateway does not use it`;
-  const service = serviceFor(conversion, backend);
+  const service = addServiceForBackend(conversion, backend);
   if (
     service &&
     service.namespace !== backend.namespace &&
-    !isGranted(conversion, ref.owner, { kind: "Service", ...service })
+    !hasReferenceGrant(conversion, ref.owner, { kind: "Service", ...service })
   )
     conversion.notes.confirm(
       { source: backend, topic: `endpoints/${service.namespace}/${service.name}` },
@@ -228,7 +232,7 @@ export function convertServerRef(conversion: EnvoyGatewayConversion, field: Spec
  * Whether a policy may change a Service for all its users. It may if it belongs to the Service's team, or to a Gateway
  * that this team uses.
  */
-function mayConfigure(
+function mayConfigureService(
   { notes }: EnvoyGatewayConversion,
   routes: readonly SourceRoute[],
   policies: PolicyIndex,
@@ -246,7 +250,11 @@ function mayConfigure(
 }
 
 /** With the cluster IP, Envoy has no pods to choose from or to check. */
-function toClusterIp({ verdicts }: EnvoyGatewayConversion, chain: readonly SourceObject[], spec: Fields): Fields {
+function withClusterIpRouting(
+  { verdicts }: EnvoyGatewayConversion,
+  chain: readonly SourceObject[],
+  spec: Fields,
+): Fields {
   const { loadBalancing: _balancing, healthCheck: _check, outlierDetection: _outliers, ...rest } = spec;
   for (const field of chain.map(specFieldOf).flatMap((each) => [each.at("loadBalancer"), each.at("healthCheck")]))
     if (field.isSet)
@@ -286,7 +294,7 @@ export function addServicePolicies(
         if (!isService) return [];
         const use = { key: namespacedName(service), route, source: chain.at(-1), spec, chain, rule };
         if (routing?.text !== "Service" || isOfEnvoyGateway(ref)) return use;
-        return { ...use, source: use.source ?? routing.source, spec: toClusterIp(conversion, chain, spec) };
+        return { ...use, source: use.source ?? routing.source, spec: withClusterIpRouting(conversion, chain, spec) };
       });
     }),
   );
@@ -297,7 +305,9 @@ export function addServicePolicies(
       chain = [],
     } = all.find(
       (use) =>
-        Object.keys(use.spec).length > 0 && use.source && mayConfigure(conversion, routes, policies, use.source, key),
+        Object.keys(use.spec).length > 0 &&
+        use.source &&
+        mayConfigureService(conversion, routes, policies, use.source, key),
     ) ?? {};
     if (source === undefined || spec === undefined) continue;
     const subject = { source, topic: "backends" };
@@ -318,12 +328,13 @@ export function addServicePolicies(
       );
     }
     const isShared = all.some(({ rule }) => rule.at("backendRefs").items.length > 1);
-    if ("loadBalancing" in spec) addSession(conversion, key, featuresOf(chain, source)("loadBalancer"), isShared);
+    if ("loadBalancing" in spec)
+      addSessionPersistence(conversion, key, mergedFeatureReader(chain, source)("loadBalancer"), isShared);
     servicePolicies.set(key, { source, spec: { ...spec, ...servicePolicies.get(key)?.spec } });
   }
   for (const [key, { source, spec: stated }] of servicePolicies) {
     const [namespace = "", name = ""] = key.split("/");
-    const spec = withoutRejected("ServicePolicy", { targetRefs: [{ name }], ...stated }, (path, why) =>
+    const spec = withoutRejectedSettings("ServicePolicy", { targetRefs: [{ name }], ...stated }, (path, why) =>
       notes.confirm(
         { source, topic: "backends" },
         `${path} is left out of the ServicePolicies for ${describeObject(source)}: ${why}`,
@@ -341,7 +352,12 @@ export function addServicePolicies(
 // session persistence.
 
 /** `balancer` is the `loadBalancer` of the Service's policy. `isShared` says that a rule has other backends beside it. */
-function addSession(conversion: EnvoyGatewayConversion, key: string, balancer: SpecField, isShared: boolean): void {
+function addSessionPersistence(
+  conversion: EnvoyGatewayConversion,
+  key: string,
+  balancer: SpecField,
+  isShared: boolean,
+): void {
   const { notes, options } = conversion;
   const cookie = balancer.at("consistentHash.cookie");
   const ttl = cookie.at("ttl");

@@ -4,10 +4,13 @@ import { claimsKey, claimsNamespace } from "../../../filters/index.ts";
 import type { EnvoyGatewayConversion } from "./conversion.ts";
 import { type SpecField, specFieldOf } from "./field.ts";
 
-const command = new RegExp(String.raw`(?<=%DYNAMIC_METADATA\(${claimsNamespace.replaceAll(".", "\\.")}:)[^:)]+`, "g");
+const claimProviderPattern = new RegExp(
+  String.raw`(?<=%DYNAMIC_METADATA\(${claimsNamespace.replaceAll(".", "\\.")}:)[^:)]+`,
+  "g",
+);
 
 /** A header's value, whose commands read the claims from our key. */
-export const withOurClaimsKey = (value: string): string => value.replaceAll(command, claimsKey);
+export const withOurClaimsKey = (value: string): string => value.replaceAll(claimProviderPattern, claimsKey);
 
 const providerNames = ({ all }: EnvoyGatewayConversion): ReadonlySet<string | undefined> =>
   new Set(
@@ -19,7 +22,7 @@ const providerNames = ({ all }: EnvoyGatewayConversion): ReadonlySet<string | un
 /** Asks about a header that read the claims of one provider, if it could now get those of another. */
 export function noteClaimHeader(conversion: EnvoyGatewayConversion, header: SpecField): void {
   const value = header.at("value");
-  const [provider] = value.text?.match(command) ?? [];
+  const [provider] = value.text?.match(claimProviderPattern) ?? [];
   if (provider !== undefined && [...providerNames(conversion)].some((name) => name !== provider))
     conversion.notes.confirm(
       value.subject,
@@ -37,8 +40,8 @@ export function checkClaimReader(
   texts: readonly (string | undefined)[],
 ): void {
   const names = [...providerNames(conversion)];
-  const isMoved = names.length === 0 || names.some((name) => name !== claimsKey);
-  if (isMoved && texts.some((text) => text?.includes("jwt_authn")))
+  const isClaimsKeyChanged = names.length === 0 || names.some((name) => name !== claimsKey);
+  if (isClaimsKeyChanged && texts.some((text) => text?.includes("jwt_authn")))
     conversion.verdicts.refuse(
       field,
       `it reads the metadata ${claimsNamespace}, where a JWT's claims are now under the key "${claimsKey}" and not under the provider's name: make it read that key`,

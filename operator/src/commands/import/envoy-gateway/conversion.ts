@@ -56,16 +56,16 @@ export type PolicyFilter = {
   readonly key: string;
 };
 
-export function createPolicyFilter(field: SpecField, purpose: string, stated: object): PolicyFilter {
-  const spec = withoutUndefined(stated);
+export function createPolicyFilter(field: SpecField, purpose: string, rawSpec: object): PolicyFilter {
+  const spec = withoutUndefined(rawSpec);
   return { field, purpose, spec, key: JSON.stringify(spec) };
 }
 
-export const closedPurpose = "closed";
+export const failClosedPurpose = "closed";
 
 /** Denies all requests, in place of a security feature that is not converted. */
-export const closedFilter = (field: SpecField): PolicyFilter =>
-  createPolicyFilter(field, closedPurpose, { rbac: { action: "DENY", policies: [{ name: "not-imported" }] } });
+export const failClosedFilter = (field: SpecField): PolicyFilter =>
+  createPolicyFilter(field, failClosedPurpose, { rbac: { action: "DENY", policies: [{ name: "not-imported" }] } });
 
 /** An HTTPFilter in the opaque form, whose configuration is the named protobuf message of the filter's package. */
 export const opaqueFilterSpec = (name: string, message: string, config: object) => ({
@@ -95,7 +95,7 @@ export const metadataFor = (source: SourceObject, name: string, namespace = sour
 });
 
 /** Whether a ReferenceGrant in the input lets `from` refer to an object, or to all of its kind if it has no name. */
-export function isGranted(
+export function hasReferenceGrant(
   { all }: EnvoyGatewayConversion,
   from: { readonly kind: string; readonly namespace: string },
   to: { readonly kind: string; readonly namespace: string; readonly name?: string },
@@ -117,15 +117,15 @@ export function isGranted(
 export function readReference(
   conversion: EnvoyGatewayConversion,
   field: SpecField,
-  usualKind: string,
+  defaultKind: string,
 ): NamespacedName & { kind: string } {
   const { owner: source } = field;
   const to = {
-    kind: field.at("kind").text ?? usualKind,
+    kind: field.at("kind").text ?? defaultKind,
     name: field.at("name").text ?? "",
     namespace: field.at("namespace").text ?? source.namespace,
   };
-  if (!isGranted(conversion, source, to))
+  if (!hasReferenceGrant(conversion, source, to))
     conversion.verdicts.refuse(
       field.at("namespace"),
       `no ReferenceGrant in the input allows ${to.kind} ${namespacedName(to)}`,
@@ -142,12 +142,12 @@ export function readSecretRef(conversion: EnvoyGatewayConversion, field: SpecFie
 }
 
 /** The entry of a ConfigMap that Envoy Gateway reads: the one with the conventional key, or else the first. */
-export function readConfigMapEntry({ lookup }: EnvoyGatewayConversion, valueRef: SpecField, usualKey: string) {
+export function readConfigMapEntry({ lookup }: EnvoyGatewayConversion, valueRef: SpecField, defaultKey: string) {
   const reference = { name: valueRef.at("name").text ?? "", namespace: valueRef.owner.namespace };
   const map = lookup("ConfigMap", namespacedName(reference));
   const data = dataOf(map);
   const keys = [...data.keys(), ...Object.keys(fieldsOf(map?.value["binaryData"])).toSorted(compareText)];
-  const key = data.has(usualKey) ? usualKey : (keys[0] ?? usualKey);
+  const key = data.has(defaultKey) ? defaultKey : (keys[0] ?? defaultKey);
   return { from: { kind: "ConfigMap", ...reference, key }, text: data.get(key) };
 }
 
@@ -155,11 +155,11 @@ export function readConfigMapEntry({ lookup }: EnvoyGatewayConversion, valueRef:
 export function readInlineOrRef(
   conversion: EnvoyGatewayConversion,
   field: SpecField,
-  usualKey: string,
+  defaultKey: string,
 ): string | undefined {
   const valueRef = field.at("valueRef");
   if (field.at("type").text !== "ValueRef") return field.at("inline").text;
-  const { from, text } = readConfigMapEntry(conversion, valueRef, usualKey);
+  const { from, text } = readConfigMapEntry(conversion, valueRef, defaultKey);
   if (text === undefined)
     conversion.verdicts.refuse(valueRef.at("name"), `ConfigMap ${namespacedName(from)} is not in the input`);
   return text;
@@ -182,23 +182,27 @@ export function findAdmissionError(object: OutputManifest) {
 }
 
 /** Removes the settings of a spec that Gatewright would reject, and calls `onRemoval` for each. */
-export function withoutRejected(kind: string, stated: Fields, onRemoval: (path: string, why: string) => void): Fields {
-  let spec = withoutUndefined(stated);
+export function withoutRejectedSettings(
+  kind: string,
+  rawSpec: Fields,
+  onRemoval: (path: string, why: string) => void,
+): Fields {
+  let spec = withoutUndefined(rawSpec);
   for (;;) {
     const rejection = findAdmissionError(createManifest(kind, { name: "imported" }, spec));
     if (rejection === undefined || Object.keys(spec).length === 0) return spec;
     const path = rejection.path.slice(1).map(String);
     onRemoval(path.join("."), rejection.message);
-    spec = without(spec, path) ?? {};
+    spec = removeFieldAt(spec, path) ?? {};
   }
 }
 
 /** Removes the deepest field of a path that exists. Returns undefined if even the first field is missing. */
-function without(fields: Fields, [name = "", ...rest]: readonly string[]): Fields | undefined {
+function removeFieldAt(fields: Fields, [name = "", ...rest]: readonly string[]): Fields | undefined {
   if (!Object.hasOwn(fields, name)) return undefined;
   const { [name]: _, ...others } = fields;
   const inner = fieldOf(fields, name);
-  const kept = isFields(inner) ? without(inner, rest) : undefined;
+  const kept = isFields(inner) ? removeFieldAt(inner, rest) : undefined;
   return kept === undefined ? others : { ...fields, [name]: kept };
 }
 

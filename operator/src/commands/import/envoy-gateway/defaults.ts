@@ -12,7 +12,7 @@ const [secret, service] = [
  * By kind and by the path of an object: the defaults of its fields in Envoy Gateway 1.10. The items of lists are not
  * merged field by field, so their defaults are applied by the code that converts them.
  */
-const defaults: Readonly<Record<string, Readonly<Record<string, Fields>>>> = {
+const crdDefaults: Readonly<Record<string, Readonly<Record<string, Fields>>>> = {
   SecurityPolicy: {
     // This default is not the CRD's: the merge writes a missing `defaultAction` as null, which removes the parent's.
     authorization: { defaultAction: "Deny" },
@@ -47,17 +47,18 @@ const defaults: Readonly<Record<string, Readonly<Record<string, Fields>>>> = {
   },
 };
 
-function complete(value: unknown, [name, ...rest]: readonly string[], fields: Fields): unknown {
+function fillDefaultsAt(value: unknown, [name, ...rest]: readonly string[], fields: Fields): unknown {
   if (!isFields(value)) return value;
-  if (name !== undefined) return name in value ? { ...value, [name]: complete(value[name], rest, fields) } : value;
+  if (name !== undefined)
+    return name in value ? { ...value, [name]: fillDefaultsAt(value[name], rest, fields) } : value;
   const lacking = Object.entries(fields).filter(([field]) => (value[field] ?? undefined) === undefined);
   return { ...value, ...Object.fromEntries(lacking) };
 }
 
 /** An object of Envoy Gateway as the API server would store it. */
 export function withCrdDefaults(source: SourceObject): SourceObject {
-  const value = Object.entries(Object.hasOwn(defaults, source.kind) ? (defaults[source.kind] ?? {}) : {}).reduce(
-    (object: unknown, [path, fields]) => complete(object, ["spec", ...path.split(".")], fields),
+  const value = Object.entries(Object.hasOwn(crdDefaults, source.kind) ? (crdDefaults[source.kind] ?? {}) : {}).reduce(
+    (object: unknown, [path, fields]) => fillDefaultsAt(object, ["spec", ...path.split(".")], fields),
     source.value,
   );
   return { ...source, value: fieldsOf(value) };

@@ -78,7 +78,7 @@ export const canBeExcepted = (scope: MatchScope): boolean =>
     createManifest("HTTPFilter", { name: "imported" }, { compression: {}, except: exceptionsFor([scope]) }),
   ) === undefined;
 
-const trimmed = (path: string): string => path.replace(/\/$/, "");
+const withoutTrailingSlash = (path: string): string => path.replace(/\/$/, "");
 
 /** Whether `other` may get a request that the exception for `excepted` matches. True if we cannot tell. */
 export function mayOverlapException(other: MatchScope, excepted: MatchScope): boolean {
@@ -87,13 +87,16 @@ export function mayOverlapException(other: MatchScope, excepted: MatchScope): bo
   if (other.rule === excepted.rule) return true;
   if (other.method !== undefined && excepted.method !== undefined && other.method !== excepted.method) return false;
   const isBelow = (inner: MatchScope, outer: MatchScope) =>
-    outer.type === "Exact" ? inner.path === outer.path : `${inner.path}/`.startsWith(`${trimmed(outer.path)}/`);
-  const isUnknown = [other, excepted].some(({ type }) => type === "RegularExpression");
-  if (!isUnknown && !isBelow(other, excepted) && !isBelow(excepted, other)) return false;
-  const isOutranked =
+    outer.type === "Exact"
+      ? inner.path === outer.path
+      : `${inner.path}/`.startsWith(`${withoutTrailingSlash(outer.path)}/`);
+  const hasRegexPath = [other, excepted].some(({ type }) => type === "RegularExpression");
+  if (!hasRegexPath && !isBelow(other, excepted) && !isBelow(excepted, other)) return false;
+  const hasLowerPrecedence =
     other.type === "PathPrefix" &&
     other.rule.source.kind === excepted.rule.source.kind &&
-    (excepted.type !== "PathPrefix" || trimmed(other.path).length < trimmed(excepted.path).length);
+    (excepted.type !== "PathPrefix" ||
+      withoutTrailingSlash(other.path).length < withoutTrailingSlash(excepted.path).length);
   // The rules of a more specific hostname come first, whatever their paths.
-  return hosts.some(([host, each]) => (host === each ? !isOutranked : coversHostname(each, host)));
+  return hosts.some(([host, each]) => (host === each ? !hasLowerPrecedence : coversHostname(each, host)));
 }

@@ -6,22 +6,22 @@ import {
   formatEnvoyDuration,
   opaqueFilterSpec,
 } from "./conversion.ts";
-import { type SpecField, unlessEmpty } from "./field.ts";
-import { isStrategic } from "./policies.ts";
+import { type SpecField, undefinedIfEmpty } from "./field.ts";
+import { usesStrategicMerge } from "./policies.ts";
 
 /**
  * Envoy reads `context_extensions` only from the per-route configuration under the name of the filter's entry in the
  * chain, and our shared filter chain already uses that key. So the auth server can get these values only as metadata of
  * the gRPC call.
  */
-function contextOf({ verdicts }: EnvoyGatewayConversion, field: SpecField) {
+function convertContextExtensions({ verdicts }: EnvoyGatewayConversion, field: SpecField) {
   const why = "the auth server gets no context_extensions, although its decision may depend on them";
   const choices = {
     metadata: "send each as metadata of the gRPC call; the server must read them there",
     ignore: "convert the rest without this field",
   };
-  const stated = isStrategic(field.source) ? field.itemsBy("name") : field.items;
-  const items = stated.length > 0 && verdicts.refuse(field, why, choices) === "metadata" ? stated : [];
+  const extensions = usesStrategicMerge(field.source) ? field.itemsBy("name") : field.items;
+  const items = extensions.length > 0 && verdicts.refuse(field, why, choices) === "metadata" ? extensions : [];
   const isReference = (item: SpecField) => item.at("type").text === "ValueRef";
   const initialMetadata = items.map((item) => ({
     key: item.at("name").text?.toLowerCase(),
@@ -33,7 +33,7 @@ function contextOf({ verdicts }: EnvoyGatewayConversion, field: SpecField) {
     const source = { kind, name, key, namespace: ref.owner.namespace };
     return isReference(item) ? { field: `grpcService.initialMetadata[${index}].value`, ...source } : [];
   });
-  return { initialMetadata: unlessEmpty(initialMetadata), valuesFrom: unlessEmpty(valuesFrom) };
+  return { initialMetadata: undefinedIfEmpty(initialMetadata), valuesFrom: undefinedIfEmpty(valuesFrom) };
 }
 
 export function convertExtAuth(conversion: EnvoyGatewayConversion, field: SpecField) {
@@ -49,7 +49,7 @@ export function convertExtAuth(conversion: EnvoyGatewayConversion, field: SpecFi
     authorizationResponse: allowedUpstreamHeaders && { allowedUpstreamHeaders },
   };
   // Envoy Gateway sends these only to a gRPC server.
-  const context = http.isSet ? undefined : contextOf(conversion, field.at("contextExtensions"));
+  const context = http.isSet ? undefined : convertContextExtensions(conversion, field.at("contextExtensions"));
   const config = {
     ...(http.isSet ? { httpService } : { grpcService: { timeout, initialMetadata: context?.initialMetadata } }),
     allowedHeaders: headers(field.at("headersToExtAuth")),

@@ -104,4 +104,5 @@ export const nestUnder = (names: readonly string[], value: unknown): unknown =>
 /** A copy without the fields that are undefined. */
 export const withoutUndefined = (value: object): Fields => JSON.parse(JSON.stringify(value));
 
-export const unlessEmpty = <T>(items: readonly T[]): readonly T[] | undefined => (items.length > 0 ? items : undefined);
+export const undefinedIfEmpty = <T>(items: readonly T[]): readonly T[] | undefined =>
+  items.length > 0 ? items : undefined;

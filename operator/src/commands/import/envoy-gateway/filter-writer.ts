@@ -4,17 +4,17 @@ import { createManifest, joinObjectName } from "../convert/output.ts";
 import { chunked } from "../convert/scope.ts";
 import { ImportError } from "../import-error.ts";
 import { namespacedName } from "../input/objects.ts";
-import { denial } from "../report/notes.ts";
+import { denyChoice } from "../report/notes.ts";
 import {
-  closedFilter,
   describeObject,
   type EnvoyGatewayConversion,
+  failClosedFilter,
   findAdmissionError,
   metadataFor,
   outputFileFor,
   type PolicyFilter,
 } from "./conversion.ts";
-import { unlessEmpty, withoutUndefined } from "./field.ts";
+import { undefinedIfEmpty, withoutUndefined } from "./field.ts";
 import type { PolicyTargetRef } from "./policies.ts";
 
 const maxTargets = 16;
@@ -24,17 +24,17 @@ type KindReference = { readonly kind: string; readonly name: string; readonly na
 /**
  * Returns the references of a spec, and a copy of the spec in which references within `namespace` omit their namespace.
  */
-function localized(spec: Fields, namespace: string) {
+function localizeReferences(spec: Fields, namespace: string) {
   const references: KindReference[] = [];
   const visit = (value: unknown, name: string): unknown => {
     if (Array.isArray(value)) return value.map((item) => visit(item, name));
     if (!isFields(value) || name === "typedConfig") return value;
-    const { namespace: stated, ...rest } = value;
-    if (typeof stated !== "string")
+    const { namespace: refNamespace, ...rest } = value;
+    if (typeof refNamespace !== "string")
       return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, visit(item, key)]));
     const kind = textOf(value["kind"]) || (name === "backendRef" ? "Service" : "Secret");
-    references.push({ kind, name: textOf(value["name"]), namespace: stated });
-    return stated === namespace ? rest : value;
+    references.push({ kind, name: textOf(value["name"]), namespace: refNamespace });
+    return refNamespace === namespace ? rest : value;
   };
   return { spec: withoutUndefined(Object(visit(spec, ""))), references };
 }
@@ -49,9 +49,9 @@ export function writeFilter(
   const { output, notes, needs } = conversion;
   const { field } = filter;
   const { source } = field;
-  const { references } = localized(filter.spec, namespace);
+  const { references } = localizeReferences(filter.spec, namespace);
   // A grant for a Secret lets every HTTPFilter of the namespace read it.
-  const isWithheld = references.some(
+  const isSecretGrantDenied = references.some(
     (to) =>
       to.kind === "Secret" &&
       namespace !== source.namespace &&
@@ -59,20 +59,20 @@ export function writeFilter(
       notes.ask(
         { ...field.subject, topic: `${field.topic}/${namespace}` },
         `routes of the namespace ${namespace} need their own copy of the filter, so that namespace could read Secret ${namespacedName(to)}`,
-        { ...denial, grant: "write a ReferenceGrant" },
+        { ...denyChoice, grant: "write a ReferenceGrant" },
         "blocked",
       ) !== "grant",
   );
-  const { purpose, spec: whole } = isWithheld ? closedFilter(field) : filter;
-  const own = localized(whole, namespace);
-  const except = unlessEmpty([fieldOf(own.spec, "except") ?? [], placement["except"] ?? []].flat());
-  const spec = withoutUndefined({ ...placement, ...own.spec, except });
+  const { purpose, spec: whole } = isSecretGrantDenied ? failClosedFilter(field) : filter;
+  const localSpec = localizeReferences(whole, namespace);
+  const except = undefinedIfEmpty([fieldOf(localSpec.spec, "except") ?? [], placement["except"] ?? []].flat());
+  const spec = withoutUndefined({ ...placement, ...localSpec.spec, except });
   const metadata = metadataFor(source, joinObjectName(source.name, purpose), namespace);
   // Omitting a guard would leave its targets unprotected.
   const rejection = findAdmissionError(createManifest("HTTPFilter", metadata, spec));
   if (rejection !== undefined)
     throw new ImportError(`${describeObject(source)} cannot be imported: ${rejection.message}`);
-  for (const to of own.references)
+  for (const to of localSpec.references)
     if (to.kind !== "ServiceImport") output.refer({ kind: "HTTPFilter", namespace }, to.kind, to);
   if ("filter" in spec) needs.push(["filters", textOf(spec["filter"])]);
   if ("lua" in spec) needs.push(["luaNamespaces", namespace]);
@@ -103,9 +103,9 @@ export function createFilterWriter(conversion: EnvoyGatewayConversion) {
     select: (filter: PolicyFilter, namespace: string, selector: Fields): void => add(filter, namespace, selector, []),
     write(): void {
       for (const { filter, namespace, except, targets } of entries.values())
-        for (const some of chunked([...targets.values()], maxTargets)) {
-          const targetRefs = unlessEmpty(some.filter((target) => "name" in target));
-          const targetSelectors = unlessEmpty(some.filter((target) => !("name" in target)));
+        for (const targetBatch of chunked([...targets.values()], maxTargets)) {
+          const targetRefs = undefinedIfEmpty(targetBatch.filter((target) => "name" in target));
+          const targetSelectors = undefinedIfEmpty(targetBatch.filter((target) => !("name" in target)));
           writeFilter(conversion, filter, namespace, { targetRefs, targetSelectors, except });
         }
     },

@@ -4,16 +4,25 @@ import { defaultExtensionFilters } from "../../../filters/index.ts";
 import { describeMaxMind, maxMindDatabase } from "../convert/geoip.ts";
 import { configGroup, createManifest, gatewayFile } from "../convert/output.ts";
 import type { ClassPermission, EnvoyGatewayConversion } from "./conversion.ts";
-import { unlessEmpty, withoutUndefined } from "./field.ts";
+import { undefinedIfEmpty, withoutUndefined } from "./field.ts";
 
 /** The imported Gateways get a class of their own, so that what it allows does not apply to other Gateways. */
 export const importedClass = "gatewright-imported";
 
 /** The order in which Envoy Gateway runs these filters. */
-const order = ["health_check", "fault", "csrf", "api_key_auth", "basic_auth", "jwt_authn", "rbac", "local_ratelimit"];
+const envoyGatewayFilterOrder = [
+  "health_check",
+  "fault",
+  "csrf",
+  "api_key_auth",
+  "basic_auth",
+  "jwt_authn",
+  "rbac",
+  "local_ratelimit",
+];
 
 /** Envoy Gateway reads its GeoIP databases from volumes. The operator fetches them, so it needs their URLs. */
-function databasesOf({ needs, options, notes }: EnvoyGatewayConversion) {
+function askForGeoIPDatabases({ needs, options, notes }: EnvoyGatewayConversion) {
   const kinds = databaseKinds.filter((kind) => needs.some(([need, value]) => need === "databases" && value === kind));
   const entries = kinds.map((kind) => {
     const url = notes.ask(
@@ -32,7 +41,9 @@ function databasesOf({ needs, options, notes }: EnvoyGatewayConversion) {
 export function addImportedGatewayClass(conversion: EnvoyGatewayConversion): void {
   const { needs, options, output, notes } = conversion;
   const needed = (need: ClassPermission) =>
-    unlessEmpty([...new Set(needs.flatMap(([each, value]) => (each === need ? value : [])))].toSorted(compareText));
+    undefinedIfEmpty(
+      [...new Set(needs.flatMap(([each, value]) => (each === need ? value : [])))].toSorted(compareText),
+    );
   const filters = needed("filters")?.filter((name) => !defaultExtensionFilters.some((each) => each === name)) ?? [];
   const [luaNamespaces, wasmNamespaces, insecureHosts] = [
     needed("luaNamespaces"),
@@ -41,18 +52,18 @@ export function addImportedGatewayClass(conversion: EnvoyGatewayConversion): voi
   ];
   const spec = {
     extensionFilters: {
-      order: order.map((name) => `envoy.filters.http.${name}`),
+      order: envoyGatewayFilterOrder.map((name) => `envoy.filters.http.${name}`),
       allowed: filters.length > 0 ? [...defaultExtensionFilters, ...filters] : undefined,
     },
     trafficExtensions: (luaNamespaces ?? wasmNamespaces) && { luaNamespaces, wasmNamespaces },
-    geoIP: databasesOf(conversion),
+    geoIP: askForGeoIPDatabases(conversion),
     modules: insecureHosts && { fetch: { insecureHosts } },
     backends: needed("unverifiedTLS") && { unverifiedTLS: "Allow" },
   };
   if (filters.length > 0)
     notes.add({ topic: "class" }, "same", `the class ${importedClass} allows the filters ${filters.join(", ")}`);
   // Any team's policy may need these permissions, but only the owner of the class may grant them.
-  const rights = [
+  const permissions = [
     ...(luaNamespaces ?? []).map((name) => [`lua/${name}`, `Lua in the namespace ${name}`]),
     ...(wasmNamespaces ?? []).map((name) => [`wasm/${name}`, `wasm in the namespace ${name}`]),
     ...(insecureHosts ?? []).map((name) => [
@@ -61,7 +72,7 @@ export function addImportedGatewayClass(conversion: EnvoyGatewayConversion): voi
     ]),
     ...(spec.backends ? [["unverifiedTLS", "TLS to backends without verification"]] : []),
   ];
-  for (const [id, right] of rights)
+  for (const [id, right] of permissions)
     notes.confirm({ topic: `class/${id}` }, `the class ${importedClass} allows ${right}`);
   const metadata = { name: importedClass, namespace: options.rootNamespace };
   const parametersRef = { group: configGroup, kind: "MeshConfig", ...metadata };

@@ -4,28 +4,28 @@ import { configGroup, createManifest } from "../convert/output.ts";
 import { dig, namespacedName, type SourceObject } from "../input/objects.ts";
 import {
   addObject,
-  closedFilter,
   describeObject,
   type EnvoyGatewayConversion,
+  failClosedFilter,
   findAdmissionError,
   importedName,
   metadataFor,
   readReference,
-  withoutRejected,
+  withoutRejectedSettings,
 } from "./conversion.ts";
 import { deepMerge, type SpecField, specFieldOf, withoutUndefined } from "./field.ts";
 import { importedClass } from "./gateway-class.ts";
 import { convertPatches, patchPoliciesOf } from "./patches.ts";
 import { type AttachingConversion, attachToListeners } from "./attachment.ts";
-import { featuresOf, type PolicyIndex } from "./policies.ts";
+import { mergedFeatureReader, type PolicyIndex } from "./policies.ts";
 import { findEnvoyProxies } from "./proxies.ts";
 import { convertRouteDefaults } from "./route-defaults.ts";
-import { metadataInPlaceOf } from "./routes.ts";
+import { replacementMetadata } from "./routes.ts";
 import { convertTelemetry, untracedRoutesOf } from "./telemetry.ts";
 import type { SourceListener } from "./topology.ts";
 
 /** The defaults of Envoy Gateway that differ from ours. */
-const defaults = {
+const envoyGatewayDefaults = {
   clients: { headersWithUnderscores: "Reject" },
   proxy: { drainSeconds: 60 },
 };
@@ -60,11 +60,12 @@ function proxySettingsOf(
   proxies: readonly SourceObject[],
 ): Fields {
   const stated = fieldsOf(proxies.map((proxy): unknown => context.verdicts.settingsOf(proxy)).reduce(deepMerge, {}));
-  const has = (name: string) => proxies.map((proxy) => specFieldOf(proxy).at(name)).findLast(({ isSet }) => isSet);
+  const lastSetField = (name: string) =>
+    proxies.map((proxy) => specFieldOf(proxy).at(name)).findLast(({ isSet }) => isSet);
   const service = fieldsOf(dig(stated, "proxy", "service"));
   const proxy = {
     ...fieldsOf(stated["proxy"]),
-    kind: has("provider.kubernetes.envoyDaemonSet") && "DaemonSet",
+    kind: lastSetField("provider.kubernetes.envoyDaemonSet") && "DaemonSet",
     service: {
       // Envoy Gateway's default, with which Envoy sees the addresses of clients.
       externalTrafficPolicy: "Local",
@@ -74,13 +75,13 @@ function proxySettingsOf(
     },
   };
   const telemetry = withoutUndefined(
-    convertTelemetry(context, gateway, featuresOf(proxies, proxies.at(-1) ?? gateway)("telemetry")),
+    convertTelemetry(context, gateway, mergedFeatureReader(proxies, proxies.at(-1) ?? gateway)("telemetry")),
   );
   return { proxy, telemetry: Object.keys(telemetry).length > 0 ? telemetry : undefined };
 }
 
 /** The settings that decide which address is the client's. */
-const addressSettings = ["trustedProxies", "proxyProtocol"];
+const clientAddressSettings = ["trustedProxies", "proxyProtocol"];
 
 /**
  * Gatewright has one set of these settings for a whole Gateway, whereas in Envoy Gateway each listener can have its own
@@ -118,11 +119,13 @@ function clientSettingsOf(
   const shared = [...new Set(listeners.filter(isShared).map(policies.above))];
   const result = fieldsOf(shared.map((policy): unknown => settingsOf(policy)).reduceRight(deepMerge, {}));
   const clients = { ...fieldsOf(result["clients"]) };
-  for (const name of addressSettings) {
-    const concerned = listeners.filter(({ isHttp, field }) =>
+  for (const name of clientAddressSettings) {
+    const affectedListeners = listeners.filter(({ isHttp, field }) =>
       name === "trustedProxies" ? isHttp : field.at("protocol").text !== "UDP",
     );
-    const [first, ...others] = concerned.map((listener) => dig(settingsOf(policies.above(listener)), "clients", name));
+    const [first, ...others] = affectedListeners.map((listener) =>
+      dig(settingsOf(policies.above(listener)), "clients", name),
+    );
     if (others.every((other) => deepEqual(other, first))) continue;
     const answers = all.flatMap((policy) => {
       if (policy === undefined || dig(settingsOf(policy), "clients", name) === undefined) return [];
@@ -156,8 +159,8 @@ function clientSettingsOf(
 export function convertGateway(
   context: AttachingConversion,
   gateway: SourceObject,
-  client: PolicyIndex,
-  backend: PolicyIndex,
+  clientPolicies: PolicyIndex,
+  backendPolicies: PolicyIndex,
 ): SpecField | undefined {
   const { notes, verdicts, options, output } = context;
   const spec = specFieldOf(gateway);
@@ -166,15 +169,15 @@ export function convertGateway(
   const proxies = findEnvoyProxies(context, gateway);
   const patches = patchPoliciesOf(context, gateway);
   const parts: readonly unknown[] = [
-    defaults,
+    envoyGatewayDefaults,
     listeners.some(({ field }) => field.at("tls.certificateRefs").isSet) ? tlsDefaults : {},
-    convertRouteDefaults(context, gateway, backend),
-    clientSettingsOf(context, listeners, client),
+    convertRouteDefaults(context, gateway, backendPolicies),
+    clientSettingsOf(context, listeners, clientPolicies),
     proxySettingsOf(context, gateway, proxies),
-    untracedRoutesOf(context, gateway, backend),
+    untracedRoutesOf(context, gateway, backendPolicies),
     ...patches.map((policy) => convertPatches(context, policy, gateway)),
   ];
-  const settings = withoutRejected("MeshConfig", fieldsOf(parts.reduce(deepMerge)), (path, why) => {
+  const settings = withoutRejectedSettings("MeshConfig", fieldsOf(parts.reduce(deepMerge)), (path, why) => {
     const message = `${path} is left out of its MeshConfig: ${why}`;
     if (/^(proxy\.service|clients\.trustedProxies|$)/.test(path)) verdicts.refuse(spec.at("infrastructure"), message);
     else notes.confirm({ source: gateway, topic: "settings" }, message);
@@ -184,7 +187,7 @@ export function convertGateway(
   const listenersOf = (parent: SourceObject) =>
     listeners.flatMap((each) =>
       each.parent === parent
-        ? { ...fieldsOf(each.field.value), tls: convertListenerTls(context, each, client.above(each)) }
+        ? { ...fieldsOf(each.field.value), tls: convertListenerTls(context, each, clientPolicies.above(each)) }
         : [],
     );
   const certificate = proxies
@@ -202,7 +205,7 @@ export function convertGateway(
       "differs",
       "the old Gateway still uses these addresses, so the new Gateway gets different ones",
     );
-  const successor = {
+  const newGatewaySpec = {
     ...fieldsOf(spec.value),
     gatewayClassName: importedClass,
     addresses: options.isInPlace ? spec.at("addresses").value : undefined,
@@ -214,10 +217,10 @@ export function convertGateway(
     tls: deepMerge(clientCertificateRef && { backend: { clientCertificateRef } }, spec.at("tls").value),
     listeners: listenersOf(gateway),
   };
-  addObject(context, gateway, createManifest("Gateway", metadataInPlaceOf(context, gateway, name), successor));
+  addObject(context, gateway, createManifest("Gateway", replacementMetadata(context, gateway, name), newGatewaySpec));
   for (const set of new Set(listeners.map(({ parent }) => parent).filter((parent) => parent !== gateway))) {
     const parentRef = { ...fieldsOf(fieldOf(specFieldOf(set).value, "parentRef")), name };
-    const metadata = metadataInPlaceOf(context, set, importedName(context, set.name));
+    const metadata = replacementMetadata(context, set, importedName(context, set.name));
     addObject(context, set, createManifest("ListenerSet", metadata, { parentRef, listeners: listenersOf(set) }));
   }
   notes.add(
@@ -226,7 +229,7 @@ export function convertGateway(
     `Gateway ${namespacedName({ ...gateway, name })} has the class ${importedClass}`,
   );
   for (const source of [gateway, ...proxies, ...patches].filter(verdicts.isClosed))
-    attachToListeners(context, closedFilter(specFieldOf(source)), listeners);
+    attachToListeners(context, failClosedFilter(specFieldOf(source)), listeners);
   return proxies.map((proxy) => specFieldOf(proxy).at("routingType")).findLast(({ isSet }) => isSet);
 }
 

@@ -17,13 +17,13 @@ export function textsAt(field: SpecField, path: string): readonly string[] {
     .flatMap(({ text }) => text ?? []);
 }
 
-const credentials = ["authorization", "cookie"];
-const extensions: HeaderNamesByFeature = Object.fromEntries(
+const credentialHeaders = ["authorization", "cookie"];
+const extensionHeaders: HeaderNamesByFeature = Object.fromEntries(
   ["lua", "extProc", "wasm", "dynamicModule"].map((name) => [name, () => [anyHeader]]),
 );
 
-const reads: HeaderNamesByFeature = {
-  ...extensions,
+const headersReadByFeature: HeaderNamesByFeature = {
+  ...extensionHeaders,
   csrf: () => ["origin", "referer"],
   extAuth(field) {
     const listed = textsAt(field, "headersToExtAuth");
@@ -31,15 +31,15 @@ const reads: HeaderNamesByFeature = {
   },
   apiKeyAuth: (field) => ["cookie", ...textsAt(field, "extractFrom.headers")],
   basicAuth: () => ["authorization"],
-  oidc: () => credentials,
-  jwt: (field) => [...credentials, ...textsAt(field, "providers.extractFrom.headers.name")],
+  oidc: () => credentialHeaders,
+  jwt: (field) => [...credentialHeaders, ...textsAt(field, "providers.extractFrom.headers.name")],
   authorization: (field) => textsAt(field, "rules.principal.headers.name"),
   rateLimit: (field) =>
     ["local", "global"].flatMap((scope) => textsAt(field, `${scope}.rules.clientSelectors.headers.name`)),
   clientIPDetection: (field) => ["x-forwarded-for", ...textsAt(field, "customHeader.name")],
 };
 
-const sets: HeaderNamesByFeature = {
+const headersSetByFeature: HeaderNamesByFeature = {
   extAuth: (field) => (field.at("grpc").isSet ? [anyHeader] : textsAt(field, "http.headersToBackend")),
   apiKeyAuth: (field) => textsAt(field, "forwardClientIDHeader"),
   basicAuth: (field) => textsAt(field, "forwardUsernameHeader"),
@@ -48,15 +48,15 @@ const sets: HeaderNamesByFeature = {
 };
 
 /** The authentication features that set request headers. */
-export const authFeatures = Object.keys(sets);
+export const authFeatures = Object.keys(headersSetByFeature);
 
 const namesIn = (table: HeaderNamesByFeature) => (field: SpecField) =>
   field.isSet && Object.hasOwn(table, field.feature) ? (table[field.feature]?.(field) ?? []) : [];
-export const [readBy, setBy] = [namesIn(reads), namesIn(sets)];
+export const [headersReadBy, headersSetBy] = [namesIn(headersReadByFeature), namesIn(headersSetByFeature)];
 
 /** The features of a policy that read or set headers. */
-export const headerUsersIn = (policy: SourceObject | undefined): readonly SpecField[] =>
-  policy === undefined ? [] : Object.keys(reads).map((name) => specFieldOf(policy).member(name));
+export const headerFeaturesOf = (policy: SourceObject | undefined): readonly SpecField[] =>
+  policy === undefined ? [] : Object.keys(headersReadByFeature).map((name) => specFieldOf(policy).member(name));
 
 export const headersOverlap = (left: readonly string[], right: readonly string[]): boolean =>
   left.some((one) =>

@@ -19,7 +19,7 @@ const headersWithCommands = (filter: SpecField): readonly SpecField[] =>
     .filter((header) => /%(?:%|[A-Z]\w*(?:\(.*\))?(?::\d+)?%)/.test(header.at("value").text ?? ""));
 
 /** The filter that takes the place of a modifier with commands. Undefined if it has none, or cannot be converted. */
-export function mutationFor(filter: SpecField): PolicyFilter | undefined {
+export function headerMutationFilterFor(filter: SpecField): PolicyFilter | undefined {
   const direction = directions.find((each) => filter.at(`${each}HeaderModifier`).isSet);
   // The filters of a backendRef run at another point than its modifiers do.
   if (direction === undefined || filter.path.includes("backendRefs") || headersWithCommands(filter).length === 0)
@@ -41,7 +41,7 @@ export function noteHeaderCommands(conversion: EnvoyGatewayConversion, rules: re
     .flatMap((holder) => holder.at("filters").items);
   for (const filter of filters)
     for (const header of headersWithCommands(filter))
-      if (mutationFor(filter)) noteClaimHeader(conversion, header);
+      if (headerMutationFilterFor(filter)) noteClaimHeader(conversion, header);
       else
         conversion.notes.confirm(
           header.at("value").subject,

@@ -3,10 +3,10 @@
 // header_mutation runs after guards. If a guard would therefore see the client's own value, the requests get 403 until
 // the user decides.
 import { namespacedName, type SourceObject } from "../input/objects.ts";
-import { denial } from "../report/notes.ts";
-import { closedFilter, describeObject } from "./conversion.ts";
+import { denyChoice } from "../report/notes.ts";
+import { describeObject, failClosedFilter } from "./conversion.ts";
 import { type SpecField, specFieldOf } from "./field.ts";
-import { anyHeader, headersOverlap, headerUsersIn, readBy, setBy, textsAt } from "./guard-headers.ts";
+import { anyHeader, headerFeaturesOf, headersOverlap, headersReadBy, headersSetBy, textsAt } from "./guard-headers.ts";
 import { type AttachingConversion, attachToListeners } from "./attachment.ts";
 import type { PolicyIndex } from "./policies.ts";
 import { routeKinds, type SourceListener } from "./topology.ts";
@@ -14,30 +14,30 @@ import { routeKinds, type SourceListener } from "./topology.ts";
 const objectId = (source: SourceObject) => `${source.kind}/${namespacedName(source)}`;
 
 /**
- * The objects that read or set a header before `early` has changed it. `guards` are the kinds of policies that have
- * guards.
+ * The objects that read or set a header before `earlyHeaders` has changed it. `guards` are the kinds of policies that
+ * have guards.
  */
-function earlierUsers(
+function findEarlyHeaderUsers(
   { routes }: AttachingConversion,
-  early: SpecField,
+  earlyHeaders: SpecField,
   listeners: readonly SourceListener[],
   guards: readonly PolicyIndex[],
 ) {
   // These are left out, so the guards of routes miss them too.
-  const isPartial = ["mutations", "removeOnMatch"].some((name) => early.at(name).isSet);
-  const changed = isPartial
+  const hasUnimportedEdits = ["mutations", "removeOnMatch"].some((name) => earlyHeaders.at(name).isSet);
+  const changed = hasUnimportedEdits
     ? [anyHeader]
-    : ["set.name", "add.name", "addIfAbsent.name", "remove"].flatMap((path) => textsAt(early, path));
+    : ["set.name", "add.name", "addIfAbsent.name", "remove"].flatMap((path) => textsAt(earlyHeaders, path));
   const policies = guards.flatMap(({ all, above }) =>
-    isPartial ? all : listeners.flatMap((each) => above(each) ?? []),
+    hasUnimportedEdits ? all : listeners.flatMap((each) => above(each) ?? []),
   );
-  const fields = [early.source, ...policies].flatMap(headerUsersIn);
+  const fields = [earlyHeaders.source, ...policies].flatMap(headerFeaturesOf);
   const matching = routes.filter(
     (route) =>
       route.listeners.some((listener) => listeners.includes(listener)) &&
       route.rules.some((rule) => headersOverlap(changed, textsAt(rule, "matches.headers.name"))),
   );
-  const using = fields.filter((field) => headersOverlap(changed, [...readBy(field), ...setBy(field)]));
+  const using = fields.filter((field) => headersOverlap(changed, [...headersReadBy(field), ...headersSetBy(field)]));
   return [...new Set([...using, ...matching].map(({ source }) => source))];
 }
 
@@ -53,53 +53,54 @@ export function checkEarlyHeaders(
   for (const ofGateway of Map.groupBy(served, ({ gateway }) => gateway).values())
     for (const [policy, listeners] of Map.groupBy(ofGateway, client.above)) {
       if (policy === undefined) continue;
-      const early = specFieldOf(policy).at("headers.earlyRequestHeaders");
-      const answers = earlierUsers(context, early, listeners, guards).map((user) =>
+      const earlyHeaders = specFieldOf(policy).at("headers.earlyRequestHeaders");
+      const answers = findEarlyHeaderUsers(context, earlyHeaders, listeners, guards).map((user) =>
         context.notes.ask(
-          { ...early.subject, topic: `${early.topic}/${objectId(user)}` },
+          { ...earlyHeaders.subject, topic: `${earlyHeaders.topic}/${objectId(user)}` },
           `${describeObject(user)} uses these headers before they are changed, so it gets what the client has sent`,
-          { ...denial, ignore: "it does not depend on these changes" },
+          { ...denyChoice, ignore: "it does not depend on these changes" },
           "blocked",
         ),
       );
-      if (answers.some((answer) => answer !== "ignore")) attachToListeners(context, closedFilter(early), listeners);
+      if (answers.some((answer) => answer !== "ignore"))
+        attachToListeners(context, failClosedFilter(earlyHeaders), listeners);
     }
 }
 
 /**
  * Refuses to convert a route's authentication if it sets a header that a guard of the Gateway, which runs first, reads.
  */
-export function checkRouteLogins(
+export function checkRouteAuthOrder(
   context: AttachingConversion,
   security: PolicyIndex,
   others: readonly PolicyIndex[],
 ): void {
   const { routes, listeners, lookup, verdicts } = context;
   const check = (policy: SourceObject | undefined, earlier: readonly SpecField[]) => {
-    for (const login of headerUsersIn(policy))
-      for (const guard of earlier.filter((each) => headersOverlap(readBy(each), setBy(login))))
+    for (const authFeature of headerFeaturesOf(policy))
+      for (const guard of earlier.filter((each) => headersOverlap(headersReadBy(each), headersSetBy(authFeature))))
         verdicts.refuse(
-          login,
-          `${guard.feature} of ${describeObject(guard.source)} runs first, so it gets the client's values of the headers that ${login.feature} sets: attach that policy to routes`,
+          authFeature,
+          `${guard.feature} of ${describeObject(guard.source)} runs first, so it gets the client's values of the headers that ${authFeature.feature} sets: attach that policy to routes`,
           { ignore: "that policy does not depend on these headers" },
         );
   };
   for (const route of routes)
     for (const listener of route.listeners.filter(({ isHttp }) => isHttp))
       for (const rule of route.rules) {
-        const own = security.chain(route, rule, listener).at(-1);
-        if (own === security.above(listener)) continue;
+        const routePolicy = security.chain(route, rule, listener).at(-1);
+        if (routePolicy === security.above(listener)) continue;
         const earlier = others.flatMap(({ above, chain }) => {
-          const wanted = chain(route, rule, listener).flatMap(headerUsersIn).flatMap(readBy);
-          return headerUsersIn(above(listener)).filter((guard) => headersOverlap(readBy(guard), wanted));
+          const wanted = chain(route, rule, listener).flatMap(headerFeaturesOf).flatMap(headersReadBy);
+          return headerFeaturesOf(above(listener)).filter((guard) => headersOverlap(headersReadBy(guard), wanted));
         });
-        check(own, earlier);
+        check(routePolicy, earlier);
       }
   // A route that the input lacks can be on any listener, and gets no copy of the Gateway's `authorization`.
-  const ofListeners = ({ above }: PolicyIndex) => [...new Set(listeners.map(above))].flatMap(headerUsersIn);
+  const ofListeners = ({ above }: PolicyIndex) => [...new Set(listeners.map(above))].flatMap(headerFeaturesOf);
   const authorizations = ofListeners(security).filter(({ feature }) => feature === "authorization");
-  const anywhere = [...authorizations, ...others.flatMap(ofListeners)];
+  const guardsOfAnyListener = [...authorizations, ...others.flatMap(ofListeners)];
   for (const [target, policy] of security.winners)
     if (routeKinds.includes(target.kind) && lookup(target.kind, namespacedName(target)) === undefined)
-      check(policy, anywhere);
+      check(policy, guardsOfAnyListener);
 }

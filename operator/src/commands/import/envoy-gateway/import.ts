@@ -7,7 +7,7 @@ import { createImportOutput, gatewayGroup } from "../convert/output.ts";
 import { createObjectLookup, dig, namespacedName, type SourceObject } from "../input/objects.ts";
 import { createImportNotes, type ImportNotes, type Note } from "../report/notes.ts";
 import { addServicePolicies, noteTrustBundles } from "./backends.ts";
-import { catalogs, generalDifferences } from "./catalog/index.ts";
+import { fieldCatalogsByKind, generalDifferences } from "./catalog/index.ts";
 import { describeObject, type EnvoyGatewayConversion, type EnvoyGatewayOptions, importedName } from "./conversion.ts";
 import { withCrdDefaults } from "./defaults.ts";
 import { specFieldOf } from "./field.ts";
@@ -15,11 +15,11 @@ import { createFilterWriter } from "./filter-writer.ts";
 import { addImportedGatewayClass, importedClass } from "./gateway-class.ts";
 import { convertGateway } from "./gateways.ts";
 import { noteHeaderCommands } from "./header-commands.ts";
-import { checkEarlyHeaders, checkRouteLogins } from "./header-order.ts";
+import { checkEarlyHeaders, checkRouteAuthOrder } from "./header-order.ts";
 import { type AttachingConversion, attachPolicyFilters } from "./attachment.ts";
 import { readPolicies } from "./policies.ts";
-import { noteConfigurationFiles, shapesLoadBalancer } from "./proxies.ts";
-import { attachFile, attachScript, copyRoute } from "./routes.ts";
+import { configuresLoadBalancer, noteConfigurationFiles } from "./proxies.ts";
+import { attachScriptName, buildAttachScript, copyRoute } from "./routes.ts";
 import { securityConverters } from "./security.ts";
 import { noteStackedPolicies } from "./stacked-policies.ts";
 import { envoyGatewayGroup, isEnvoyGatewayClass, readTopology, type SourceRoute } from "./topology.ts";
@@ -36,21 +36,22 @@ export type ImportedGateways = {
   readonly notes: readonly Note[];
 };
 
-const groupIn = ({ value }: SourceObject): string => groupOf(textOf(value["apiVersion"]));
+const apiGroupOfObject = ({ value }: SourceObject): string => groupOf(textOf(value["apiVersion"]));
 
 export const hasEnvoyGateway = (objects: readonly SourceObject[]): boolean =>
   objects.some(
-    (each) => groupIn(each) === envoyGatewayGroup || (each.kind === "GatewayClass" && isEnvoyGatewayClass(each)),
+    (each) =>
+      apiGroupOfObject(each) === envoyGatewayGroup || (each.kind === "GatewayClass" && isEnvoyGatewayClass(each)),
   );
 
 /** The objects that the import reads, once each and in a fixed order. Their names are safe for files and commands. */
 function importableObjects(objects: readonly SourceObject[], notes: ImportNotes): readonly SourceObject[] {
   const byName = new Map<string, SourceObject>();
-  const hasNamespaces = objects.some((each) => groupIn(each) === gatewayGroup && each.namespace !== "default");
-  for (const given of objects) {
-    const source = groupIn(given) === envoyGatewayGroup ? withCrdDefaults(given) : given;
-    const group = groupIn(source);
-    const isRead = catalogs.has(source.kind)
+  const hasNamespaces = objects.some((each) => apiGroupOfObject(each) === gatewayGroup && each.namespace !== "default");
+  for (const input of objects) {
+    const source = apiGroupOfObject(input) === envoyGatewayGroup ? withCrdDefaults(input) : input;
+    const group = apiGroupOfObject(source);
+    const isRead = fieldCatalogsByKind.has(source.kind)
       ? group === envoyGatewayGroup
       : ["", gatewayGroup, envoyGatewayGroup].includes(group);
     const isForeignPolicy = !isRead && group !== "config.aether.io" && readForeignPolicy(source.value) !== undefined;
@@ -84,9 +85,9 @@ function importableObjects(objects: readonly SourceObject[], notes: ImportNotes)
   return [...byName].toSorted(([left], [right]) => compareText(left, right)).map(([, source]) => source);
 }
 
-export function importEnvoyGateway(given: readonly SourceObject[], options: EnvoyGatewayOptions): ImportedGateways {
+export function importEnvoyGateway(input: readonly SourceObject[], options: EnvoyGatewayOptions): ImportedGateways {
   const notes = createImportNotes(options.decisions);
-  const objects = importableObjects(given, notes);
+  const objects = importableObjects(input, notes);
   const byKind = Map.groupBy(objects, ({ kind }) => kind);
   const verdicts = createFieldVerdicts(notes);
   const conversion: EnvoyGatewayConversion = {
@@ -109,7 +110,7 @@ export function importEnvoyGateway(given: readonly SourceObject[], options: Envo
   const backend = readPolicies(conversion, "BackendTrafficPolicy", backendTrafficConverters);
   const client = readPolicies(conversion, "ClientTrafficPolicy", clientTrafficConverters);
   const extensions = readPolicies(conversion, "EnvoyExtensionPolicy", extensionConverters);
-  checkRouteLogins(context, security, [backend, extensions]);
+  checkRouteAuthOrder(context, security, [backend, extensions]);
   checkEarlyHeaders(context, client, [security, backend, extensions]);
   // Gateways are converted first, since their settings can make a policy fail closed.
   const routing = new Map(gateways.map((gateway) => [gateway, convertGateway(context, gateway, client, backend)]));
@@ -122,12 +123,12 @@ export function importEnvoyGateway(given: readonly SourceObject[], options: Envo
   addServicePolicies(conversion, routes, backend, routing);
   context.writer.write();
 
-  for (const source of objects.filter((each) => groupIn(each) === envoyGatewayGroup))
+  for (const source of objects.filter((each) => apiGroupOfObject(each) === envoyGatewayGroup))
     if (verdicts.isUsed(source)) verdicts.noteFields(source);
     else if (notes.has(source, "jsonPatches")) continue;
-    else if (!catalogs.has(source.kind))
+    else if (!fieldCatalogsByKind.has(source.kind))
       notes.confirm({ source, topic: "kind" }, `it is not imported: ${source.kind} is not converted`);
-    else if (shapesLoadBalancer(source) && options.className === undefined)
+    else if (configuresLoadBalancer(source) && options.className === undefined)
       notes.confirm({ source, topic: "kind" }, "no imported Gateway uses it, so no load balancer gets its settings");
     else if (!notes.has(source, "targetRefs"))
       notes.add({ source, topic: "kind" }, "not served", "no imported Gateway or route uses it");
@@ -136,7 +137,7 @@ export function importEnvoyGateway(given: readonly SourceObject[], options: Envo
   for (const [topic, message] of Object.entries(generalDifferences)) notes.add({ topic }, "differs", message);
   const unchanged = options.isInPlace ? [] : routes.filter(({ isCopied }) => !isCopied);
   const files = new Map(conversion.output.files());
-  noteConflicts(context, files);
+  noteFilterConflicts(context, files);
   // Routes that may have exceptions are attached first. Otherwise a wider route would serve their requests meanwhile,
   // without their guards.
   const mayHaveExceptions = (route: SourceRoute) =>
@@ -146,7 +147,7 @@ export function importEnvoyGateway(given: readonly SourceObject[], options: Envo
   const ordered = unchanged.toSorted(
     (left, right) => Number(mayHaveExceptions(right)) - Number(mayHaveExceptions(left)),
   );
-  if (unchanged.length > 0) files.set(attachFile, attachScript(conversion, ordered));
+  if (unchanged.length > 0) files.set(attachScriptName, buildAttachScript(conversion, ordered));
   return {
     gateways: gateways.map((each) => namespacedName({ ...each, name: importedName(conversion, each.name) })),
     files,
@@ -158,9 +159,9 @@ export function importEnvoyGateway(given: readonly SourceObject[], options: Envo
 // Each filter is valid by itself. Only translation can tell whether the filters of a rule also work together.
 
 /** Reports each route that would return 500 with its filters, and asks about one whose hashing they defeat. */
-function noteConflicts(context: AttachingConversion, files: ReadonlyMap<string, string>): void {
+function noteFilterConflicts(context: AttachingConversion, files: ReadonlyMap<string, string>): void {
   const { routes, options, notes, all } = context;
-  const attached = ({ source, parentRefs }: SourceRoute) => {
+  const withImportedParents = ({ source, parentRefs }: SourceRoute) => {
     const parents = parentRefs.map((ref) => ({
       ...fieldsOf(ref.value),
       name: importedName(context, ref.at("name").text ?? ""),
@@ -173,7 +174,7 @@ function noteConflicts(context: AttachingConversion, files: ReadonlyMap<string, 
     };
   };
   const values = [
-    ...routes.filter(({ isCopied }) => !isCopied).map(attached),
+    ...routes.filter(({ isCopied }) => !isCopied).map(withImportedParents),
     ...["Namespace", "ReferenceGrant"].flatMap(all).map(({ value }) => value),
   ];
   const inputs = [

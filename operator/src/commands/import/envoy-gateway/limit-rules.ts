@@ -5,7 +5,7 @@ import { SpecField, specFieldOf } from "./field.ts";
 export const hasSelectors = (rule: SpecField): boolean => rule.at("clientSelectors").items.length > 0;
 
 /** The rules of one scope that Envoy Gateway reads. */
-export const rulesIn = (field: SpecField, scope: "local" | "global"): readonly SpecField[] =>
+export const rateLimitRulesIn = (field: SpecField, scope: "local" | "global"): readonly SpecField[] =>
   field.at("type").text === (scope === "local" ? "Global" : "Local") ? [] : field.at(`${scope}.rules`).items;
 
 /**
@@ -15,24 +15,25 @@ export const rulesIn = (field: SpecField, scope: "local" | "global"): readonly S
  * the requests that match no rule of either policy.
  */
 export function mergeRateLimits(chain: readonly SourceObject[], isStrategic: boolean): readonly SpecField[] {
-  const stated = chain.map((policy) => specFieldOf(policy).member("rateLimit")).filter(({ isSet }) => isSet);
-  const [parent, own] = stated;
-  if (parent === undefined || own === undefined) return stated;
+  const rateLimits = chain.map((policy) => specFieldOf(policy).member("rateLimit")).filter(({ isSet }) => isSet);
+  const [parent, routeLimit] = rateLimits;
+  if (parent === undefined || routeLimit === undefined) return rateLimits;
   const withRules = ({ source, path }: SpecField, ...scopes: readonly (readonly SpecField[])[]) => {
     const [local, global] = scopes.map((rules) => ({ rules: rules.map(({ value }) => value) }));
     return new SpecField(source, path, { local, global });
   };
-  const [parentRules, routeRules] = [rulesIn(parent, "local"), rulesIn(own, "local")];
-  const staysApart = routeRules.length === 0 || (isStrategic && [...parentRules, ...routeRules].every(hasSelectors));
+  const [parentRules, routeRules] = [rateLimitRulesIn(parent, "local"), rateLimitRulesIn(routeLimit, "local")];
+  const keepsParentRulesSeparate =
+    routeRules.length === 0 || (isStrategic && [...parentRules, ...routeRules].every(hasSelectors));
   const inherited =
-    staysApart || (!isStrategic && routeRules.some(hasSelectors)) ? [] : parentRules.filter(hasSelectors);
-  const global = rulesIn(own, "global");
+    keepsParentRulesSeparate || (!isStrategic && routeRules.some(hasSelectors)) ? [] : parentRules.filter(hasSelectors);
+  const global = rateLimitRulesIn(routeLimit, "global");
   return [
     withRules(
       parent,
-      staysApart ? parentRules : [],
-      isStrategic || global.length === 0 ? rulesIn(parent, "global") : [],
+      keepsParentRulesSeparate ? parentRules : [],
+      isStrategic || global.length === 0 ? rateLimitRulesIn(parent, "global") : [],
     ),
-    withRules(own, [...routeRules, ...inherited], global),
+    withRules(routeLimit, [...routeRules, ...inherited], global),
   ];
 }

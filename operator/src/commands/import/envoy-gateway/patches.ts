@@ -19,7 +19,7 @@ const patchSettings: readonly (readonly [RegExp, string, string | true])[] = [
   [/^proxy_?100_?continue=true$/i, "clients.expectContinue", "Backend"],
 ];
 
-function settingOf(patch: SpecField) {
+function equivalentSettingOf(patch: SpecField) {
   const operation = patch.at("operation");
   const [op = "", place] = [operation.at("op").text, operation.at("path").text || operation.at("jsonPath").text];
   if (!["add", "replace", "remove"].includes(op)) return undefined;
@@ -48,13 +48,16 @@ export function convertPatches(
   gateway: SourceObject,
 ): Fields {
   const patches = specFieldOf(policy).at("jsonPatches");
-  const settings = patches.items.map(settingOf).filter((each) => each !== undefined);
+  const settings = patches.items.map(equivalentSettingOf).filter((each) => each !== undefined);
   for (const [, name, value] of settings)
     notes.add(patches.subject, "differs", `${name}: ${value}, for all listeners of ${describeObject(gateway)}`);
-  const others = patches.items.filter((patch) => settingOf(patch) === undefined).map(({ value }) => value);
+  const unconvertedPatches = patches.items
+    .filter((patch) => equivalentSettingOf(patch) === undefined)
+    .map(({ value }) => value);
   const why = "Gatewright does not patch Envoy's configuration: write an HTTPFilter or a setting in its place";
-  if (mayPatchGuard(settings.length > 0 ? others : patches.value))
+  if (mayPatchGuard(settings.length > 0 ? unconvertedPatches : patches.value))
     verdicts.refuse(patches, `it may be a guard of ${describeObject(gateway)}, and ${why}`);
-  else if (others.length > 0 || settings.length === 0) notes.confirm(patches.subject, `it is left out: ${why}`);
+  else if (unconvertedPatches.length > 0 || settings.length === 0)
+    notes.confirm(patches.subject, `it is left out: ${why}`);
   return fieldsOf(settings.map(([, name, value]) => nestUnder(name.split("."), value)).reduce(deepMerge, {}));
 }

@@ -6,13 +6,13 @@ const maxGroups = 9;
 const isQuantifier = (token = ""): boolean => /^[*+?{]/.test(token);
 
 /** The indexes of the tokens that open a capturing group. */
-const groupsIn = (tokens: readonly string[]): readonly number[] =>
+const capturingGroupIndexes = (tokens: readonly string[]): readonly number[] =>
   tokens.flatMap((token, index) => ((token === "(" ? tokens[index + 1] !== "?" : /^\(\?P?</.test(token)) ? index : []));
 
 /** Moves the slash out of a group such as `(/.*)` if the substitution begins with that group. */
 function withLeadingSlash(tokens: readonly string[], substitution: string): readonly [readonly string[], string] {
   const digit = /^\\([1-9])/.exec(substitution)?.[1];
-  const start = groupsIn(tokens)[Number(digit) - 1];
+  const start = capturingGroupIndexes(tokens)[Number(digit) - 1];
   if (start === undefined) return [tokens, substitution];
   const end = tokens.indexOf(")", start);
   const isOutermost =
@@ -25,8 +25,8 @@ function withLeadingSlash(tokens: readonly string[], substitution: string): read
 }
 
 /** A `pathRewrite` that replaces the first match as Envoy Gateway does. Undefined if there is none. */
-export function wholePathRewrite(stated: string, statedSubstitution: string) {
-  const [tokens, substitution] = withLeadingSlash(regexTokens(stated), statedSubstitution);
+export function wholePathRewrite(sourcePattern: string, sourceSubstitution: string) {
+  const [tokens, substitution] = withLeadingSlash(regexTokens(sourcePattern), sourceSubstitution);
   let depth = 0;
   for (const token of tokens) {
     if (token === "|" && depth === 0) return undefined;
@@ -38,17 +38,19 @@ export function wholePathRewrite(stated: string, statedSubstitution: string) {
   if (!isAtStart && (!/^[\w/]/.test(pattern) || isQuantifier(tokens[1]))) return undefined;
   if (((isAtStart || isSlash) && !substitution.startsWith("/")) || substitution.includes("\\0")) return undefined;
   // A new first group keeps what comes before the match, and a new last group what follows it.
-  const before = isAtStart ? 0 : 1;
+  const addedLeadingGroups = isAtStart ? 0 : 1;
   const hasRest = tokens.at(-1) !== "$" && !/(^|[^\\])\.\*\)?$/.test(pattern);
-  const last = groupsIn(tokens).length + before + Number(hasRest);
-  if (last > maxGroups) return undefined;
+  const lastGroupNumber = capturingGroupIndexes(tokens).length + addedLeadingGroups + Number(hasRest);
+  if (lastGroupNumber > maxGroups) return undefined;
   const replaced = substitution.replaceAll(/\\(\d)|\\(\\)|\$/g, (_, digit?: string, backslash?: string) =>
-    digit === undefined ? (backslash ?? "$$") : `$${Number(digit) + before}`,
+    digit === undefined ? (backslash ?? "$$") : `$${Number(digit) + addedLeadingGroups}`,
   );
   const [head, start] = isAtStart
     ? [pattern, replaced]
     : isSlash
       ? [`^/((?:[^/]*/)*?)${pattern.slice(1)}`, `/$1${replaced.slice(1)}`]
       : [`^/(.*?)${pattern}`, `/$1${replaced}`];
-  return hasRest ? { pattern: `${head}(.*)`, replacement: `${start}$${last}` } : { pattern: head, replacement: start };
+  return hasRest
+    ? { pattern: `${head}(.*)`, replacement: `${start}$${lastGroupNumber}` }
+    : { pattern: head, replacement: start };
 }

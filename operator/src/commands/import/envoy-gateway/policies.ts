@@ -3,21 +3,21 @@
 import { compareText, fieldOf, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
 import { createManifest } from "../convert/output.ts";
 import { dig, namespacedName, type SourceObject } from "../input/objects.ts";
-import { denial } from "../report/notes.ts";
+import { denyChoice } from "../report/notes.ts";
 import {
-  closedFilter,
   describeObject,
   type EnvoyGatewayConversion,
+  failClosedFilter,
   findAdmissionError,
-  isGranted,
+  hasReferenceGrant,
   type PolicyFilter,
 } from "./conversion.ts";
 import { deepMerge, SpecField, specFieldOf } from "./field.ts";
 import { mergeRateLimits } from "./limit-rules.ts";
 import {
-  choosesNamespace,
   routeKinds,
   selectorMatches,
+  selectsNamespace,
   sourceLabels,
   type SourceListener,
   type SourceRoute,
@@ -68,7 +68,7 @@ export const toPolicyTarget = ({ kind, namespace, name }: PolicyTargetRef, secti
 
 const targetKey = (target: PolicyTargetRef) =>
   `${target.kind} ${namespacedName(target)}${target.sectionName ? ` (${target.sectionName})` : ""}`;
-const ageOf = ({ value }: SourceObject) => textOf(dig(value, "metadata", "creationTimestamp"));
+const creationTimestampOf = ({ value }: SourceObject) => textOf(dig(value, "metadata", "creationTimestamp"));
 const targetKinds = new Set(["Gateway", "ListenerSet", ...routeKinds]);
 
 /** The objects of the input that a selector of a policy chooses. */
@@ -77,9 +77,9 @@ export const objectsSelectedBy = (conversion: EnvoyGatewayConversion, selector: 
     .all(selector.at("kind").text ?? "")
     .filter(
       (object) =>
-        choosesNamespace(conversion, selector.at("namespaces"), object.namespace) &&
+        selectsNamespace(conversion, selector.at("namespaces"), object.namespace) &&
         selectorMatches(selector, sourceLabels(object)) &&
-        isGranted(conversion, selector.source, object),
+        hasReferenceGrant(conversion, selector.source, object),
     );
 
 function targetsOf(conversion: EnvoyGatewayConversion, policy: SourceObject): readonly PolicyTargetRef[] {
@@ -108,10 +108,12 @@ function targetsOf(conversion: EnvoyGatewayConversion, policy: SourceObject): re
 }
 
 /** Of several policies for one target, Envoy Gateway applies only the oldest. */
-function findWinners(conversion: EnvoyGatewayConversion, all: readonly SourceObject[]) {
+function findEffectivePolicies(conversion: EnvoyGatewayConversion, all: readonly SourceObject[]) {
   const { notes, verdicts } = conversion;
   const winners = new Map<string, readonly [PolicyTargetRef, SourceObject]>();
-  for (const policy of all.toSorted((left, right) => compareText(ageOf(left), ageOf(right))))
+  for (const policy of all.toSorted((left, right) =>
+    compareText(creationTimestampOf(left), creationTimestampOf(right)),
+  ))
     for (const target of targetsOf(conversion, policy)) {
       const [, older = policy] = winners.get(targetKey(target)) ?? [];
       winners.set(targetKey(target), [target, older]);
@@ -121,35 +123,35 @@ function findWinners(conversion: EnvoyGatewayConversion, all: readonly SourceObj
         "not served",
         `${describeObject(older)} has ${targetKey(target)}`,
       );
-      if (ageOf(older) !== "" && ageOf(policy) !== "") continue;
+      if (creationTimestampOf(older) !== "" && creationTimestampOf(policy) !== "") continue;
       const why = `${describeObject(policy)} targets ${targetKey(target)} too; the older one applies, but the input lacks their creation timestamps`;
       const field = specFieldOf(older).at("targetRefs");
       const choices = { older: "this one is older" };
       const features = Object.keys(fieldsOf(specFieldOf(policy).value)).map((name) => specFieldOf(policy).member(name));
       if (!features.some(isGuardFeature)) notes.ask(field.subject, `${why}, so the import applies this one`, choices);
-      else if (notes.ask(field.subject, why, { ...denial, ...choices }, "blocked") !== "older")
+      else if (notes.ask(field.subject, why, { ...denyChoice, ...choices }, "blocked") !== "older")
         verdicts.outcomesOf(older).set(field.feature, "closed");
     }
   return winners;
 }
 
-export const isStrategic = (policy: SourceObject): boolean =>
+export const usesStrategicMerge = (policy: SourceObject): boolean =>
   specFieldOf(policy).at("mergeType").text === "StrategicMerge";
 
 /** A strategic merge joins these lists by the `type` of their items. Any other list replaces that of the parent. */
-const joinedLists = new Set(["compression", "compressor", "httpUpgrade"]);
+const listsMergedByType = new Set(["compression", "compressor", "httpUpgrade"]);
 
 /** The features of a policy after its merge. Each is attributed to the last policy that has it. */
-export function featuresOf(chain: readonly SourceObject[], last: SourceObject): FeatureReader {
+export function mergedFeatureReader(chain: readonly SourceObject[], last: SourceObject): FeatureReader {
   return (name) => {
-    const stated = chain.map((policy) => specFieldOf(policy).member(name)).filter(({ isSet }) => isSet);
-    const values = stated.map(({ value }) => value);
+    const setFields = chain.map((policy) => specFieldOf(policy).member(name)).filter(({ isSet }) => isSet);
+    const values = setFields.map(({ value }) => value);
     const byType = () => Map.groupBy(values.flatMap(listOf), (item) => fieldOf(item, "type")).values();
-    const isJoined = isStrategic(last) && joinedLists.has(name) && values.length > 1;
+    const isJoined = usesStrategicMerge(last) && listsMergedByType.has(name) && values.length > 1;
     const value = isJoined
       ? [...byType()].map((items) => items.reduce(deepMerge))
       : values.reduce(deepMerge, undefined);
-    return new SpecField(stated.at(-1)?.source ?? last, [name], value, stated);
+    return new SpecField(setFields.at(-1)?.source ?? last, [name], value, setFields);
   };
 }
 
@@ -165,24 +167,24 @@ export function convertFeatures(
   const { verdicts } = conversion;
   const last = chain.at(-1);
   if (last === undefined) return [];
-  const features = featuresOf(chain, last);
+  const features = mergedFeatureReader(chain, last);
   const partsOf = (name: string) =>
-    name === "rateLimit" ? mergeRateLimits(chain, isStrategic(last)) : [features(name)];
+    name === "rateLimit" ? mergeRateLimits(chain, usesStrategicMerge(last)) : [features(name)];
   const parts = Object.entries(converters).flatMap(([name, convert]) =>
     partsOf(name).map((field) => ({ name, convert, field })),
   );
   const filters = parts.flatMap(({ name, convert, field }) => {
     const isRefused = () => verdicts.outcomesOf(field.source).has(name);
-    const made = !field.isSet || isRefused() ? [] : convert(conversion, field, features);
-    for (const { spec } of isRefused() ? [] : made) {
+    const converted = !field.isSet || isRefused() ? [] : convert(conversion, field, features);
+    for (const { spec } of isRefused() ? [] : converted) {
       const rejection = findAdmissionError(createManifest("HTTPFilter", { name: "imported" }, spec));
       if (rejection !== undefined) verdicts.refuse(field, `its HTTPFilter would be invalid: ${rejection.message}`);
     }
-    return isRefused() ? [] : made;
+    return isRefused() ? [] : converted;
   });
   const closed = chain.flatMap((policy) =>
     [...verdicts.outcomesOf(policy)].flatMap(([name, outcome]) =>
-      outcome === "closed" ? closedFilter(specFieldOf(policy).member(name)) : [],
+      outcome === "closed" ? failClosedFilter(specFieldOf(policy).member(name)) : [],
     ),
   );
   return closed.length === 0 ? filters : [...closed, ...filters.filter(({ spec }) => "rbac" in fieldsOf(spec))];
@@ -190,28 +192,29 @@ export function convertFeatures(
 
 export function readPolicies(conversion: EnvoyGatewayConversion, kind: string, converters: Converters): PolicyIndex {
   const all = conversion.all(kind);
-  const winners = findWinners(conversion, all);
+  const winners = findEffectivePolicies(conversion, all);
   const of: PolicyIndex["of"] = (target) => winners.get(targetKey(target))?.[1];
   const above: PolicyIndex["above"] = (listener) =>
     listener &&
     (of(toPolicyTarget(listener.parent, listener.name)) ??
       of(toPolicyTarget(listener.parent)) ??
       of(toPolicyTarget(listener.gateway)));
-  const known = new Map<string, readonly PolicyFilter[]>();
+  const filterCache = new Map<string, readonly PolicyFilter[]>();
   return {
     all,
     winners: [...winners.values()],
     of,
     above,
     chain({ source }, rule, listener) {
-      const own = of(toPolicyTarget(source, rule?.at("name").text)) ?? of(toPolicyTarget(source));
-      const parent = own === undefined || specFieldOf(own).at("mergeType").isSet ? above(listener) : undefined;
-      return [parent ?? [], own ?? []].flat();
+      const routePolicy = of(toPolicyTarget(source, rule?.at("name").text)) ?? of(toPolicyTarget(source));
+      const parent =
+        routePolicy === undefined || specFieldOf(routePolicy).at("mergeType").isSet ? above(listener) : undefined;
+      return [parent ?? [], routePolicy ?? []].flat();
     },
     filtersOf(chain) {
       const id = chain.map(namespacedName).join(" ");
-      const filters = known.get(id) ?? convertFeatures(conversion, chain, converters);
-      known.set(id, filters);
+      const filters = filterCache.get(id) ?? convertFeatures(conversion, chain, converters);
+      filterCache.set(id, filters);
       return filters;
     },
   };

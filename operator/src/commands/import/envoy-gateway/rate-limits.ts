@@ -4,18 +4,18 @@ import { escapeRegex } from "../../../core/lib/index.ts";
 import { defaultRateLimitService } from "../../../gatewayapi/index.ts";
 import { checkExtensionOrder, cidrRange } from "./authorization.ts";
 import { createPolicyFilter, type EnvoyGatewayConversion, opaqueFilterSpec, type PolicyFilter } from "./conversion.ts";
-import { type SpecField, specFieldOf, unlessEmpty } from "./field.ts";
-import { hasSelectors, rulesIn } from "./limit-rules.ts";
+import { type SpecField, specFieldOf, undefinedIfEmpty } from "./field.ts";
+import { hasSelectors, rateLimitRulesIn } from "./limit-rules.ts";
 import { routeKinds } from "./topology.ts";
 
 const day = 86_400;
 const unitSeconds = new Map(
   Object.entries({ Second: 1, Minute: 60, Hour: 3600, Day: day, Week: 7 * day, Month: 30 * day, Year: 365 * day }),
 );
-const secondsOf = (rule: SpecField): number => unitSeconds.get(rule.at("limit.unit").text ?? "") ?? 1;
+const windowSecondsOf = (rule: SpecField): number => unitSeconds.get(rule.at("limit.unit").text ?? "") ?? 1;
 const requestsOf = (rule: SpecField): unknown => rule.at("limit.requests").value;
 
-const selected = (rule: SpecField, name: string): readonly SpecField[] =>
+const selectorMatchesOf = (rule: SpecField, name: string): readonly SpecField[] =>
   rule
     .at("clientSelectors")
     .items.map((selector) => selector.at(name))
@@ -37,18 +37,26 @@ const targetsOnlyRoutes = ({ source }: SpecField): boolean =>
  * Whether a rule needs the route in its descriptor. Envoy Gateway has a counter for each route, unless a global rule is
  * `shared`. Our filters do so only if they are local and attached to routes.
  */
-const needsRoute = (rule: SpecField): boolean =>
+const needsRouteDescriptor = (rule: SpecField): boolean =>
   rule.path.includes("local") ? !targetsOnlyRoutes(rule) : !rule.at("shared").isTrue;
 
 /** The typed form of a rule, if it has one. */
 function typedLimit(rule: SpecField) {
-  const ranges = selected(rule, "sourceCIDR");
+  const ranges = selectorMatchesOf(rule, "sourceCIDR");
   const isPerClient = (range: SpecField) =>
     isDistinct(range) && range.at("value").text?.endsWith("/0") && !range.at("invert").isTrue;
-  const hasCondition = ["headers", "methods", "path", "queryParams"].some((name) => selected(rule, name).length > 0);
-  const seconds = secondsOf(rule);
+  const hasCondition = ["headers", "methods", "path", "queryParams"].some(
+    (name) => selectorMatchesOf(rule, name).length > 0,
+  );
+  const seconds = windowSecondsOf(rule);
   // A typed limit would also count the requests that lack a header.
-  if (hasCondition || !ranges.every(isPerClient) || seconds > day || needsRoute(rule) || rule.at("cost").isSet)
+  if (
+    hasCondition ||
+    !ranges.every(isPerClient) ||
+    seconds > day ||
+    needsRouteDescriptor(rule) ||
+    rule.at("cost").isSet
+  )
     return undefined;
   return {
     requests: requestsOf(rule),
@@ -74,26 +82,29 @@ function methodMatch(methods: readonly SpecField[]) {
     new Set(
       methods.filter((each) => each.at("invert").isTrue === isInverted).map((each) => each.at("value").text ?? ""),
     );
-  const [wanted, unwanted] = [namesOf(false), namesOf(true)];
-  const isAny = unwanted.size > 1 || !wanted.isDisjointFrom(unwanted);
-  const [first, ...others] = unwanted.size > 0 ? unwanted : wanted;
-  const regex = isAny ? ".+" : [...wanted].map(escapeRegex).join("|");
+  const [includedMethods, excludedMethods] = [namesOf(false), namesOf(true)];
+  const isAny = excludedMethods.size > 1 || !includedMethods.isDisjointFrom(excludedMethods);
+  const [first, ...others] = excludedMethods.size > 0 ? excludedMethods : includedMethods;
+  const regex = isAny ? ".+" : [...includedMethods].map(escapeRegex).join("|");
   const stringMatch = isAny || others.length > 0 ? { safeRegex: { regex } } : { exact: first };
   return {
     descriptorValue: "match",
-    expectMatch: isAny || unwanted.size === 0,
+    expectMatch: isAny || excludedMethods.size === 0,
     headers: [{ name: ":method", stringMatch }],
   };
 }
 
 /** An action that every request matches. It is the only kind of action in which Envoy runs commands by default. */
-const routeName = { descriptorValue: "%ROUTE_NAME%", addressMatcher: { ranges: ["0.0.0.0/0", "::/0"].map(cidrRange) } };
+const routeNameAction = {
+  descriptorValue: "%ROUTE_NAME%",
+  addressMatcher: { ranges: ["0.0.0.0/0", "::/0"].map(cidrRange) },
+};
 
 /**
  * The actions of a rule, each with its entry in the descriptor. An entry without a value gets a counter for each value.
  */
 function descriptorOf(rule: SpecField) {
-  const [id, value, methods] = [`rule${rule.path.at(-1)}-0`, "match", selected(rule, "methods")];
+  const [id, value, methods] = [`rule${rule.path.at(-1)}-0`, "match", selectorMatchesOf(rule, "methods")];
   const matcher = (match: SpecField) => {
     const text = match.at("value").text;
     return match.at("type").text === "RegularExpression" ? { safeRegex: { regex: text } } : { exact: text };
@@ -106,7 +117,7 @@ function descriptorOf(rule: SpecField) {
   const header = (match: SpecField, name: string | undefined, stringMatch: object) =>
     ["headerValueMatch", matching(match, { headers: [{ name, stringMatch }] }), value] as const;
   const parts: readonly (readonly [action: string, fields: object, value?: string | undefined])[] = [
-    ...selected(rule, "headers").map((match) => {
+    ...selectorMatchesOf(rule, "headers").map((match) => {
       const name = match.at("name").text;
       return isDistinct(match)
         ? (["requestHeaders", { headerName: name }] as const)
@@ -114,10 +125,10 @@ function descriptorOf(rule: SpecField) {
     }),
     ...(methods.length === 0 ? [] : [["headerValueMatch", methodMatch(methods), value] as const]),
     // Of several paths or ranges, Envoy Gateway uses only the last.
-    ...selected(rule, "path")
+    ...selectorMatchesOf(rule, "path")
       .slice(-1)
       .map((path) => header(path, ":path", pathMatcher(path))),
-    ...selected(rule, "sourceCIDR")
+    ...selectorMatchesOf(rule, "sourceCIDR")
       .slice(-1)
       .map((range) => {
         const addressMatcher = {
@@ -131,7 +142,7 @@ function descriptorOf(rule: SpecField) {
           isDistinct(range) ? undefined : value,
         ] as const;
       }),
-    ...selected(rule, "queryParams").map((match) => {
+    ...selectorMatchesOf(rule, "queryParams").map((match) => {
       const name = match.at("name").text;
       return isDistinct(match)
         ? (["queryParameters", { queryParameterName: name }] as const)
@@ -141,24 +152,24 @@ function descriptorOf(rule: SpecField) {
             value,
           ] as const);
     }),
-    ...(needsRoute(rule) ? [["remoteAddressMatch", routeName] as const] : []),
+    ...(needsRouteDescriptor(rule) ? [["remoteAddressMatch", routeNameAction] as const] : []),
   ];
-  const all = unlessEmpty(parts) ?? [["genericKey", { descriptorValue: value }, value] as const];
+  const all = undefinedIfEmpty(parts) ?? [["genericKey", { descriptorValue: value }, value] as const];
   return {
     actions: all.map(([action, fields], index) => ({ [action]: { descriptorKey: `${id}-${index}`, ...fields } })),
     entries: all.map(([, , each], index) => ({ key: `${id}-${index}`, value: each })),
   };
 }
 
-const always = { defaultValue: { numerator: 100 } };
-const bucketOf = (rule: SpecField) => ({
+const alwaysEnabled = { defaultValue: { numerator: 100 } };
+const tokenBucketOf = (rule: SpecField) => ({
   maxTokens: requestsOf(rule),
   tokensPerFill: requestsOf(rule),
-  fillInterval: `${secondsOf(rule)}s`,
+  fillInterval: `${windowSecondsOf(rule)}s`,
 });
 
-function localLimits({ notes }: EnvoyGatewayConversion, field: SpecField): readonly PolicyFilter[] {
-  const rules = rulesIn(field, "local");
+function convertLocalLimits({ notes }: EnvoyGatewayConversion, field: SpecField): readonly PolicyFilter[] {
+  const rules = rateLimitRulesIn(field, "local");
   const [only, ...others] = rules.map(typedLimit);
   if (rules.length === 0) return [];
   if (only !== undefined && others.length === 0)
@@ -166,7 +177,7 @@ function localLimits({ notes }: EnvoyGatewayConversion, field: SpecField): reado
   // The rule without selectors counts only the requests that match no other rule.
   const defaultRule =
     rules.length > 1 || targetsOnlyRoutes(field) ? rules.find((rule) => !hasSelectors(rule)) : undefined;
-  if (defaultRule && needsRoute(defaultRule))
+  if (defaultRule && needsRouteDescriptor(defaultRule))
     notes.confirm(
       defaultRule.at("limit.requests").subject,
       "the rule without selectors has one counter for all routes; in Envoy Gateway, each route had its own",
@@ -175,19 +186,19 @@ function localLimits({ notes }: EnvoyGatewayConversion, field: SpecField): reado
   const config = {
     statPrefix: "imported",
     tokenBucket: defaultRule
-      ? bucketOf(defaultRule)
+      ? tokenBucketOf(defaultRule)
       : { maxTokens: 2 ** 32 - 1, tokensPerFill: 2 ** 32 - 1, fillInterval: "1s" },
-    filterEnabled: always,
-    filterEnforced: always,
+    filterEnabled: alwaysEnabled,
+    filterEnforced: alwaysEnabled,
     enableXRatelimitHeaders: "DRAFT_VERSION_03",
     enableRetryAfterHeader: true,
     alwaysConsumeDefaultTokenBucket: false,
     maxDynamicDescriptors: 10_000,
-    rateLimits: unlessEmpty(descriptors.map(({ actions }) => ({ actions }))),
-    descriptors: unlessEmpty(
+    rateLimits: undefinedIfEmpty(descriptors.map(({ actions }) => ({ actions }))),
+    descriptors: undefinedIfEmpty(
       descriptors.map(({ rule, entries }) => ({
         entries,
-        tokenBucket: bucketOf(rule),
+        tokenBucket: tokenBucketOf(rule),
         shadowMode: isShadow(rule) || undefined,
       })),
     ),
@@ -196,22 +207,22 @@ function localLimits({ notes }: EnvoyGatewayConversion, field: SpecField): reado
 }
 
 /** A request that one rule refuses still counts for the others, so the rules that are enforced share one filter. */
-function globalLimits(conversion: EnvoyGatewayConversion, field: SpecField): readonly PolicyFilter[] {
-  const { shared = [], own = [] } = Object.groupBy(rulesIn(field, "global"), (rule) =>
-    needsRoute(rule) ? "own" : "shared",
+function convertGlobalLimits(conversion: EnvoyGatewayConversion, field: SpecField): readonly PolicyFilter[] {
+  const { shared = [], own: perRoute = [] } = Object.groupBy(rateLimitRulesIn(field, "global"), (rule) =>
+    needsRouteDescriptor(rule) ? "own" : "shared",
   );
-  for (const rule of own.length > 0 ? shared : [])
+  for (const rule of perRoute.length > 0 ? shared : [])
     conversion.notes.confirm(
       rule.at("shared").subject,
       "a request that a shared rule refuses still counts for the unshared rules, and vice versa",
     );
-  const groups = Map.groupBy(rulesIn(field, "global"), (rule) => (isShadow(rule) ? rule : "enforced"));
+  const groups = Map.groupBy(rateLimitRulesIn(field, "global"), (rule) => (isShadow(rule) ? rule : "enforced"));
   return [...groups.values()].flatMap(([rule, ...others]) =>
-    rule ? globalLimit(conversion, field, rule, others) : [],
+    rule ? globalLimitFilter(conversion, field, rule, others) : [],
   );
 }
 
-function costOf(cost: SpecField) {
+function hitsAddendOf(cost: SpecField) {
   if (!cost.isSet) return undefined;
   return cost.at("from").text === "Metadata"
     ? { format: `%DYNAMIC_METADATA(${cost.at("metadata.namespace").text}:${cost.at("metadata.key").text})%` }
@@ -219,19 +230,19 @@ function costOf(cost: SpecField) {
 }
 
 /** What a global rule counts when the request begins, and what it adds when the response has ended. */
-function countsOf(rule: SpecField) {
+function rateLimitEntriesOf(rule: SpecField) {
   const count = {
     actions: descriptorOf(rule).actions,
     limit: { rateLimit: { requestsPerUnit: requestsOf(rule), unit: rule.at("limit.unit").text?.toUpperCase() } },
   };
-  const later = costOf(rule.at("cost.response"));
+  const responseCost = hitsAddendOf(rule.at("cost.response"));
   return [
-    { ...count, hitsAddend: costOf(rule.at("cost.request")) },
-    ...(later ? [{ ...count, hitsAddend: later, applyOnStreamDone: true }] : []),
+    { ...count, hitsAddend: hitsAddendOf(rule.at("cost.request")) },
+    ...(responseCost ? [{ ...count, hitsAddend: responseCost, applyOnStreamDone: true }] : []),
   ];
 }
 
-function globalLimit(
+function globalLimitFilter(
   { options }: EnvoyGatewayConversion,
   field: SpecField,
   rule: SpecField,
@@ -239,16 +250,17 @@ function globalLimit(
 ): PolicyFilter {
   const rules = [rule, ...others];
   const purpose = `global-limit-${Number(rule.path.at(-1)) + 1}`;
-  const form = others.length === 0 ? typedLimit(rule) : undefined;
+  const typedSpec = others.length === 0 ? typedLimit(rule) : undefined;
   const rateLimitHeaders = rules.some((each) => each.at("xRateLimitHeaders").text !== "Off");
-  if (form !== undefined) return createPolicyFilter(field, purpose, { globalRateLimit: { ...form, rateLimitHeaders } });
+  if (typedSpec !== undefined)
+    return createPolicyFilter(field, purpose, { globalRateLimit: { ...typedSpec, rateLimitHeaders } });
   const config = {
     domain: "gatewright",
     enableXRatelimitHeaders: rateLimitHeaders ? "DRAFT_VERSION_03" : undefined,
     enableRetryAfterHeader: true,
     disableXEnvoyRatelimitedHeader: true,
     filterEnforced: rule.at("shadowMode").isTrue ? { defaultValue: { numerator: 0 } } : undefined,
-    rateLimits: rules.flatMap(countsOf),
+    rateLimits: rules.flatMap(rateLimitEntriesOf),
   };
   return createPolicyFilter(field, purpose, {
     ...opaqueFilterSpec("ratelimit", "RateLimit", config),
@@ -260,11 +272,11 @@ export function convertRateLimit(conversion: EnvoyGatewayConversion, field: Spec
   for (const rule of ["local", "global"].flatMap((scope) => field.at(`${scope}.rules`).items))
     for (const selector of rule.at("clientSelectors").items) checkExtensionOrder(conversion, selector.at("headers"));
   // Envoy Gateway writes the same descriptor for each method.
-  for (const rule of rulesIn(field, "local").filter((each) => selected(each, "methods").length > 1))
+  for (const rule of rateLimitRulesIn(field, "local").filter((each) => selectorMatchesOf(each, "methods").length > 1))
     conversion.notes.add(
       rule.at("clientSelectors").subject,
       "differs",
       "the rule's methods share one counter; with such a rule, Envoy Gateway 1.10 returns 404 for the whole listener",
     );
-  return [...localLimits(conversion, field), ...globalLimits(conversion, field)];
+  return [...convertLocalLimits(conversion, field), ...convertGlobalLimits(conversion, field)];
 }

@@ -3,9 +3,9 @@
 import { type Fields, parseDurationMs } from "../../../core/lib/index.ts";
 import { namespacedName, type SourceObject } from "../input/objects.ts";
 import { describeObject } from "./conversion.ts";
-import { type SpecField, specFieldOf, unlessEmpty } from "./field.ts";
+import { type SpecField, specFieldOf, undefinedIfEmpty } from "./field.ts";
 import type { AttachingConversion } from "./attachment.ts";
-import { featuresOf, type PolicyIndex, toPolicyTarget } from "./policies.ts";
+import { mergedFeatureReader, type PolicyIndex, toPolicyTarget } from "./policies.ts";
 import { isHttpKind } from "./topology.ts";
 
 /** Envoy's default, which Envoy Gateway keeps. */
@@ -26,7 +26,7 @@ function retryOf(field: SpecField): Fields {
   ];
   return {
     attempts: field.at("numRetries").value ?? 2,
-    codes: unlessEmpty([...new Set(codes)]),
+    codes: undefinedIfEmpty([...new Set(codes)]),
     backoff: field.at("perRetry.backOff.baseInterval").text,
   };
 }
@@ -61,7 +61,7 @@ export function convertRouteDefaults(
     ),
   ];
   const all = [...new Map(chains.map((chain) => [chain.map(namespacedName).join(), chain])).values()].map((chain) =>
-    featuresOf(chain, chain.at(-1) ?? gateway),
+    mergedFeatureReader(chain, chain.at(-1) ?? gateway),
   );
   // A timeout that is too short fails requests, so the Gateway gets the longest.
   const timeouts = all.map((features) => features("timeout").at("http.requestTimeout"));
@@ -103,7 +103,7 @@ export function convertRouteDefaults(
     routeDefaults: { http: rules, grpc: rules },
     clients: {
       streamIdleTimeout: gatewayPolicy && specFieldOf(gatewayPolicy).at("timeout.http.streamIdleTimeout").text,
-      upgrades: unlessEmpty([...new Set(upgrades.map(({ text }) => text))]),
+      upgrades: undefinedIfEmpty([...new Set(upgrades.map(({ text }) => text))]),
     },
   };
 }

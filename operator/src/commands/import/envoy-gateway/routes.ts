@@ -3,33 +3,35 @@
 import { type Fields, fieldsOf } from "../../../core/lib/index.ts";
 import { createManifest } from "../convert/output.ts";
 import { namespacedName, type SourceObject } from "../input/objects.ts";
-import { denial } from "../report/notes.ts";
+import { denyChoice } from "../report/notes.ts";
 import { resolveBackendService } from "./backends.ts";
 import {
   addObject,
-  closedFilter,
   createPolicyFilter,
   type EnvoyGatewayConversion,
+  failClosedFilter,
+  hasReferenceGrant,
   importedName,
-  isGranted,
   metadataFor,
   opaqueFilterSpec,
   readConfigMapEntry,
   readSecretRef,
 } from "./conversion.ts";
-import { deepMerge, type SpecField, specFieldOf, unlessEmpty, withoutUndefined } from "./field.ts";
+import { deepMerge, type SpecField, specFieldOf, undefinedIfEmpty, withoutUndefined } from "./field.ts";
 import { writeFilter } from "./filter-writer.ts";
-import { mutationFor } from "./header-commands.ts";
+import { headerMutationFilterFor } from "./header-commands.ts";
 import { wholePathRewrite } from "./path-rewrite.ts";
 import { convertFeatures, type Converters } from "./policies.ts";
 import { isHttpKind, isOfEnvoyGateway, type SourceRoute } from "./topology.ts";
 
-function directResponse(conversion: EnvoyGatewayConversion, field: SpecField) {
+function convertDirectResponse(conversion: EnvoyGatewayConversion, field: SpecField) {
   const body = field.at("body");
   const spec = {
     status: field.at("statusCode").value ?? 200,
     contentType: field.at("contentType").text,
-    headers: unlessEmpty([...field.at("header.set").items, ...field.at("header.add").items].map(({ value }) => value)),
+    headers: undefinedIfEmpty(
+      [...field.at("header.set").items, ...field.at("header.add").items].map(({ value }) => value),
+    ),
     ...(body.at("type").text === "ValueRef"
       ? { bodyFrom: readConfigMapEntry(conversion, body.at("valueRef"), "response.body").from }
       : { body: body.at("inline").text }),
@@ -37,7 +39,7 @@ function directResponse(conversion: EnvoyGatewayConversion, field: SpecField) {
   return [createPolicyFilter(field, "response", { directResponse: spec })];
 }
 
-function urlRewrite({ verdicts }: EnvoyGatewayConversion, field: SpecField) {
+function convertUrlRewrite({ verdicts }: EnvoyGatewayConversion, field: SpecField) {
   const stated = field.at("path.replaceRegexMatch");
   if (!stated.isSet) return [];
   const pathRewrite = wholePathRewrite(stated.at("pattern").text ?? "", stated.at("substitution").text ?? "");
@@ -46,7 +48,7 @@ function urlRewrite({ verdicts }: EnvoyGatewayConversion, field: SpecField) {
   return [createPolicyFilter(field, "rewrite", { pathRewrite })];
 }
 
-function credentialInjection(conversion: EnvoyGatewayConversion, field: SpecField) {
+function convertCredentialInjection(conversion: EnvoyGatewayConversion, field: SpecField) {
   const appendAction = field.at("overwrite").isTrue ? "OVERWRITE_IF_EXISTS_OR_ADD" : "ADD_IF_ABSENT";
   const requestMutations = [{ append: { header: { key: field.at("header").text ?? "Authorization" }, appendAction } }];
   const secret = readSecretRef(conversion, field.at("credential.valueRef"));
@@ -55,7 +57,11 @@ function credentialInjection(conversion: EnvoyGatewayConversion, field: SpecFiel
   return [createPolicyFilter(field, "credential", { ...form, valuesFrom })];
 }
 
-const converters: Converters = { directResponse, urlRewrite, credentialInjection };
+const converters: Converters = {
+  directResponse: convertDirectResponse,
+  urlRewrite: convertUrlRewrite,
+  credentialInjection: convertCredentialInjection,
+};
 
 /** Converts a rule. If a part cannot be converted, the rule fails closed. */
 function convertRule(conversion: EnvoyGatewayConversion, rule: SpecField): Fields {
@@ -65,19 +71,19 @@ function convertRule(conversion: EnvoyGatewayConversion, rule: SpecField): Field
   const hosts = new Set<string | undefined>();
   let isClosed = false;
 
-  function close(field: SpecField, why: string): void {
-    notes.ask(field.subject, why, denial, "blocked");
+  function failClosed(field: SpecField, why: string): void {
+    notes.ask(field.subject, why, denyChoice, "blocked");
     isClosed = true;
   }
 
-  function converted(ref: SpecField): Fields | undefined {
+  function convertBackendRef(ref: SpecField): Fields | undefined {
     if (!isOfEnvoyGateway(ref)) return fieldsOf(ref.value);
     const to = { kind: "Backend", name: ref.at("name").text ?? "", namespace: ref.at("namespace").text ?? namespace };
-    const service = isGranted(conversion, source, to)
+    const service = hasReferenceGrant(conversion, source, to)
       ? resolveBackendService(conversion, ref)
       : `no ReferenceGrant in the input allows Backend ${namespacedName(to)}`;
     if (typeof service === "string") {
-      close(ref.at("name"), service);
+      failClosed(ref.at("name"), service);
       return undefined;
     }
     const weight = service.isFallback ? 0 : ref.at("weight").value;
@@ -89,17 +95,17 @@ function convertRule(conversion: EnvoyGatewayConversion, rule: SpecField): Field
       const ref = filter.at("extensionRef");
       const name = ["requestMirror", "externalAuth"].find((each) => isOfEnvoyGateway(filter.at(`${each}.backendRef`)));
       if (name !== undefined) {
-        const { weight: _, ...backendRef } = converted(filter.at(`${name}.backendRef`)) ?? {};
+        const { weight: _, ...backendRef } = convertBackendRef(filter.at(`${name}.backendRef`)) ?? {};
         return "name" in backendRef
           ? [{ ...fieldsOf(filter.value), [name]: { ...fieldsOf(filter.at(name).value), backendRef } }]
           : [];
       }
-      const mutation = mutationFor(filter);
+      const mutation = headerMutationFilterFor(filter);
       if (mutation !== undefined) return [writeFilter(conversion, mutation, namespace)];
       if (!isOfEnvoyGateway(ref)) return [fieldsOf(filter.value)];
       const object = lookup(ref.at("kind").text ?? "", namespacedName({ namespace, name: ref.at("name").text ?? "" }));
       if (object?.kind !== "HTTPRouteFilter") {
-        close(ref.at("name"), "its HTTPRouteFilter is not in the input");
+        failClosed(ref.at("name"), "its HTTPRouteFilter is not in the input");
         return [];
       }
       return [
@@ -122,7 +128,10 @@ function convertRule(conversion: EnvoyGatewayConversion, rule: SpecField): Field
       return [];
     const [hostname] = hosts;
     if (hosts.size === 1 && hostname !== undefined) return [{ type: "URLRewrite", urlRewrite: { hostname } }];
-    close(ref.at("name"), "the host can be rewritten only if all backends of the rule are Backends with the same name");
+    failClosed(
+      ref.at("name"),
+      "the host can be rewritten only if all backends of the rule are Backends with the same name",
+    );
     return [];
   }
 
@@ -132,19 +141,20 @@ function convertRule(conversion: EnvoyGatewayConversion, rule: SpecField): Field
     hosts.add(typeof service === "string" ? undefined : service.host);
   }
   const backendRefs = refs.flatMap((ref) => {
-    const backend = converted(ref);
-    return backend === undefined ? [] : { ...backend, filters: unlessEmpty(filtersOf(ref)) };
+    const backend = convertBackendRef(ref);
+    return backend === undefined ? [] : { ...backend, filters: undefinedIfEmpty(filtersOf(ref)) };
   });
   const filters = filtersOf(rule);
-  const closing = isClosed && isHttpKind(kind) ? [writeFilter(conversion, closedFilter(rule), namespace)] : [];
+  const failClosedFilters =
+    isClosed && isHttpKind(kind) ? [writeFilter(conversion, failClosedFilter(rule), namespace)] : [];
   return {
     ...fieldsOf(rule.value),
-    filters: unlessEmpty([...closing, ...filters]),
-    backendRefs: unlessEmpty(backendRefs),
+    filters: undefinedIfEmpty([...failClosedFilters, ...filters]),
+    backendRefs: undefinedIfEmpty(backendRefs),
   };
 }
 
-const renamed = (conversion: EnvoyGatewayConversion, ref: SpecField): Fields => ({
+const importedParentRef = (conversion: EnvoyGatewayConversion, ref: SpecField): Fields => ({
   ...fieldsOf(ref.value),
   name: importedName(conversion, ref.at("name").text ?? ""),
 });
@@ -153,7 +163,7 @@ const renamed = (conversion: EnvoyGatewayConversion, ref: SpecField): Fields => 
  * The metadata of an object that replaces `source`. While both exist, tools could act twice on the same labels and
  * annotations.
  */
-export function metadataInPlaceOf({ options }: EnvoyGatewayConversion, source: SourceObject, name: string) {
+export function replacementMetadata({ options }: EnvoyGatewayConversion, source: SourceObject, name: string) {
   const own = metadataFor(source, name);
   if (!options.isInPlace) return own;
   const { labels, annotations } = fieldsOf(source.value["metadata"]);
@@ -167,11 +177,11 @@ export function copyRoute(conversion: EnvoyGatewayConversion, { source, name, pa
     ...fieldsOf(stated.value),
     parentRefs: conversion.options.isInPlace
       ? stated.at("parentRefs").value
-      : parentRefs.map((ref) => renamed(conversion, ref)),
+      : parentRefs.map((ref) => importedParentRef(conversion, ref)),
     rules: rules.map((rule) => convertRule(conversion, rule)),
   };
   const message = `it uses objects or header commands of Envoy Gateway, so the new Gateway serves the copy ${name}: edit that too when you edit this route`;
-  if (addObject(conversion, source, createManifest(source.kind, metadataInPlaceOf(conversion, source, name), spec)))
+  if (addObject(conversion, source, createManifest(source.kind, replacementMetadata(conversion, source, name), spec)))
     conversion.notes.add(
       { source, topic: "rules" },
       "differs",
@@ -179,16 +189,16 @@ export function copyRoute(conversion: EnvoyGatewayConversion, { source, name, pa
     );
 }
 
-export const attachFile = "attach-routes.sh";
+export const attachScriptName = "attach-routes.sh";
 
 /** A script that gives routes their second parent. It sets the whole list, so it can run twice. */
-export function attachScript(conversion: EnvoyGatewayConversion, routes: readonly SourceRoute[]): string {
+export function buildAttachScript(conversion: EnvoyGatewayConversion, routes: readonly SourceRoute[]): string {
   const lines = routes.map(({ source, parentRefs }) => {
     const all = [
       ...specFieldOf(source)
         .at("parentRefs")
         .items.map(({ value }) => value),
-      ...parentRefs.map((ref) => renamed(conversion, ref)),
+      ...parentRefs.map((ref) => importedParentRef(conversion, ref)),
     ];
     const spec = { parentRefs: [...new Map(all.map((ref) => [JSON.stringify(ref), ref])).values()] };
     const patch = JSON.stringify(withoutUndefined({ spec })).replaceAll("'", String.raw`\u0027`);

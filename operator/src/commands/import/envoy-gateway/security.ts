@@ -16,13 +16,13 @@ import {
   readSecretRef,
 } from "./conversion.ts";
 import { convertExtAuth } from "./external-auth.ts";
-import { type SpecField, unlessEmpty } from "./field.ts";
+import { type SpecField, undefinedIfEmpty } from "./field.ts";
 import type { Converters, FeatureReader } from "./policies.ts";
 
 const originMatcher = (origin: string) =>
   origin.includes("*") ? { safeRegex: { regex: origin.split("*").map(escapeRegex).join(".*") } } : { exact: origin };
 
-function cors(_: EnvoyGatewayConversion, field: SpecField) {
+function convertCors(_: EnvoyGatewayConversion, field: SpecField) {
   const list = (name: string) => field.at(name).texts.join(", ") || undefined;
   const orAny = (name: string) => (field.at(name).texts.includes("*") ? "*" : list(name));
   const maxAgeMs = parseDurationMs(field.at("maxAge").text ?? "");
@@ -41,26 +41,26 @@ function cors(_: EnvoyGatewayConversion, field: SpecField) {
   return [createPolicyFilter(field, "cors", opaqueFilterSpec("cors", "CorsPolicy", config))];
 }
 
-function csrf(_: EnvoyGatewayConversion, field: SpecField) {
+function convertCsrf(_: EnvoyGatewayConversion, field: SpecField) {
   const shadow =
     Number(field.at("shadowFraction.numerator").text ?? 0) / Number(field.at("shadowFraction.denominator").text ?? 100);
   const config = {
     filterEnabled: { defaultValue: { numerator: Math.ceil(100 - 100 * (shadow || 0)) } },
     shadowEnabled: shadow > 0 ? { defaultValue: { numerator: 100 } } : undefined,
-    additionalOrigins: unlessEmpty(
+    additionalOrigins: undefinedIfEmpty(
       field.at("additionalOrigins").texts.map((each) => originMatcher(each.replace(/^.*?:\/\//, ""))),
     ),
   };
   return [createPolicyFilter(field, "csrf", opaqueFilterSpec("csrf", "CsrfPolicy", config))];
 }
 
-function basicAuth(conversion: EnvoyGatewayConversion, field: SpecField) {
+function convertBasicAuth(conversion: EnvoyGatewayConversion, field: SpecField) {
   const usersFrom = readSecretRef(conversion, field.at("users"));
   const forwardUserHeader = field.at("forwardUsernameHeader").text;
   return [createPolicyFilter(field, "basic-auth", { basicAuth: { usersFrom, forwardUserHeader } })];
 }
 
-function apiKeyAuth(conversion: EnvoyGatewayConversion, field: SpecField) {
+function convertApiKeyAuth(conversion: EnvoyGatewayConversion, field: SpecField) {
   const { notes, lookup, verdicts } = conversion;
   const refs = field.at("credentialRefs");
   const secrets = refs.items.map((ref) => readSecretRef(conversion, ref));
@@ -71,18 +71,19 @@ function apiKeyAuth(conversion: EnvoyGatewayConversion, field: SpecField) {
       ...each.at("params").texts.map((query) => ({ query })),
       ...each.at("cookies").texts.map((cookie) => ({ cookie })),
     ]);
-  const [forwardClientHeader, hides] = [field.at("forwardClientIDHeader").text, field.at("sanitize").isTrue];
+  const [forwardClientHeader, hidesCredentials] = [field.at("forwardClientIDHeader").text, field.at("sanitize").isTrue];
   const [keysFrom] = secrets;
   const [first] = keySources;
   // The typed form removes the API key from the request only if it also names the client in a header. The opaque form
   // can do either by itself, but needs the Secret.
-  const isExact = hides === (forwardClientHeader !== undefined);
-  const prefersTyped = keysFrom !== undefined && (isExact || lookup("Secret", namespacedName(keysFrom)) === undefined);
+  const typedFormIsExact = hidesCredentials === (forwardClientHeader !== undefined);
+  const prefersTyped =
+    keysFrom !== undefined && (typedFormIsExact || lookup("Secret", namespacedName(keysFrom)) === undefined);
   if (prefersTyped && secrets.length === 1 && keySources.length === 1 && first !== undefined && "header" in first) {
-    if (!isExact)
+    if (!typedFormIsExact)
       notes.confirm(
         field.at("sanitize").subject,
-        `the backend ${hides ? "gets" : "does not get"} the header ${first.header}: add Secret ${namespacedName(keysFrom)} to the input to change that`,
+        `the backend ${hidesCredentials ? "gets" : "does not get"} the header ${first.header}: add Secret ${namespacedName(keysFrom)} to the input to change that`,
       );
     return [
       createPolicyFilter(field, "api-keys", { apiKeyAuth: { keysFrom, header: first.header, forwardClientHeader } }),
@@ -104,7 +105,10 @@ function apiKeyAuth(conversion: EnvoyGatewayConversion, field: SpecField) {
   const config = {
     credentials: clients.map(({ key }) => ({ client: key })),
     keySources,
-    forwarding: hides || forwardClientHeader ? { header: forwardClientHeader, hideCredentials: hides } : undefined,
+    forwarding:
+      hidesCredentials || forwardClientHeader
+        ? { header: forwardClientHeader, hideCredentials: hidesCredentials }
+        : undefined,
   };
   const valuesFrom = clients.map((entry, index) => ({ field: `credentials[${index}].key`, ...entry }));
   return [
@@ -152,11 +156,11 @@ function opaqueJwt(conversion: EnvoyGatewayConversion, field: SpecField) {
   const providers = field.at("providers").items.map((provider, index) => ({ provider, name: `provider${index + 1}` }));
   const configOf = (provider: SpecField) => ({
     issuer: provider.at("issuer").text,
-    audiences: unlessEmpty(provider.at("audiences").texts),
+    audiences: undefinedIfEmpty(provider.at("audiences").texts),
     fromHeaders: provider.at("extractFrom.headers").value,
     fromCookies: provider.at("extractFrom.cookies").value,
     fromParams: provider.at("extractFrom.params").value,
-    claimToHeaders: unlessEmpty(
+    claimToHeaders: undefinedIfEmpty(
       claimsToHeadersOf(provider).map(({ claim, header }) => ({ claimName: claim, headerName: header })),
     ),
     payloadInMetadata: claimsKey,
@@ -183,9 +187,9 @@ function opaqueJwt(conversion: EnvoyGatewayConversion, field: SpecField) {
 }
 
 function jwt(conversion: EnvoyGatewayConversion, field: SpecField, features: FeatureReader) {
-  const login = features("oidc");
+  const oidcField = features("oidc");
   // A request would have to pass both filters, so `oidc` takes the place of this one.
-  if (login.isSet && conversion.verdicts.outcomesOf(login.source).get("oidc") !== "left out") return [];
+  if (oidcField.isSet && conversion.verdicts.outcomesOf(oidcField.source).get("oidc") !== "left out") return [];
   for (const { header } of field.at("providers").items.flatMap(claimsToHeadersOf))
     conversion.notes.confirm(
       { topic: "claim-headers" },
@@ -196,11 +200,11 @@ function jwt(conversion: EnvoyGatewayConversion, field: SpecField, features: Fea
   const providers = field.at("providers").items.map((provider) => {
     const from = provider.at("extractFrom");
     const tokenFrom = {
-      headers: unlessEmpty(
+      headers: undefinedIfEmpty(
         from.at("headers").items.map((each) => ({ name: each.at("name").text, prefix: each.at("valuePrefix").text })),
       ),
-      cookies: unlessEmpty(from.at("cookies").texts),
-      queryParameters: unlessEmpty(from.at("params").texts),
+      cookies: undefinedIfEmpty(from.at("cookies").texts),
+      queryParameters: undefinedIfEmpty(from.at("params").texts),
     };
     return {
       name: provider.at("name").text,
@@ -209,10 +213,10 @@ function jwt(conversion: EnvoyGatewayConversion, field: SpecField, features: Fea
         conversion.verdicts.refuse(provider.at("issuer"), "jwt fetches keys only for a provider with an issuer", {
           ISSUER: "the claim iss of the tokens",
         }),
-      audiences: unlessEmpty(provider.at("audiences").texts),
+      audiences: undefinedIfEmpty(provider.at("audiences").texts),
       ...jwksOf(conversion, provider),
       tokenFrom: Object.values(tokenFrom).some(Boolean) ? tokenFrom : undefined,
-      claimsToHeaders: unlessEmpty(claimsToHeadersOf(provider)),
+      claimsToHeaders: undefinedIfEmpty(claimsToHeadersOf(provider)),
       forwardToken: true,
     };
   });
@@ -220,10 +224,10 @@ function jwt(conversion: EnvoyGatewayConversion, field: SpecField, features: Fea
 }
 
 /** The fields of `oidc` that take the place of a `jwt` in the same policy. */
-function tokensOf({ verdicts, notes }: EnvoyGatewayConversion, field: SpecField, tokens: SpecField) {
-  const passes = field.at("passThroughAuthHeader");
-  if (!tokens.isSet && !passes.isTrue) return {};
-  const providers = tokens.at("providers").items;
+function oidcTokenFields({ verdicts, notes }: EnvoyGatewayConversion, field: SpecField, jwtField: SpecField) {
+  const passThroughHeader = field.at("passThroughAuthHeader");
+  if (!jwtField.isSet && !passThroughHeader.isTrue) return {};
+  const providers = jwtField.at("providers").items;
   const audiences = [...new Set(providers.flatMap((each) => each.at("audiences").texts))];
   const issuer = field.at("provider.issuer").text;
   if (providers.length === 0 || providers.some((each) => (each.at("issuer").text ?? issuer) !== issuer))
@@ -231,21 +235,23 @@ function tokensOf({ verdicts, notes }: EnvoyGatewayConversion, field: SpecField,
       field.at("provider.issuer"),
       "together with oidc, jwt must have the same issuer: otherwise put them on separate rules",
     );
-  else if (passes.isTrue && audiences.length === 0)
-    verdicts.refuse(passes, "bearerTokens needs the audiences of the tokens", { ignore: "only browsers can log in" });
-  else if (!passes.isTrue && audiences.some((each) => each !== field.at("clientID").text))
-    verdicts.refuse(tokens, "oidc checks only that the ID token is for its own client", {
+  else if (passThroughHeader.isTrue && audiences.length === 0)
+    verdicts.refuse(passThroughHeader, "bearerTokens needs the audiences of the tokens", {
+      ignore: "only browsers can log in",
+    });
+  else if (!passThroughHeader.isTrue && audiences.some((each) => each !== field.at("clientID").text))
+    verdicts.refuse(jwtField, "oidc checks only that the ID token is for its own client", {
       ignore: "do not check the audiences",
     });
-  if (tokens.isSet)
+  if (jwtField.isSet)
     notes.add(
-      tokens.subject,
+      jwtField.subject,
       "differs",
       "oidc verifies the ID token or the header Authorization by the issuer's keys, and rbac gets its claims",
     );
   return {
-    bearerTokens: passes.isTrue && audiences.length > 0 ? { audiences } : undefined,
-    claimsToHeaders: unlessEmpty([
+    bearerTokens: passThroughHeader.isTrue && audiences.length > 0 ? { audiences } : undefined,
+    claimsToHeaders: undefinedIfEmpty([
       ...new Map(providers.flatMap(claimsToHeadersOf).map((each) => [each.header, each])).values(),
     ]),
   };
@@ -271,18 +277,18 @@ function oidc(conversion: EnvoyGatewayConversion, field: SpecField, features: Fe
     forwardAccessToken: field.at("forwardAccessToken").isTrue || undefined,
     forwardIDToken: field.at("forwardIDToken").isSet || undefined,
     useRefreshToken: field.at("refreshToken").value === false ? false : undefined,
-    ...tokensOf(conversion, field, features("jwt")),
+    ...oidcTokenFields(conversion, field, features("jwt")),
   };
   return [createPolicyFilter(field, "oidc", { oidc: spec })];
 }
 
 /** `jwt` depends on how `oidc` was converted, so it comes after `oidc`. */
 export const securityConverters: Converters = {
-  cors,
-  csrf,
+  cors: convertCors,
+  csrf: convertCsrf,
   extAuth: convertExtAuth,
-  apiKeyAuth,
-  basicAuth,
+  apiKeyAuth: convertApiKeyAuth,
+  basicAuth: convertBasicAuth,
   oidc,
   jwt,
   authorization: convertAuthorization,

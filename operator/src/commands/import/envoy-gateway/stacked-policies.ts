@@ -19,15 +19,15 @@ const rejectingFeatures = [
   "rateLimit",
 ];
 
-const positionOf = ({ field }: PolicyFilter): number => rejectingFeatures.indexOf(field.feature);
+const executionIndexOf = ({ field }: PolicyFilter): number => rejectingFeatures.indexOf(field.feature);
 
 const isGlobalLimit = ({ purpose }: PolicyFilter): boolean => purpose.startsWith("global-limit");
 
-const without = (filters: readonly PolicyFilter[], others: readonly PolicyFilter[]): readonly PolicyFilter[] =>
+const subtractFilters = (filters: readonly PolicyFilter[], others: readonly PolicyFilter[]): readonly PolicyFilter[] =>
   filters.filter(({ key }) => !others.some((other) => other.key === key));
 
 /** The headers in which an authentication filter passes the user's identity to the backend. */
-const headersOf = ({ field }: PolicyFilter): readonly string[] => [
+const identityHeadersOf = ({ field }: PolicyFilter): readonly string[] => [
   ...["forwardUsernameHeader", "forwardClientIDHeader"].flatMap((name) => field.at(name).text ?? []),
   ...field.at("http.headersToBackend").texts,
   ...field
@@ -36,38 +36,52 @@ const headersOf = ({ field }: PolicyFilter): readonly string[] => [
     .flatMap((copy) => copy.at("header").text ?? []),
 ];
 
-export function noteStackedPolicies({ routes, notes }: AttachingConversion, kinds: readonly PolicyIndex[]): void {
+export function noteStackedPolicies(
+  { routes, notes }: AttachingConversion,
+  policyIndexes: readonly PolicyIndex[],
+): void {
   for (const route of routes)
     for (const listener of route.listeners.filter(({ isHttp }) => isHttp))
       for (const rule of route.rules) {
-        const parts = kinds.map(({ filtersOf, above, chain }) => {
-          const [upper, policies] = [filtersOf([above(listener) ?? []].flat()), chain(route, rule, listener)];
-          const wanted = filtersOf(policies);
-          const lacking = without(upper, wanted);
+        const parts = policyIndexes.map(({ filtersOf, above, chain }) => {
+          const [listenerFilters, policies] = [filtersOf([above(listener) ?? []].flat()), chain(route, rule, listener)];
+          const desiredFilters = filtersOf(policies);
+          const replacedFilters = subtractFilters(listenerFilters, desiredFilters);
           // Guards are replaced together.
-          const skipped = lacking.some(({ field }) => isGuardFeature(field))
-            ? upper.filter((each) => isGuardFeature(each.field) || lacking.includes(each))
-            : lacking;
-          const first = without(upper, skipped);
-          return { policy: policies.at(-1), first, later: without(wanted, first), lacking };
+          const skipped = replacedFilters.some(({ field }) => isGuardFeature(field))
+            ? listenerFilters.filter((each) => isGuardFeature(each.field) || replacedFilters.includes(each))
+            : replacedFilters;
+          const gatewayFilters = subtractFilters(listenerFilters, skipped);
+          return {
+            policy: policies.at(-1),
+            first: gatewayFilters,
+            later: subtractFilters(desiredFilters, gatewayFilters),
+            lacking: replacedFilters,
+          };
         });
-        for (const { policy: source, later, lacking } of parts) {
-          for (const early of parts.flatMap(({ first }) => first))
-            for (const { field } of later.filter(
-              (each) => positionOf(each) >= 0 && positionOf(each) < positionOf(early),
+        for (const { policy: source, later: routeFilters, lacking: replacedFilters } of parts) {
+          for (const gatewayFilter of parts.flatMap(({ first: gatewayFilters }) => gatewayFilters))
+            for (const { field } of routeFilters.filter(
+              (each) => executionIndexOf(each) >= 0 && executionIndexOf(each) < executionIndexOf(gatewayFilter),
             ))
               notes.add(
                 { source, topic: "order" },
                 "differs",
-                `${field.feature} runs after ${early.field.feature} of ${describeObject(early.field.source)}, not before it, so a request that both refuse gets the other filter's response`,
+                `${field.feature} runs after ${gatewayFilter.field.feature} of ${describeObject(gatewayFilter.field.source)}, not before it, so a request that both refuse gets the other filter's response`,
               );
-          if ([parts.flatMap(({ first }) => first), later].every((filters) => filters.some(isGlobalLimit)))
+          if (
+            [parts.flatMap(({ first: gatewayFilters }) => gatewayFilters), routeFilters].every((filters) =>
+              filters.some(isGlobalLimit),
+            )
+          )
             notes.add(
               { source, topic: "rateLimit.global" },
               "differs",
               "a request that a global limit of the Gateway refuses does not count for this policy's limits",
             );
-          for (const header of new Set(lacking.flatMap(headersOf)).difference(new Set(later.flatMap(headersOf))))
+          for (const header of new Set(replacedFilters.flatMap(identityHeadersOf)).difference(
+            new Set(routeFilters.flatMap(identityHeadersOf)),
+          ))
             notes.add(
               { source, topic: "skipped-login" },
               "differs",

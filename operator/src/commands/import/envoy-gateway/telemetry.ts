@@ -2,10 +2,10 @@
 import { type Fields, fieldsOf } from "../../../core/lib/index.ts";
 import { namespacedName, type SourceObject, stringMapOf } from "../input/objects.ts";
 import { type BackendService, resolveBackendService } from "./backends.ts";
-import { type EnvoyGatewayConversion, isGranted } from "./conversion.ts";
-import { type SpecField, unlessEmpty } from "./field.ts";
+import { type EnvoyGatewayConversion, hasReferenceGrant } from "./conversion.ts";
+import { type SpecField, undefinedIfEmpty } from "./field.ts";
 import type { AttachingConversion } from "./attachment.ts";
-import { featuresOf, type PolicyIndex } from "./policies.ts";
+import { mergedFeatureReader, type PolicyIndex } from "./policies.ts";
 import { isHttpKind, isOfEnvoyGateway } from "./topology.ts";
 
 /** The members of Envoy Gateway's default access log, on which dashboards may rely. */
@@ -23,15 +23,15 @@ const defaultLog = {
 };
 
 /** Only the MeshConfig of a class may log the environment, metadata or filter state. */
-const withoutInternals = (format: string): string =>
+const withoutPrivilegedOperators = (format: string): string =>
   format.replaceAll(/%(ENVIRONMENT|\w*METADATA|\w*FILTER_STATE)\([^)]*\)(:\d+)?%/g, "-");
 
-function layoutOf(log: SpecField | undefined): Fields {
+function convertLogFormat(log: SpecField | undefined): Fields {
   const { text } = log?.at("format.text") ?? {};
-  if (text !== undefined) return { format: withoutInternals(text.trimEnd()) };
+  if (text !== undefined) return { format: withoutPrivilegedOperators(text.trimEnd()) };
   const members = [...stringMapOf(log?.at("format.json").value)].map(([name, format]) => [
     name,
-    withoutInternals(format),
+    withoutPrivilegedOperators(format),
   ]);
   return { json: members.length === 0 ? defaultLog : Object.fromEntries(members) };
 }
@@ -42,7 +42,7 @@ const logsOnlyErrors = (log: SpecField): boolean =>
   log.at("matches").items.every(({ text = "" }) => /^response\.code *(>=?|==) *[45]\d\d$/.test(text.trim()));
 
 /** The Service of a collector, or why there is none. `field` has `backendRefs`, or `host` and `port`. */
-function serviceIn(conversion: EnvoyGatewayConversion, field: SpecField): BackendService | string {
+function resolveCollectorService(conversion: EnvoyGatewayConversion, field: SpecField): BackendService | string {
   const [ref] = field.at("backendRefs").items;
   if (ref === undefined) {
     const [name = "", namespace = "", domain] = (field.at("host").text ?? "").split(".");
@@ -55,20 +55,20 @@ function serviceIn(conversion: EnvoyGatewayConversion, field: SpecField): Backen
   return { name: ref.at("name").text ?? "", namespace, port: ref.at("port").value };
 }
 
-function collectorIn(
+function convertCollector(
   conversion: EnvoyGatewayConversion,
   gateway: SourceObject,
   field: SpecField,
   headers: SpecField,
 ): Fields | undefined {
   const { notes, output } = conversion;
-  const service = serviceIn(conversion, field);
+  const service = resolveCollectorService(conversion, field);
   if (typeof service === "string") {
     notes.confirm(field.subject, `it is left out: ${service}`);
     return undefined;
   }
   const from = { kind: "MeshConfig", namespace: gateway.namespace };
-  if (!isGranted(conversion, { ...from, kind: "EnvoyProxy" }, { kind: "Service", ...service }))
+  if (!hasReferenceGrant(conversion, { ...from, kind: "EnvoyProxy" }, { kind: "Service", ...service }))
     notes.confirm(
       { source: field.source, topic: `collector/${namespacedName(service)}` },
       `its collector is Service ${namespacedName(service)}, so the import writes a ReferenceGrant into that namespace`,
@@ -77,19 +77,23 @@ function collectorIn(
 }
 
 /** A Gateway has one log: that of the first setting with a collector, or else that of the first setting. */
-function accessLog(conversion: EnvoyGatewayConversion, gateway: SourceObject, { items: logs }: SpecField): Fields {
+function convertAccessLogSettings(
+  conversion: EnvoyGatewayConversion,
+  gateway: SourceObject,
+  { items: logs }: SpecField,
+): Fields {
   const sinks = logs.flatMap((log) => log.at("sinks").items.map((sink) => ({ log, sink })));
-  const remote = sinks.find(({ sink }) => sink.at("openTelemetry").isSet);
-  const stated = remote?.sink.at("openTelemetry");
-  const collector = stated && collectorIn(conversion, gateway, stated, stated.at("headers"));
+  const otelSink = sinks.find(({ sink }) => sink.at("openTelemetry").isSet);
+  const providerField = otelSink?.sink.at("openTelemetry");
+  const collector = providerField && convertCollector(conversion, gateway, providerField, providerField.at("headers"));
   const destination = collector ? "the first collector" : "the standard output";
-  for (const { sink } of sinks.filter((each) => each !== remote))
+  for (const { sink } of sinks.filter((each) => each !== otelSink))
     if (collector || sink.at("file.path").text !== "/dev/stdout")
       conversion.notes.confirm(sink.subject, `it is left out: a Gateway has one log, which goes to ${destination}`);
   const only = logs.length > 0 && logs.every(logsOnlyErrors) ? { errors: true } : undefined;
   const hasType = (type: string) => logs.some((log) => log.at("type").text === type) || undefined;
   const added = { failedHandshakes: hasType("Listener"), attempts: hasType("Upstream") };
-  return { ...layoutOf(remote?.log ?? logs[0]), only, collector, ...added };
+  return { ...convertLogFormat(otelSink?.log ?? logs[0]), only, collector, ...added };
 }
 
 /** The attributes of spans. `tags` replace the `customTags` of their names, and can have commands such as `%REQ(name)%`. */
@@ -109,19 +113,23 @@ function attributesOf({ notes }: EnvoyGatewayConversion, field: SpecField): read
   });
 }
 
-function tracing(conversion: EnvoyGatewayConversion, gateway: SourceObject, field: SpecField): Fields | undefined {
-  const stated = field.at("provider");
-  if (!stated.isSet || (stated.at("type").text ?? "OpenTelemetry") !== "OpenTelemetry") return undefined;
-  const provider = collectorIn(conversion, gateway, stated, stated.at("openTelemetry.headers"));
+function convertTracing(
+  conversion: EnvoyGatewayConversion,
+  gateway: SourceObject,
+  field: SpecField,
+): Fields | undefined {
+  const providerField = field.at("provider");
+  if (!providerField.isSet || (providerField.at("type").text ?? "OpenTelemetry") !== "OpenTelemetry") return undefined;
+  const provider = convertCollector(conversion, gateway, providerField, providerField.at("openTelemetry.headers"));
   return (
     provider && {
       mode: "Enabled",
       provider,
-      serviceName: stated.at("serviceName").text ?? `${gateway.name}.${gateway.namespace}`,
+      serviceName: providerField.at("serviceName").text ?? `${gateway.name}.${gateway.namespace}`,
       samplingRate: field.at("samplingFraction").value ?? { numerator: field.at("samplingRate").value ?? 100 },
       // Envoy Gateway follows the caller's sampling decision.
       parentBasedSampling: { mode: "Enabled" },
-      attributes: unlessEmpty(attributesOf(conversion, field)),
+      attributes: undefinedIfEmpty(attributesOf(conversion, field)),
     }
   );
 }
@@ -134,8 +142,8 @@ export const convertTelemetry = (
 ): Fields => ({
   accessLog: field.at("accessLog.disable").isTrue
     ? undefined
-    : accessLog(conversion, gateway, field.at("accessLog.settings")),
-  tracing: tracing(conversion, gateway, field.at("tracing")),
+    : convertAccessLogSettings(conversion, gateway, field.at("accessLog.settings")),
+  tracing: convertTracing(conversion, gateway, field.at("tracing")),
 });
 
 /** The settings for the routes and rules of a Gateway whose BackendTrafficPolicy samples no request. */
@@ -151,14 +159,15 @@ export function untracedRoutesOf(
       listeners.every((listener) => {
         const chain = policies.chain(route, rule, listener);
         return (
-          featuresOf(chain, chain.at(-1) ?? gateway)("telemetry").at("tracing.samplingFraction.numerator").value === 0
+          mergedFeatureReader(chain, chain.at(-1) ?? gateway)("telemetry").at("tracing.samplingFraction.numerator")
+            .value === 0
         );
       });
-    const whole = { namespace: route.source.namespace, name: route.name };
+    const routeRef = { namespace: route.source.namespace, name: route.name };
     const rules = route.rules.flatMap((rule, index) =>
-      isUntraced(rule) ? { ...whole, sectionName: rule.at("name").text ?? String(index) } : [],
+      isUntraced(rule) ? { ...routeRef, sectionName: rule.at("name").text ?? String(index) } : [],
     );
-    return rules.length > 0 && rules.length === route.rules.length ? [whole] : rules;
+    return rules.length > 0 && rules.length === route.rules.length ? [routeRef] : rules;
   });
   return untracedRoutes.length === 0 ? {} : { telemetry: { untracedRoutes } };
 }

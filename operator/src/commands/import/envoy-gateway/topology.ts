@@ -6,7 +6,7 @@ import { sourceAnnotation } from "../convert/output.ts";
 import { dig, namespacedName, type SourceObject, stringMapOf } from "../input/objects.ts";
 import { type EnvoyGatewayConversion, importedName } from "./conversion.ts";
 import { type SpecField, specFieldOf } from "./field.ts";
-import { mutationFor } from "./header-commands.ts";
+import { headerMutationFilterFor } from "./header-commands.ts";
 
 export const envoyGatewayGroup = "gateway.envoyproxy.io";
 
@@ -40,14 +40,14 @@ export type Topology = {
   readonly routes: readonly SourceRoute[];
 };
 
-const protocols: Readonly<Record<string, readonly string[]>> = {
+const protocolsByRouteKind: Readonly<Record<string, readonly string[]>> = {
   HTTPRoute: ["HTTP", "HTTPS"],
   GRPCRoute: ["HTTP", "HTTPS"],
   TLSRoute: ["TLS"],
   TCPRoute: ["TCP", "TLS"],
   UDPRoute: ["UDP"],
 };
-export const routeKinds = Object.keys(protocols);
+export const routeKinds = Object.keys(protocolsByRouteKind);
 export const isHttpKind = (kind: string): boolean => kind === "HTTPRoute" || kind === "GRPCRoute";
 
 export const isOfEnvoyGateway = (reference: SpecField): boolean => reference.at("group").text === envoyGatewayGroup;
@@ -65,7 +65,7 @@ export const sourceLabels = (source: SourceObject | undefined): unknown => dig(s
  * Whether a field with `from` and `selector` selects a namespace. If the Namespace is not in the input, any selector
  * counts as a match.
  */
-export function choosesNamespace({ lookup }: EnvoyGatewayConversion, field: SpecField, name: string): boolean {
+export function selectsNamespace({ lookup }: EnvoyGatewayConversion, field: SpecField, name: string): boolean {
   const from = field.at("from").text ?? "Same";
   if (from !== "Selector") return from === "All" || (from === "Same" && name === field.source.namespace);
   const namespace = lookup("Namespace", `default/${name}`);
@@ -74,7 +74,7 @@ export function choosesNamespace({ lookup }: EnvoyGatewayConversion, field: Spec
 }
 
 /** Whether the listener chooses namespaces by labels, and the input lacks those of the route's namespace. */
-export const mayRefuseRoute = (
+export const lacksNamespaceLabels = (
   { lookup }: EnvoyGatewayConversion,
   { field }: SourceListener,
   { source }: SourceRoute,
@@ -91,11 +91,11 @@ const hostOf = ({ field }: SourceListener): string => field.at("hostname").text 
 
 /** The hostnames that a route has on a listener. */
 export function hostnamesAt(route: SourceObject, listener: SourceListener | undefined): readonly string[] {
-  const stated = specFieldOf(route).at("hostnames").texts;
+  const declared = specFieldOf(route).at("hostnames").texts;
   const host = listener === undefined ? "*" : hostOf(listener);
-  return stated.length === 0
+  return declared.length === 0
     ? [host]
-    : stated.flatMap((each) => (coversHostname(host, each) ? each : coversHostname(each, host) ? host : []));
+    : declared.flatMap((each) => (coversHostname(host, each) ? each : coversHostname(each, host) ? host : []));
 }
 
 const isImported = ({ value }: SourceObject): boolean =>
@@ -109,21 +109,21 @@ export function readTopology(conversion: EnvoyGatewayConversion): Topology {
   };
   const gateways = all("Gateway").filter((gateway) => {
     const name = specFieldOf(gateway).at("gatewayClassName").text;
-    const known = lookup("GatewayClass", `default/${name}`);
+    const gatewayClass = lookup("GatewayClass", `default/${name}`);
     if (options.className !== undefined) return name === options.className;
-    return known === undefined ? !isImported(gateway) : isEnvoyGatewayClass(known);
+    return gatewayClass === undefined ? !isImported(gateway) : isEnvoyGatewayClass(gatewayClass);
   });
-  const setsOf = (gateway: SourceObject) => {
+  const listenerSetsOf = (gateway: SourceObject) => {
     const allowed = specFieldOf(gateway).at("allowedListeners.namespaces");
     return all("ListenerSet").filter(
       (set) =>
         parentOf(specFieldOf(set).at("parentRef")) === gateway &&
         allowed.at("from").isSet &&
-        choosesNamespace(conversion, allowed, set.namespace),
+        selectsNamespace(conversion, allowed, set.namespace),
     );
   };
   const listeners = gateways.flatMap((gateway) =>
-    [gateway, ...setsOf(gateway)].flatMap((parent) =>
+    [gateway, ...listenerSetsOf(gateway)].flatMap((parent) =>
       specFieldOf(parent)
         .at("listeners")
         .items.map((field) => {
@@ -137,19 +137,19 @@ export function readTopology(conversion: EnvoyGatewayConversion): Topology {
   const attaches = (ref: SpecField, listener: SourceListener) =>
     (ref.at("sectionName").text ?? listener.name) === listener.name &&
     (!ref.at("port").isSet || ref.at("port").text === listener.field.at("port").text) &&
-    protocols[ref.source.kind]?.includes(listener.field.at("protocol").text ?? "") === true &&
+    protocolsByRouteKind[ref.source.kind]?.includes(listener.field.at("protocol").text ?? "") === true &&
     allowsKind(listener, ref.source.kind) &&
-    choosesNamespace(conversion, listener.field.at("allowedRoutes.namespaces"), ref.source.namespace) &&
+    selectsNamespace(conversion, listener.field.at("allowedRoutes.namespaces"), ref.source.namespace) &&
     hostnamesAt(ref.source, listener).length > 0;
 
   const routes = routeKinds.flatMap(all).flatMap((source): readonly SourceRoute[] => {
-    const stated = specFieldOf(source).at("parentRefs").items;
+    const declared = specFieldOf(source).at("parentRefs").items;
     const nameIn = (ref: SpecField) => ref.at("name").text ?? "";
-    const parentRefs = stated.filter((ref) => {
+    const parentRefs = declared.filter((ref) => {
       const parent = parentOf(ref);
       if (parent !== undefined) return byParent.has(parent);
       // The route may already name the new Gateway.
-      const isNew = stated.some((other) => other !== ref && `${nameIn(other)}-gatewright` === nameIn(ref));
+      const isNew = declared.some((other) => other !== ref && `${nameIn(other)}-gatewright` === nameIn(ref));
       return /^(Gateway|ListenerSet)$/.test(ref.at("kind").text ?? "Gateway") && !isNew;
     });
     if (parentRefs.length === 0 || isImported(source)) return [];
@@ -158,14 +158,14 @@ export function readTopology(conversion: EnvoyGatewayConversion): Topology {
       return (parent && byParent.get(parent)?.filter((listener) => attaches(ref, listener))) ?? [];
     });
     const rules = specFieldOf(source).at("rules").items;
-    const hasCommands = rules.some((rule) => rule.at("filters").items.some(mutationFor));
+    const hasCommands = rules.some((rule) => rule.at("filters").items.some(headerMutationFilterFor));
     const isCopied =
       hasCommands ||
       rules
         .flatMap((rule) => [rule, ...rule.at("backendRefs").items])
         .flatMap((holder) => [
           holder,
-          ...holder.at("filters").items.flatMap((filter) => namingFields.map((name) => filter.at(name))),
+          ...holder.at("filters").items.flatMap((filter) => filterReferenceFields.map((name) => filter.at(name))),
         ])
         .some(isOfEnvoyGateway);
     const name = isCopied ? importedName(conversion, source.name) : source.name;
@@ -175,4 +175,4 @@ export function readTopology(conversion: EnvoyGatewayConversion): Topology {
 }
 
 /** The fields by which the filter of a rule can name an object of Envoy Gateway. */
-const namingFields = ["extensionRef", "requestMirror.backendRef", "externalAuth.backendRef"];
+const filterReferenceFields = ["extensionRef", "requestMirror.backendRef", "externalAuth.backendRef"];

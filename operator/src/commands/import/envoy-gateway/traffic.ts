@@ -17,39 +17,39 @@ import {
   readInlineOrRef,
 } from "./conversion.ts";
 import { checkClaimReader } from "./claim-readers.ts";
-import { type SpecField, specFieldOf, unlessEmpty, withoutUndefined } from "./field.ts";
+import { type SpecField, specFieldOf, undefinedIfEmpty, withoutUndefined } from "./field.ts";
 import type { Converters } from "./policies.ts";
 import { convertRateLimit } from "./rate-limits.ts";
 
 const bytesOf = ({ text }: SpecField): number | undefined => parseQuantity(text ?? "");
-const lower = (field: SpecField): string => field.text?.toLowerCase() ?? "";
+const lowerCaseText = (field: SpecField): string => field.text?.toLowerCase() ?? "";
 
-const compression = (_: EnvoyGatewayConversion, field: SpecField) =>
+const convertCompression = (_: EnvoyGatewayConversion, field: SpecField) =>
   field.items
     // In `compressor`, Envoy Gateway skips an entry that lacks the settings of its library.
-    .filter((each) => field.feature === "compression" || each.member(lower(each.at("type"))).isSet)
+    .filter((each) => field.feature === "compression" || each.member(lowerCaseText(each.at("type"))).isSet)
     .map((each) => {
       const spec = { algorithm: each.at("type").text, minSize: bytesOf(each.at("minContentLength")) ?? 30 };
-      return createPolicyFilter(field, lower(each.at("type")), { compression: spec });
+      return createPolicyFilter(field, lowerCaseText(each.at("type")), { compression: spec });
     });
 
-function faultInjection(_: EnvoyGatewayConversion, field: SpecField) {
+function convertFaultInjection(_: EnvoyGatewayConversion, field: SpecField) {
   const [abort, delay] = [field.at("abort"), field.at("delay")];
-  const share = (part: SpecField) => ({
+  const fractionalPercent = (part: SpecField) => ({
     numerator: Math.round(Number(part.at("percentage").text ?? 100) * 10_000),
     denominator: "MILLION",
   });
   const status = { httpStatus: abort.at("httpStatus").value, grpcStatus: abort.at("grpcStatus").value };
   const config = {
-    abort: abort.isSet ? { ...status, percentage: share(abort) } : undefined,
+    abort: abort.isSet ? { ...status, percentage: fractionalPercent(abort) } : undefined,
     delay: delay.isSet
-      ? { fixedDelay: formatEnvoyDuration(delay.at("fixedDelay")), percentage: share(delay) }
+      ? { fixedDelay: formatEnvoyDuration(delay.at("fixedDelay")), percentage: fractionalPercent(delay) }
       : undefined,
   };
   return [createPolicyFilter(field, "fault", opaqueFilterSpec("fault", "HTTPFault", config))];
 }
 
-const bandwidthLimit = (_: EnvoyGatewayConversion, field: SpecField) =>
+const convertBandwidthLimit = (_: EnvoyGatewayConversion, field: SpecField) =>
   ["request", "response"].flatMap((direction) => {
     const limit = field.at(`${direction}.limit`);
     const seconds = 60 ** ["Second", "Minute", "Hour"].indexOf(limit.at("unit").text ?? "");
@@ -78,7 +78,7 @@ const writtenHeaders = (modifier: SpecField) =>
       .items.map((each) => ({ header: { key: each.at("name").text, value: each.at("value").text }, appendAction })),
   );
 
-function predicate(input: string, fields: object, valueMatch: object) {
+function singlePredicate(input: string, fields: object, valueMatch: object) {
   const typedConfig = { "@type": `type.googleapis.com/envoy.type.matcher.v3.Http${input}MatchInput`, ...fields };
   return { singlePredicate: { input: { name: "input", typedConfig }, valueMatch } };
 }
@@ -99,11 +99,12 @@ const statusPattern = (code: SpecField): string =>
  * Converts `responseOverride` to `errorPages`, which follows later edits of the ConfigMap. That works only for a single
  * override that replaces just the body, or also sets an error status, and has no command operators.
  */
-function errorPage(conversion: EnvoyGatewayConversion, { items: [only, ...others] }: SpecField) {
+function toErrorPagesSpec(conversion: EnvoyGatewayConversion, { items: [only, ...others] }: SpecField) {
   if (only === undefined || others.length > 0 || only.at("response.body.type").text !== "ValueRef") return undefined;
   const { from: bodyFrom, text } = readConfigMapEntry(conversion, only.at("response.body.valueRef"), "response.body");
-  const doesMore = ["match.requestHeaders", "match.responseHeaders", "response.header"];
-  if (text === undefined || text.includes("%") || doesMore.some((name) => only.at(name).isSet)) return undefined;
+  const unsupportedFields = ["match.requestHeaders", "match.responseHeaders", "response.header"];
+  if (text === undefined || text.includes("%") || unsupportedFields.some((name) => only.at(name).isSet))
+    return undefined;
   const statusCode = only.at("response.statusCode").value;
   if (Number(statusCode) < 400) return undefined;
   const statuses = [...new Set(only.at("match.statusCodes").items.flatMap(statusesOf))];
@@ -122,7 +123,7 @@ function errorPage(conversion: EnvoyGatewayConversion, { items: [only, ...others
 }
 
 function responseOverride(conversion: EnvoyGatewayConversion, field: SpecField) {
-  const page = errorPage(conversion, field);
+  const page = toErrorPagesSpec(conversion, field);
   if (page !== undefined) return [createPolicyFilter(field, "responses", page)];
   const matchers = field.items
     .filter((each) => each.at("response").isSet)
@@ -135,11 +136,11 @@ function responseOverride(conversion: EnvoyGatewayConversion, field: SpecField) 
             type === "RegularExpression"
               ? { safeRegex: { googleRe2: {}, regex: text } }
               : { [type.toLowerCase()]: text };
-          return predicate(`${side}Header`, { headerName: header.at("name").text }, match);
+          return singlePredicate(`${side}Header`, { headerName: header.at("name").text }, match);
         });
       const regex = codes.map(statusPattern).join("|");
       const ofStatus =
-        codes.length > 0 ? [predicate("ResponseStatusCode", {}, { safeRegex: { googleRe2: {}, regex } })] : [];
+        codes.length > 0 ? [singlePredicate("ResponseStatusCode", {}, { safeRegex: { googleRe2: {}, regex } })] : [];
       const all = [...ofStatus, ...ofHeaders("Request"), ...ofHeaders("Response")];
       const [body, type] = [
         readInlineOrRef(conversion, response.at("body"), "response.body"),
@@ -150,7 +151,7 @@ function responseOverride(conversion: EnvoyGatewayConversion, field: SpecField) 
           "type.googleapis.com/envoy.extensions.http.custom_response.local_response_policy.v3.LocalResponsePolicy",
         statusCode: response.at("statusCode").value,
         bodyFormat: body ? { textFormatSource: { inlineString: body } } : undefined,
-        responseHeadersToAdd: unlessEmpty([
+        responseHeadersToAdd: undefinedIfEmpty([
           ...(type ? [{ header: { key: "content-type", value: type }, appendAction: appendActions.set }] : []),
           ...writtenHeaders(response.at("header")),
         ]),
@@ -174,10 +175,10 @@ export const backendTrafficConverters: Converters = {
       ? []
       : [createPolicyFilter(field, "buffer", opaqueFilterSpec("buffer", "BufferPerRoute", config))];
   },
-  compression,
-  compressor: compression,
-  faultInjection,
-  bandwidthLimit,
+  compression: convertCompression,
+  compressor: convertCompression,
+  faultInjection: convertFaultInjection,
+  bandwidthLimit: convertBandwidthLimit,
   responseOverride,
   timeout(_, field) {
     const idleTimeout = field.at("http.streamIdleTimeout").text;
@@ -191,7 +192,7 @@ export const clientTrafficConverters: Converters = {
       field.at("earlyRequestHeaders"),
       field.at("lateResponseHeaders"),
     ].map((modifier) =>
-      unlessEmpty([
+      undefinedIfEmpty([
         ...writtenHeaders(modifier).map((append) => ({ append })),
         ...modifier.at("remove").texts.map((remove) => ({ remove })),
       ]),
@@ -244,8 +245,8 @@ function convertExtProc(conversion: EnvoyGatewayConversion, field: SpecField) {
     field.at(name).texts.length > 0 ? { untyped: field.at(name).texts } : undefined;
   const config = {
     processingMode: { ...modesOf("request"), ...modesOf("response") },
-    requestAttributes: unlessEmpty(field.at("processingMode.request.attributes").texts),
-    responseAttributes: unlessEmpty(field.at("processingMode.response.attributes").texts),
+    requestAttributes: undefinedIfEmpty(field.at("processingMode.request.attributes").texts),
+    responseAttributes: undefinedIfEmpty(field.at("processingMode.response.attributes").texts),
     allowModeOverride: field.at("processingMode.allowModeOverride").isTrue || undefined,
     messageTimeout: formatEnvoyDuration(field.at("messageTimeout")),
     failureModeAllow: field.at("failOpen").isTrue || undefined,
@@ -265,7 +266,7 @@ function convertExtProc(conversion: EnvoyGatewayConversion, field: SpecField) {
 }
 
 /** Writes TrafficExtensions, which can target only whole Gateways. */
-function wasm(conversion: EnvoyGatewayConversion, field: SpecField) {
+function convertWasm(conversion: EnvoyGatewayConversion, field: SpecField) {
   const { source, items } = field;
   const spec = specFieldOf(source);
   const refs = [spec.at("targetRef"), ...spec.at("targetRefs").items].filter(({ isSet }) => isSet);
@@ -286,7 +287,7 @@ function wasm(conversion: EnvoyGatewayConversion, field: SpecField) {
   }));
   conversion.needs.push(["wasmNamespaces", source.namespace]);
   for (const [index, plugin] of items.entries()) {
-    const code = plugin.at(`code.${lower(plugin.at("code.type"))}`);
+    const code = plugin.at(`code.${lowerCaseText(plugin.at("code.type"))}`);
     const config = plugin.at("config").value;
     const extension = {
       targetRefs,
@@ -322,5 +323,5 @@ export const extensionConverters: Converters = {
     field.items.map((each, index) =>
       createPolicyFilter(field, `ext-proc-${index + 1}`, convertExtProc(conversion, each)),
     ),
-  wasm,
+  wasm: convertWasm,
 };

@@ -3,7 +3,7 @@
 import type { Fields } from "../../../core/lib/index.ts";
 import type { SourceObject } from "../input/objects.ts";
 import { blockedChoices, type Choices, type ImportNotes } from "../report/notes.ts";
-import { catalogs, convertPlainSettings } from "./catalog/index.ts";
+import { convertPlainSettings, fieldCatalogsByKind } from "./catalog/index.ts";
 import { type SpecField, specFieldOf } from "./field.ts";
 
 /** What happens to a feature that is not converted. With `closed`, its targets return 403. */
@@ -11,26 +11,27 @@ export type RefusalOutcome = "closed" | "left out";
 
 export type FieldVerdicts = ReturnType<typeof createFieldVerdicts>;
 
-const ignore = { ignore: "convert the rest without this field" };
-const unknownField = "Envoy Gateway 1.10 has no such field or value";
+const ignoreChoice = { ignore: "convert the rest without this field" };
+const unknownFieldMessage = "Envoy Gateway 1.10 has no such field or value";
 
 export const isGuardFeature = ({ source, feature }: SpecField): boolean =>
-  catalogs.get(source.kind)?.guards.test(feature) ?? true;
+  fieldCatalogsByKind.get(source.kind)?.guards.test(feature) ?? true;
 
 export function createFieldVerdicts(notes: ImportNotes) {
   const outcomes = new Map<SourceObject, Map<string, RefusalOutcome>>();
-  const judge = (source: SourceObject) => catalogs.get(source.kind)?.judge(specFieldOf(source)) ?? [];
+  const catalogRowsFor = (source: SourceObject) =>
+    fieldCatalogsByKind.get(source.kind)?.judge(specFieldOf(source)) ?? [];
 
   /** Refuses to convert a field's feature, unless the user has picked one of `choices`: then it returns that. */
   function refuse(field: SpecField, why: string, choices: Choices = {}): string | undefined {
-    const closes = isGuardFeature(field);
-    const answer = closes
+    const failsClosed = isGuardFeature(field);
+    const answer = failsClosed
       ? notes.ask(field.subject, why, { ...blockedChoices, ...choices }, "blocked")
       : notes.ask(field.subject, `${field.feature} is left out: ${why}`, { accept: "leave it out", ...choices });
     if (answer !== undefined && !["deny", "open", "accept"].includes(answer)) return answer;
     const features = outcomesOf(field.source);
     if (features.get(field.feature) !== "closed")
-      features.set(field.feature, closes && answer !== "open" ? "closed" : "left out");
+      features.set(field.feature, failsClosed && answer !== "open" ? "closed" : "left out");
     return undefined;
   }
 
@@ -43,9 +44,9 @@ export function createFieldVerdicts(notes: ImportNotes) {
     if (known !== undefined) return known;
     const features = new Map<string, RefusalOutcome>();
     outcomes.set(source, features);
-    for (const { field, ruling } of judge(source))
-      if (ruling === undefined && isGuardFeature(field)) refuse(field, unknownField, ignore);
-      else if (ruling?.verdict === "refused" && field.value !== false) refuse(field, ruling.message, ignore);
+    for (const { field, ruling } of catalogRowsFor(source))
+      if (ruling === undefined && isGuardFeature(field)) refuse(field, unknownFieldMessage, ignoreChoice);
+      else if (ruling?.verdict === "refused" && field.value !== false) refuse(field, ruling.message, ignoreChoice);
     return features;
   }
 
@@ -56,16 +57,16 @@ export function createFieldVerdicts(notes: ImportNotes) {
     isClosed: (source: SourceObject): boolean => [...outcomesOf(source).values()].includes("closed"),
     /** The spec that the plain settings of an object become. */
     settingsOf(source: SourceObject): Fields {
-      const catalog = catalogs.get(source.kind);
+      const catalog = fieldCatalogsByKind.get(source.kind);
       outcomesOf(source);
       return catalog === undefined ? {} : convertPlainSettings(catalog, specFieldOf(source));
     },
     /** Adds the catalog's verdict for each field for which the conversion has made no note. */
     noteFields(source: SourceObject): void {
-      for (const { field, ruling } of judge(source)) {
+      for (const { field, ruling } of catalogRowsFor(source)) {
         const { subject, feature } = field;
         if (notes.has(source, subject.topic)) continue;
-        const { verdict = "left out", message = unknownField } = ruling ?? {};
+        const { verdict = "left out", message = unknownFieldMessage } = ruling ?? {};
         if (outcomesOf(source).has(feature)) notes.add(subject, "no effect", `${feature} is not converted`);
         else if (ruling?.isRisky?.(field)) notes.confirm(subject, message);
         else if (verdict !== "left out" && verdict !== "refused") notes.add(subject, verdict, message);

@@ -17,15 +17,17 @@ const listPaths = {
 };
 
 /** Sends only GET requests. Of Secrets, it reads only those for basic authentication, never certificates. */
-export async function readCluster(api: ApiServer): Promise<ImportInput> {
-  const objects = (await Promise.all(Object.entries(listPaths).map(([kind, path]) => list(api, kind, path)))).flat();
-  const labelled = await list(api, "ConfigMap", "/api/v1/configmaps", "app.kubernetes.io/name=ingress-nginx");
+export async function readIngressNginxObjects(api: ApiServer): Promise<ImportInput> {
+  const objects = (
+    await Promise.all(Object.entries(listPaths).map(([kind, path]) => listObjects(api, kind, path)))
+  ).flat();
+  const labelled = await listObjects(api, "ConfigMap", "/api/v1/configmaps", "app.kubernetes.io/name=ingress-nginx");
   objects.push(...labelled.filter(isControllerConfig));
-  const get = createGetter(api);
+  const get = createOnceReader(api);
   // The loop also visits what it appends: the controller's ConfigMap refers to others.
   for (const object of objects)
     for (const [setting, value] of settingsOf(object)) {
-      const kind = kindNamedBy(setting);
+      const kind = kindReferencedBy(setting);
       const { namespace, name } = parseNamespacedRef(value, object.namespace);
       if (kind !== undefined) objects.push(...(await get(kind, namespace, name)));
     }
@@ -47,7 +49,7 @@ const gatewayKinds = [
 ] as const;
 
 /** Reads the objects for Envoy Gateway. Of Secrets, it reads only those with API keys, for their entry names. */
-export async function readGateways(api: Requester): Promise<ImportInput> {
+export async function readEnvoyGatewayObjects(api: Requester): Promise<ImportInput> {
   async function listServed(group: string, versions: string, kind: string): Promise<readonly SourceObject[]> {
     const plural = `${kind
       .toLowerCase()
@@ -56,15 +58,15 @@ export async function readGateways(api: Requester): Promise<ImportInput> {
     for (const version of versions.split(" ")) {
       const path = `/apis/${group}/${version}/${plural}`;
       const { status } = await api.request({ method: "GET", path, query: { limit: 1 } });
-      if (status !== 404) return list(api, kind, path);
+      if (status !== 404) return listObjects(api, kind, path);
     }
     return [];
   }
   const lists = gatewayKinds.flatMap(([group, versions, kinds]) =>
     kinds.split(" ").map((kind) => listServed(group, versions, kind)),
   );
-  const objects = (await Promise.all([...lists, list(api, "Namespace", "/api/v1/namespaces")])).flat();
-  const get = createGetter(api);
+  const objects = (await Promise.all([...lists, listObjects(api, "Namespace", "/api/v1/namespaces")])).flat();
+  const get = createOnceReader(api);
   const named: SourceObject[] = [];
   for (const { namespace, value } of objects) {
     for (const name of configMapsIn(value["spec"])) named.push(...(await get("ConfigMap", namespace, name)));
@@ -80,7 +82,7 @@ function configMapsIn(value: unknown): readonly string[] {
 }
 
 /** Returns a function that reads a ConfigMap or Secret, unless it has read that one before. */
-function createGetter(api: Requester) {
+function createOnceReader(api: Requester) {
   const seen = new Set<string>();
   return async (kind: string, namespace: string, name: string): Promise<readonly SourceObject[]> => {
     if (!/^[a-z0-9][a-z0-9.-]*\/[a-z0-9][a-z0-9.-]*$/.test(`${namespace}/${name}`)) return [];
@@ -101,12 +103,17 @@ function settingsOf(object: SourceObject): ReadonlyMap<string, string> {
   return object.kind === "ConfigMap" ? dataOf(object) : (controllerArguments(object)?.flags ?? new Map());
 }
 
-function kindNamedBy(setting: string): string | undefined {
+function kindReferencedBy(setting: string): string | undefined {
   if (setting.endsWith("/auth-secret")) return "Secret";
   return /(?:configmap|(?:custom|add|proxy-set)-headers)$/.test(setting) ? "ConfigMap" : undefined;
 }
 
-async function list(api: Requester, kind: string, path: string, labelSelector?: string): Promise<SourceObject[]> {
+async function listObjects(
+  api: Requester,
+  kind: string,
+  path: string,
+  labelSelector?: string,
+): Promise<SourceObject[]> {
   const objects: SourceObject[] = [];
   let next: string | undefined;
   do {

@@ -70,9 +70,9 @@ export function createObjectLookup(objects: readonly SourceObject[]): ObjectLook
 }
 
 const templateAction = /\{\{-?\s*(?:\.[A-Z]|\$|(?:if|range|with|include|template|toYaml|end)\b)/;
-const renderFirst = "this is a chart template: render first, with helm template";
+const renderFirstMessage = "this is a chart template: render first, with helm template";
 
-const originOf = (text: string): Pick<UnreadableDocument, "isOfEnvoyGateway"> =>
+const detectEnvoyGateway = (text: string): Pick<UnreadableDocument, "isOfEnvoyGateway"> =>
   /apiVersion\W+gateway\.envoyproxy\.io/.test(text) ? { isOfEnvoyGateway: true } : {};
 
 /** Parses the input's documents. One that cannot be parsed does not affect the others. */
@@ -85,20 +85,20 @@ export function parseInputs(inputs: readonly Input[]): ImportInput {
     const text = "bytes" in input ? decode(input.bytes) : "";
     if (typeof text !== "string" && "bytes" in input) {
       const ascii = Buffer.from(input.bytes).toString("latin1").replaceAll("\0", "");
-      unreadable.push({ file, line: text.line ?? 1, message: text.message, ...originOf(ascii) });
+      unreadable.push({ file, line: text.line ?? 1, message: text.message, ...detectEnvoyGateway(ascii) });
     }
     for (const part of typeof text === "string" ? splitDocuments(text) : []) {
       const parsed = parseDocument(part);
       if (parsed.kind === "problem") {
-        const message = templateAction.test(part.text) ? renderFirst : parsed.message;
-        unreadable.push({ file, line: part.linesBefore + parsed.line, message, ...originOf(part.text) });
+        const message = templateAction.test(part.text) ? renderFirstMessage : parsed.message;
+        unreadable.push({ file, line: part.linesBefore + parsed.line, message, ...detectEnvoyGateway(part.text) });
         continue;
       }
       const document = createDocument(file, part.text, part.linesBefore);
       for (const { value, path } of objectsInDocument(parsed.value)) {
         const locate = (field: Path) => ({ file, line: document.locate([...path, ...field]).line });
-        if (isTemplate(value)) unreadable.push({ ...locate([]), message: renderFirst });
-        else if (isFields(value) && !isNamesake(value)) objects.push({ ...toSourceObject(value), locate });
+        if (isHelmTemplate(value)) unreadable.push({ ...locate([]), message: renderFirstMessage });
+        else if (isFields(value) && !isSameKindOfOtherGroup(value)) objects.push({ ...toSourceObject(value), locate });
       }
     }
   }
@@ -106,11 +106,11 @@ export function parseInputs(inputs: readonly Input[]): ImportInput {
 }
 
 /** Whether the kind only shares its name with one that we read, as Knative's Service does. */
-const isNamesake = ({ apiVersion, kind }: Fields): boolean =>
+const isSameKindOfOtherGroup = ({ apiVersion, kind }: Fields): boolean =>
   (kind === "Service" || kind === "Ingress") &&
   !["", "extensions", "networking.k8s.io"].includes(groupOf(textOf(apiVersion)));
 
 /** Whether a value is an unrendered Helm template, which is valid YAML if all its actions are in quotes. */
-const isTemplate = (value: unknown): boolean =>
+const isHelmTemplate = (value: unknown): boolean =>
   fieldOf(value, "kind") === "Ingress" &&
   /\{\{[^}]*(?:\.Values|\.Release|\.Chart|include )/.test(JSON.stringify(value));

@@ -2,7 +2,7 @@
 import { compareText, listOf, textOf } from "../../../core/lib/index.ts";
 import { ImportError } from "../import-error.ts";
 import { dataOf, dig, namespacedName, type ObjectLookup, type SourceObject, stringMapOf } from "../input/objects.ts";
-import { isLabel, normalizeCidr, parseFlag, parseList } from "./values.ts";
+import { isRfc1123Label, normalizeCidr, parseFlag, parseList } from "./values.ts";
 
 /** An installation of ingress-nginx, for one IngressClass. */
 export type NginxController = {
@@ -31,7 +31,7 @@ type ControllerArguments = {
 };
 
 const defaultControllerName = "k8s.io/ingress-nginx";
-const lastMinor = 15;
+const finalMinorVersion = 15;
 
 /** The command line of the controller in a workload. Undefined if the workload does not run it. */
 export function controllerArguments(workload: SourceObject): ControllerArguments | undefined {
@@ -44,12 +44,12 @@ export function controllerArguments(workload: SourceObject): ControllerArguments
       continue;
     const flags = new Map<string, string>();
     for (const [index, word] of words.entries()) {
-      const [, name, stated] = /^--([^=]+)(?:=(.*))?$/.exec(word) ?? [];
+      const [, name, inlineValue] = /^--([^=]+)(?:=(.*))?$/.exec(word) ?? [];
       const next = words[index + 1] ?? "-";
-      const value = stated ?? (next.startsWith("-") ? "true" : next);
+      const value = inlineValue ?? (next.startsWith("-") ? "true" : next);
       if (name !== undefined) flags.set(name, value.replaceAll("$(POD_NAMESPACE)", workload.namespace));
     }
-    const [, major, minor = lastMinor] = /:v?([01])\.(\d+)\./.exec(image) ?? [];
+    const [, major, minor = finalMinorVersion] = /:v?([01])\.(\d+)\./.exec(image) ?? [];
     return { workload, flags, minor: major === "0" ? 0 : Number(minor) };
   }
   return undefined;
@@ -59,31 +59,34 @@ export function controllerArguments(workload: SourceObject): ControllerArguments
 export const isControllerConfig = ({ kind, name }: SourceObject): boolean =>
   kind === "ConfigMap" && /(?:ingress-nginx|nginx-ingress)(?:.*-controller)?$|^nginx-configuration$/.test(name);
 
-/** Finds the controllers of ingress-nginx. If the input has no IngressClasses, the class is `wanted` or `nginx`. */
+/**
+ * Finds the controllers of ingress-nginx. If the input has no IngressClasses, the class is `requestedClass` or `nginx`.
+ */
 export function findControllers(
   objects: readonly SourceObject[],
   lookup: ObjectLookup,
-  wanted: string | undefined,
+  requestedClass: string | undefined,
 ): readonly NginxController[] {
-  const running = objects.flatMap((object) =>
+  const controllerWorkloads = objects.flatMap((object) =>
     /^(?:Deployment|DaemonSet)$/.test(object.kind) ? (controllerArguments(object) ?? []) : [],
   );
   const classes = new Map(objects.filter(({ kind }) => kind === "IngressClass").map((each) => [each.name, each]));
   const controllerOf = (name: string) => textOf(dig(classes.get(name)?.value, "spec", "controller"));
-  const runnerOf = (name: string) => {
-    const fitting = running.filter(
+  const workloadOfClass = (name: string) => {
+    const fitting = controllerWorkloads.filter(
       ({ flags }) =>
         !classes.has(name) || (flags.get("controller-class") ?? defaultControllerName) === controllerOf(name),
     );
     return fitting.find(({ flags }) => flags.get("ingress-class") === name) ?? fitting[0];
   };
   const nginxClasses = [...classes.keys()].filter(
-    (name) => controllerOf(name).includes("ingress-nginx") || runnerOf(name),
+    (name) => controllerOf(name).includes("ingress-nginx") || workloadOfClass(name),
   );
-  const assumed = wanted ?? running[0]?.flags.get("ingress-class") ?? "nginx";
-  const names = wanted === undefined && nginxClasses.length > 0 ? nginxClasses.toSorted(compareText) : [assumed];
+  const assumed = requestedClass ?? controllerWorkloads[0]?.flags.get("ingress-class") ?? "nginx";
+  const names =
+    requestedClass === undefined && nginxClasses.length > 0 ? nginxClasses.toSorted(compareText) : [assumed];
 
-  function guess(isWanted: (object: SourceObject) => boolean): SourceObject | undefined {
+  function guessConfigMap(isWanted: (object: SourceObject) => boolean): SourceObject | undefined {
     const keys = [
       ...new Set(objects.filter((each) => each.kind === "ConfigMap" && isWanted(each)).map(namespacedName)),
     ];
@@ -92,26 +95,27 @@ export function findControllers(
   }
 
   return names.map((className) => {
-    if (!className.split(".").every(isLabel)) throw new ImportError(`${className} is not the name of an IngressClass`);
+    if (!className.split(".").every(isRfc1123Label))
+      throw new ImportError(`${className} is not the name of an IngressClass`);
     if (classes.has(className) && !nginxClasses.includes(className))
       throw new ImportError(`IngressClass ${className} belongs to ${controllerOf(className)}, not to ingress-nginx`);
-    const { workload, flags = new Map<string, string>(), minor = lastMinor } = runnerOf(className) ?? {};
-    const named = (flag: string, isWanted: (object: SourceObject) => boolean) =>
-      workload === undefined ? guess(isWanted) : lookup("ConfigMap", flags.get(flag) ?? "");
+    const { workload, flags = new Map<string, string>(), minor = finalMinorVersion } = workloadOfClass(className) ?? {};
+    const configMapOfFlag = (flag: string, isWanted: (object: SourceObject) => boolean) =>
+      workload === undefined ? guessConfigMap(isWanted) : lookup("ConfigMap", flags.get(flag) ?? "");
     const streams = (protocol: string) =>
-      named(
+      configMapOfFlag(
         `${protocol}-services-configmap`,
         ({ name }) => name === `${protocol}-services` || name.endsWith(`nginx-${protocol}`),
       );
-    const configMap = named("configmap", isControllerConfig);
-    const marks = stringMapOf(dig(classes.get(className)?.value, "metadata", "annotations"));
+    const configMap = configMapOfFlag("configmap", isControllerConfig);
+    const classAnnotations = stringMapOf(dig(classes.get(className)?.value, "metadata", "annotations"));
     const oldName = flags.get("ingress-class") ?? className;
     return {
       className,
       classNames: classes.has(oldName) ? [className] : [className, oldName],
       servesClassless:
         (classes.size === 0 && workload === undefined) ||
-        marks.get("ingressclass.kubernetes.io/is-default-class") === "true" ||
+        classAnnotations.get("ingressclass.kubernetes.io/is-default-class") === "true" ||
         parseFlag(flags.get("watch-ingress-without-class")) === true,
       prefix: `${flags.get("annotations-prefix") ?? "nginx.ingress.kubernetes.io"}/`,
       service: lookup("Service", flags.get("publish-service") ?? (configMap ? namespacedName(configMap) : "")),

@@ -7,23 +7,23 @@ export type Directive = {
 };
 
 const maxDepth = 16;
-const token = /\s+|#.*|[;{}]|"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'|(?!["'])(?:\$\{|\\[^]|[^\s;{\\])+/y;
-const luaToken = /--.*|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|[^]/y;
+const tokenPattern = /\s+|#.*|[;{}]|"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'|(?!["'])(?:\$\{|\\[^]|[^\s;{\\])+/y;
+const luaTokenPattern = /--.*|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|[^]/y;
 
 /** Parses nginx's directives. Returns undefined if the text has a syntax error. */
 export function parseDirectives(text: string): readonly Directive[] | undefined {
-  let at = 0;
+  let offset = 0;
 
   function next(syntax: RegExp): string | undefined {
-    syntax.lastIndex = at;
+    syntax.lastIndex = offset;
     const word = syntax.exec(text)?.[0];
-    at += word?.length ?? 0;
+    offset += word?.length ?? 0;
     return word;
   }
 
   function skipLua(): readonly Directive[] | undefined {
     for (let depth = 1; depth > 0; ) {
-      const word = next(luaToken);
+      const word = next(luaTokenPattern);
       if (word === undefined) return undefined;
       depth += Number(word === "{") - Number(word === "}");
     }
@@ -33,11 +33,11 @@ export function parseDirectives(text: string): readonly Directive[] | undefined 
   function parseBlock(depth: number): readonly Directive[] | undefined {
     const directives: Directive[] = [];
     let words: string[] = [];
-    let start = at;
-    let word = next(token);
-    for (; word !== undefined && word !== "}"; word = next(token)) {
+    let start = offset;
+    let word = next(tokenPattern);
+    for (; word !== undefined && word !== "}"; word = next(tokenPattern)) {
       if (/^[\s#]/.test(word)) continue;
-      if (words.length === 0) start = at - word.length;
+      if (words.length === 0) start = offset - word.length;
       if (word !== ";" && word !== "{") {
         words.push(unquote(word, words[0] === "return"));
         continue;
@@ -46,21 +46,21 @@ export function parseDirectives(text: string): readonly Directive[] | undefined 
       if (name === undefined || depth > maxDepth) return undefined;
       const block = word === ";" ? [] : name.endsWith("_lua_block") ? skipLua() : parseBlock(depth + 1);
       if (block === undefined) return undefined;
-      directives.push({ name, args, ...(word === "{" && { block }), text: text.slice(start, at) });
+      directives.push({ name, args, ...(word === "{" && { block }), text: text.slice(start, offset) });
       words = [];
     }
-    const isClosed = depth === 0 ? word === undefined && at === text.length : word === "}";
+    const isClosed = depth === 0 ? word === undefined && offset === text.length : word === "}";
     return isClosed && words.length === 0 ? directives : undefined;
   }
 
   return parseBlock(0);
 }
 
-const controls: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
+const controlCharacters: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
 
 /** Removes quotes and escapes. Only `hasControls` (for `return`) resolves `\n`, `\r` and `\t`; regexes keep them. */
 const unquote = (word: string, hasControls: boolean): string =>
   (/^["']/.test(word) ? word.slice(1, -1) : word).replaceAll(
     hasControls ? /\\(["'\\nrt])/g : /\\(["'\\])/g,
-    (_, char: string) => controls[char] ?? char,
+    (_, char: string) => controlCharacters[char] ?? char,
   );

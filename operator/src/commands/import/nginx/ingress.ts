@@ -1,6 +1,12 @@
 import { listOf, textOf } from "../../../core/lib/index.ts";
 import { dig, type SourceObject, stringMapOf } from "../input/objects.ts";
-import { isHostname, isLabel, isName, isReference, type NamespacedName } from "./values.ts";
+import {
+  isHostname,
+  isRfc1123Label,
+  isRfc1123Subdomain,
+  isValidNamespacedName,
+  type NamespacedName,
+} from "./values.ts";
 
 /** A port of a Service, by its number or its name. */
 export type IngressBackend = NamespacedName & { readonly port: number | string };
@@ -28,14 +34,14 @@ export const anyHost = "*";
 export function parseIngress(object: SourceObject): Ingress | string {
   const { spec, metadata } = object.value;
   const problems: string[] = [];
-  if (!isReference(object)) problems.push("metadata: the name or the namespace is invalid");
+  if (!isValidNamespacedName(object)) problems.push("metadata: the name or the namespace is invalid");
 
   function backendOf(value: unknown, field: string): IngressBackend | undefined {
     if (dig(value, "resource") !== undefined) return undefined;
     const name = textOf(dig(value, "service", "name") ?? dig(value, "serviceName"));
     const stated = dig(value, "service", "port");
     const port = dig(stated, "number") ?? dig(stated, "name") ?? dig(value, "servicePort");
-    if (isLabel(name) && isPort(port)) return { namespace: object.namespace, name, port };
+    if (isRfc1123Label(name) && isPort(port)) return { namespace: object.namespace, name, port };
     problems.push(`${field}: needs the name and the port of a Service`);
     return undefined;
   }
@@ -60,7 +66,8 @@ export function parseIngress(object: SourceObject): Ingress | string {
   });
   const tls = listOf(dig(spec, "tls")).map((entry, index) => {
     const secret = textOf(dig(entry, "secretName"));
-    if (secret !== "" && !isName(secret)) problems.push(`spec.tls[${index}].secretName: ${secret} is not a name`);
+    if (secret !== "" && !isRfc1123Subdomain(secret))
+      problems.push(`spec.tls[${index}].secretName: ${secret} is not a name`);
     return { hosts: listOf(dig(entry, "hosts")).map(textOf), secret };
   });
   const fallback = dig(spec, "defaultBackend") ?? dig(spec, "backend") ?? undefined;
@@ -73,4 +80,4 @@ export function parseIngress(object: SourceObject): Ingress | string {
 }
 
 export const isPort = (port: unknown): port is number | string =>
-  typeof port === "number" ? Number.isInteger(port) && port > 0 && port < 65_536 : isLabel(textOf(port));
+  typeof port === "number" ? Number.isInteger(port) && port > 0 && port < 65_536 : isRfc1123Label(textOf(port));

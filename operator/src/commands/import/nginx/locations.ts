@@ -45,21 +45,21 @@ export function locationRegex({ locations }: NginxServer, location: NginxLocatio
 }
 
 /** The location to which nginx redirects a path: `/docs/` for `/docs`, unless `/docs` is a location too. */
-export const slashLocation = ({ isRegex, locations }: NginxServer, path: string): NginxLocation | undefined =>
+export const slashRedirectLocation = ({ isRegex, locations }: NginxServer, path: string): NginxLocation | undefined =>
   isRegex || path === "" || locations.some((each) => each.path === path)
     ? undefined
     : locations.find((each) => each.path === `${path}/`);
 
-const isListed = ({ path }: NginxLocation, { config }: NginxController, key: string): boolean =>
+const isInLocationList = ({ path }: NginxLocation, { config }: NginxController, key: string): boolean =>
   parseList(config.get(key) ?? "/.well-known/acme-challenge").some((start) => path.startsWith(start));
 
-export const skipsLogin = (location: NginxLocation, controller: NginxController): boolean =>
-  isListed(location, controller, "no-auth-locations");
+export const skipsAuthentication = (location: NginxLocation, controller: NginxController): boolean =>
+  isInLocationList(location, controller, "no-auth-locations");
 
 export function redirectsToHttps({ tls }: NginxServer, location: NginxLocation, controller: NginxController): boolean {
   const { isOn } = location.settings;
   const isWanted = isOn("force-ssl-redirect") || (tls !== undefined && isOn("ssl-redirect", true));
-  return isWanted && !isListed(location, controller, "no-tls-redirect-locations");
+  return isWanted && !isInLocationList(location, controller, "no-tls-redirect-locations");
 }
 
 /** Everything that applies to a location, in the order in which nginx runs it. */
@@ -71,8 +71,8 @@ export function statementsAt(server: NginxServer, { path, settings }: NginxLocat
 
 /** A location's `allow` and `deny` rules; the first match decides. With any of its own, it inherits none. */
 export function addressRulesAt(server: NginxServer, { settings }: NginxLocation): readonly AddressRule[] {
-  const own = statementsOfKind(settings.statements, "address");
-  return own.length > 0 ? own : statementsOfKind(server.statements, "address");
+  const locationRules = statementsOfKind(settings.statements, "address");
+  return locationRules.length > 0 ? locationRules : statementsOfKind(server.statements, "address");
 }
 
 export const conditionHolds = ({ pattern, isNegated = false }: NginxCondition, value: string): boolean =>

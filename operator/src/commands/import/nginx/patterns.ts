@@ -2,11 +2,11 @@
 import { RE2JS } from "re2js";
 
 type SearchPattern = (text: string) => readonly string[] | undefined;
-const compiled = new Map<string, { readonly search: SearchPattern; readonly groups?: number }>();
+const patternCache = new Map<string, { readonly search: SearchPattern; readonly groups?: number }>();
 
 function compile(pattern: string) {
-  const known = compiled.get(pattern) ?? compileRe2(pattern) ?? { search: compileBacktracking(pattern) };
-  compiled.set(pattern, known);
+  const known = patternCache.get(pattern) ?? compileRe2(pattern) ?? { search: compileBacktracking(pattern) };
+  patternCache.set(pattern, known);
   return known;
 }
 
@@ -39,10 +39,10 @@ export const searchPattern = (pattern: string, text: string): readonly string[] 
   compile(pattern).search(text);
 
 /** The number of groups; undefined if RE2, which Envoy uses, does not support the pattern. */
-export const re2Groups = (pattern: string): number | undefined => compile(pattern).groups;
+export const re2GroupCount = (pattern: string): number | undefined => compile(pattern).groups;
 
 /** Whether the pattern has `|` outside of groups, where `^` anchors only the first alternative. */
-function hasAlternatives(pattern: string): boolean {
+function hasTopLevelAlternation(pattern: string): boolean {
   let depth = 0;
   for (const [part] of pattern.matchAll(/\\.|\[(?:\\.|[^\]\\[])*\]|[()|]/g)) {
     if (part === "|" && depth === 0) return true;
@@ -52,17 +52,17 @@ function hasAlternatives(pattern: string): boolean {
 }
 
 /** The pattern that matches a whole text wherever `pattern` finds a match in it, with the same groups. */
-export function wholeMatch(pattern: string): string {
+export function toFullMatchRegex(pattern: string): string {
   const flags = pattern.startsWith("(?i)") ? "(?i)" : "";
   const body = pattern.slice(flags.length);
-  if (hasAlternatives(body)) return `${flags}.*?(?:${body}).*`;
+  if (hasTopLevelAlternation(body)) return `${flags}.*?(?:${body}).*`;
   const end = /(?:(?<!\\)(?:\$|\.\*|\(\.\*\)))$/.test(body) ? "" : ".*";
   return `${flags}${body.startsWith("^") ? body.slice(1) : `.*?${body}`}${end}`;
 }
 
 /** The text with which every matching path begins, ignoring case. */
-export function literalStart(pattern: string): string {
-  if (hasAlternatives(pattern)) return "/";
+export function literalPathPrefix(pattern: string): string {
+  if (hasTopLevelAlternation(pattern)) return "/";
   const ungrouped = pattern.replace(/\(([\w/-]+)\)(?![?*{])/, "$1");
   const start = /^(?:\(\?i\))?\^((?:(?:[\w/~-]|\\[./-])(?![?*{]))*)/.exec(ungrouped)?.[1];
   return start?.replaceAll("\\", "") || "/";

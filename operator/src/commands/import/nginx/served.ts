@@ -15,7 +15,7 @@ export const isServedByController = (
   (flags.get("watch-namespace") || namespace) === namespace;
 
 const isSnippet = (name: string): boolean => /^(?:configuration|server|stream|auth|modsecurity)-snippet$/.test(name);
-const highRisk =
+const highRiskAnnotations =
   /^(?:server-alias|auth-(?:url|signin|tls-error-page|tls-match-cn)|mirror-(?:host|target)|modsecurity-transaction-id|proxy-ssl-name|upstream-hash-by)$/;
 
 const passthrough = "ssl-passthrough";
@@ -50,14 +50,14 @@ export function servedIngresses(
   notes: ImportNotes,
 ): readonly IngressSettings[] {
   const { config, minor, configMap } = controller;
-  const level = (config.get("annotations-risk-level") ?? (minor < 12 ? "Critical" : "High")).toLowerCase();
-  const words = parseList(config.get("annotation-value-word-blocklist"));
+  const riskLevel = (config.get("annotations-risk-level") ?? (minor < 12 ? "Critical" : "High")).toLowerCase();
+  const blockedWords = parseList(config.get("annotation-value-word-blocklist"));
 
-  function serve(ingress: Ingress): readonly IngressSettings[] {
+  function admitIngress(ingress: Ingress): readonly IngressSettings[] {
     const annotations = new Map(annotationsFor(ingress, controller));
-    const about = (topic: string) => ({ source: ingress, topic, hosts: ingress.rules.map(({ host }) => host) });
+    const subjectFor = (topic: string) => ({ source: ingress, topic, hosts: ingress.rules.map(({ host }) => host) });
     if (parseFlag(annotations.get(passthrough))) {
-      const mode = tlsModeOf(about(passthrough), controller, notes);
+      const mode = tlsModeOf(subjectFor(passthrough), controller, notes);
       if (mode === undefined) return [];
       if (mode === "terminate") annotations.delete(passthrough);
     }
@@ -66,7 +66,7 @@ export function servedIngresses(
         isSnippet(name) &&
         configMap === undefined &&
         notes.ask(
-          about(name),
+          subjectFor(name),
           "the controller's ConfigMap is not in the input, and by default the controller rejects snippets",
           {
             served: "the controller allows snippets: import the Ingress",
@@ -74,14 +74,15 @@ export function servedIngresses(
           },
         ) === "served";
       if (isUserApproved) continue;
-      const isRisky = level !== "critical" && (isSnippet(name) || (level !== "high" && highRisk.test(name)));
-      if (isRisky || words.some((word) => value.includes(word))) {
+      const isRisky =
+        riskLevel !== "critical" && (isSnippet(name) || (riskLevel !== "high" && highRiskAnnotations.test(name)));
+      if (isRisky || blockedWords.some((word) => value.includes(word))) {
         const key = isRisky ? "annotations-risk-level" : "annotation-value-word-blocklist";
-        notes.add(about(name), "not served", `the controller rejects the whole Ingress, because of its ${key}`);
+        notes.add(subjectFor(name), "not served", `the controller rejects the whole Ingress, because of its ${key}`);
         return [];
       }
       if (!isSnippet(name) || isConfigEnabled(controller, "allow-snippet-annotations", minor < 9)) continue;
-      notes.add(about(name), "no effect", "allow-snippet-annotations is off");
+      notes.add(subjectFor(name), "no effect", "allow-snippet-annotations is off");
       annotations.delete(name);
     }
     return [parseSettings(ingress, annotations, controller)];
@@ -93,5 +94,5 @@ export function servedIngresses(
       (left, right) =>
         compareText(left.createdAt, right.createdAt) || compareText(namespacedName(right), namespacedName(left)),
     )
-    .flatMap(serve);
+    .flatMap(admitIngress);
 }

@@ -6,7 +6,7 @@ import { type NginxController, redirectStatusOf } from "./controller.ts";
 import { anyHost, type Ingress, type IngressBackend, type IngressPath } from "./ingress.ts";
 import { globalStatements, type IngressSettings, parseSettings } from "./settings.ts";
 import { type NginxStatement, parseSnippet } from "./snippet.ts";
-import { isHostname, isReference, type NamespacedName, parseList, parseNamespacedRef } from "./values.ts";
+import { isHostname, isValidNamespacedName, type NamespacedName, parseList, parseNamespacedRef } from "./values.ts";
 
 export type NginxLocation = IngressPath & {
   readonly settings: IngressSettings;
@@ -66,7 +66,7 @@ export function buildNginxConfig(
       "server-snippet",
       oldestWithAnnotation({ members }, "server-snippet")?.get("server-snippet"),
     );
-    const statements = [...shared, ...snippet, ...appRoot(locations)];
+    const statements = [...shared, ...snippet, ...appRootRedirect(locations)];
     servers.set(host, {
       host,
       members,
@@ -77,7 +77,7 @@ export function buildNginxConfig(
     });
   }
   for (const server of servers.values().toArray())
-    for (const { other, topic, source } of otherNames(server, controller, notes)) {
+    for (const { other, topic, source } of aliasServersOf(server, controller, notes)) {
       const owner = servers.get(other.host);
       if (owner === undefined) servers.set(other.host, other);
       else if (owner.locations !== server.locations)
@@ -125,7 +125,7 @@ function mergePaths(
   for (const settings of [...members, ...canaries])
     for (const path of pathsOf(settings, host, notes)) {
       const key = path.type === "Exact" ? `= ${path.path}` : path.path;
-      const winner = locations.get(key);
+      const existing = locations.get(key);
       const backend = path.backend && resolvePort(path.backend, controller);
       const noteUnserved = (why: string) =>
         notes.add(
@@ -135,30 +135,31 @@ function mergePaths(
         );
       if (backend === undefined) noteUnserved("the controller supports only Services as backends");
       else if (!settings.isOn("canary")) {
-        if (winner === undefined) locations.set(key, { ...path, backend, settings });
-        else noteUnserved(`Ingress ${namespacedName(winner.settings.ingress)} has the same path, and takes precedence`);
-      } else if (winner === undefined) noteUnserved("a canary needs another Ingress with the same host and path");
-      else if (winner.canary)
-        noteUnserved(`Ingress ${namespacedName(winner.canary.settings.ingress)} is its canary already`);
-      else locations.set(key, { ...winner, canary: { settings, backend } });
+        if (existing === undefined) locations.set(key, { ...path, backend, settings });
+        else
+          noteUnserved(`Ingress ${namespacedName(existing.settings.ingress)} has the same path, and takes precedence`);
+      } else if (existing === undefined) noteUnserved("a canary needs another Ingress with the same host and path");
+      else if (existing.canary)
+        noteUnserved(`Ingress ${namespacedName(existing.canary.settings.ingress)} is its canary already`);
+      else locations.set(key, { ...existing, canary: { settings, backend } });
     }
   const [oldest] = members;
-  if (oldest !== undefined && !locations.has("/")) locations.set("/", fallback(host, oldest, controller));
+  if (oldest !== undefined && !locations.has("/")) locations.set("/", catchAllLocation(host, oldest, controller));
   return [...locations.values()].toSorted(
     (left, right) => right.path.length - left.path.length || compareText(right.path, left.path),
   );
 }
 
-function fallback(host: string, oldest: IngressSettings, controller: NginxController): NginxLocation {
+function catchAllLocation(host: string, oldest: IngressSettings, controller: NginxController): NginxLocation {
   const { ingress } = oldest;
   const settings = host === anyHost ? parseSettings(ingress, new Map(), controller) : oldest;
   const stated = host === anyHost ? undefined : ingress.defaultBackend;
-  const backend = stated ? resolvePort(stated, controller) : errorBackend(settings, controller);
+  const backend = stated ? resolvePort(stated, controller) : errorPageBackendOf(settings, controller);
   return { path: "/", type: "Prefix", backend, settings, isFallback: true };
 }
 
 /** The first port of the Service that serves error pages and unknown paths. */
-export function errorBackend(
+export function errorPageBackendOf(
   { get, ingress }: IngressSettings,
   { flags, lookup }: NginxController,
 ): IngressBackend | undefined {
@@ -167,7 +168,7 @@ export function errorBackend(
     ingress.namespace,
   );
   const port = dig(listOf(dig(lookup("Service", namespacedName(service))?.value, "spec", "ports"))[0], "port");
-  return isReference(service) ? { ...service, port: typeof port === "number" ? port : "first" } : undefined;
+  return isValidNamespacedName(service) ? { ...service, port: typeof port === "number" ? port : "first" } : undefined;
 }
 
 /** Resolves the port of a backend as the controller does: by its number, its name or its target port. */
@@ -192,7 +193,7 @@ function tlsOf(host: string, members: readonly IngressSettings[]): NginxServer["
   return { settings, secret: entry?.secret ? { namespace, name: entry.secret } : undefined };
 }
 
-function appRoot(locations: readonly NginxLocation[]): readonly NginxStatement[] {
+function appRootRedirect(locations: readonly NginxLocation[]): readonly NginxStatement[] {
   const target = locations.map(({ settings }) => settings.get("app-root")).find((root) => root?.startsWith("/"));
   return target === undefined
     ? []
@@ -202,10 +203,10 @@ function appRoot(locations: readonly NginxLocation[]): readonly NginxStatement[]
 /**
  * `other` is the server for a further host name. `topic` is the annotation that asks for it, on the Ingress `source`.
  */
-type OtherName = { readonly other: NginxServer; readonly topic: string; readonly source: Ingress | undefined };
+type AliasServer = { readonly other: NginxServer; readonly topic: string; readonly source: Ingress | undefined };
 
 /** The servers for `server-alias` and `from-to-www-redirect`. */
-function otherNames(server: NginxServer, controller: NginxController, notes: ImportNotes): readonly OtherName[] {
+function aliasServersOf(server: NginxServer, controller: NginxController, notes: ImportNotes): readonly AliasServer[] {
   const aliasing = oldestWithAnnotation(server, "server-alias");
   const names = parseList(aliasing?.get("server-alias")?.toLowerCase().replaceAll(/\s+/g, ","));
   for (const name of names.filter((each) => !isHostname(each)))

@@ -52,46 +52,49 @@ export const annotationsFor = ({ annotations }: Ingress, { prefix }: NginxContro
 
 export function parseSettings(
   ingress: Ingress,
-  own: ReadonlyMap<string, string>,
+  annotationValues: ReadonlyMap<string, string>,
   controller: NginxController,
 ): IngressSettings {
   const { config } = controller;
   const snippet = [
-    ...parseSnippet("configuration-snippet", own.get("configuration-snippet")),
+    ...parseSnippet("configuration-snippet", annotationValues.get("configuration-snippet")),
     ...parseSnippet("location-snippet", config.get("location-snippet")),
   ];
   const implied = new Map(statementsOfKind(snippet, "annotation").map(({ name, value }) => [name, value]));
-  const hasGlobalAuth = !own.get("auth-url") && parseFlag(own.get("enable-global-auth")) !== false;
+  const hasGlobalAuth =
+    !annotationValues.get("auth-url") && parseFlag(annotationValues.get("enable-global-auth")) !== false;
   const get: SettingReader = (name) =>
     implied.get(name) ||
     (hasGlobalAuth && name.startsWith("auth-") && config.get(`global-${name}`)) ||
-    own.get(name) ||
+    annotationValues.get(name) ||
     (hasGlobalDefault(name) && config.get(name)?.trim()) ||
     undefined;
   const parsed = <T>(name: string, parse: (text?: string) => T | undefined) =>
     parse(get(name)) ?? (hasGlobalDefault(name) ? parse(config.get(name)) : undefined);
-  const allowlist = own.get("allowlist-source-range") ? "allowlist-source-range" : "whitelist-source-range";
-  const zoned = statementsOfKind(snippet, "limit").map((limit) => zoneLimit(limit, controller));
+  const allowlist = annotationValues.get("allowlist-source-range")
+    ? "allowlist-source-range"
+    : "whitelist-source-range";
+  const zoneLimits = statementsOfKind(snippet, "limit").map((limit) => zoneLimit(limit, controller));
   return {
     ingress,
-    own,
+    own: annotationValues,
     get,
     isOn: (name, byDefault = false) => parsed(name, parseFlag) ?? byDefault,
     statements: [
-      ...addressList("denylist-source-range", get, false),
-      ...addressList(allowlist, get, true),
-      ...emptyAddressLists(own),
+      ...addressListStatements("denylist-source-range", get, false),
+      ...addressListStatements(allowlist, get, true),
+      ...emptyAddressLists(annotationValues),
       ...snippet,
-      ...zoned.filter((limit) => "kind" in limit),
+      ...zoneLimits.filter((limit) => "kind" in limit),
       ...customHeaders(get("custom-headers"), ingress, controller),
-      ...redirect(get),
+      ...redirectStatements(get),
     ],
     maxBodyBytes: parsed("proxy-body-size", parseBytes) ?? 1024 ** 2,
     idleSeconds: parseCount(get("proxy-read-timeout")) ?? defaultIdleSeconds(controller),
     limits: [
       ...limitOf("limit-rps", "1s", get),
       ...limitOf("limit-rpm", "1m", get),
-      ...zoned.filter((limit) => "per" in limit),
+      ...zoneLimits.filter((limit) => "per" in limit),
     ],
   };
 }
@@ -106,18 +109,18 @@ export function globalStatements(controller: NginxController): readonly NginxSta
       return { kind: "denial", topic, status: 403, when: { variable, pattern } };
     });
   return [
-    ...addressList("block-cidrs", get, false),
+    ...addressListStatements("block-cidrs", get, false),
     ...blocked("block-user-agents", "http_user_agent"),
     ...blocked("block-referers", "http_referer"),
-    ...parseList(get("hide-headers")).map((name) => edit("hide-headers", "response", name, "")),
-    ...headerMap("add-headers", "response", get("add-headers"), controller),
-    ...headerMap("proxy-set-headers", "request", get("proxy-set-headers"), controller),
+    ...parseList(get("hide-headers")).map((name) => headerStatement("hide-headers", "response", name, "")),
+    ...configMapHeaders("add-headers", "response", get("add-headers"), controller),
+    ...configMapHeaders("proxy-set-headers", "request", get("proxy-set-headers"), controller),
     ...parseSnippet("http-snippet", get("http-snippet")),
     ...parseSnippet("server-snippet", get("server-snippet")),
   ];
 }
 
-function addressList(topic: string, get: SettingReader, allows: boolean): readonly NginxStatement[] {
+function addressListStatements(topic: string, get: SettingReader, allows: boolean): readonly NginxStatement[] {
   const rules = parseList(get(topic)).map((text): NginxStatement => {
     const range = normalizeCidr(text);
     return range === undefined
@@ -133,14 +136,17 @@ function addressList(topic: string, get: SettingReader, allows: boolean): readon
  * A statement that blocks the location, for each address list that is empty, as when a chart lacks a value.
  * ingress-nginx refuses all requests in that case.
  */
-function emptyAddressLists(own: IngressSettings["own"]): readonly NginxStatement[] {
+function emptyAddressLists(annotationValues: IngressSettings["own"]): readonly NginxStatement[] {
   const advice = "the list is empty, so nginx returns 503; fill it or remove the annotation";
-  return ["denylist-source-range", ...(own.get("whitelist-source-range") ? [] : ["allowlist-source-range"])]
-    .filter((topic) => own.get(topic) === "")
+  return [
+    "denylist-source-range",
+    ...(annotationValues.get("whitelist-source-range") ? [] : ["allowlist-source-range"]),
+  ]
+    .filter((topic) => annotationValues.get(topic) === "")
     .map((topic) => ({ kind: "unknown", topic, text: topic, mayGuard: true, advice }));
 }
 
-const edit = (topic: string, of: NginxHeaderEdit["of"], name: string, value: string): NginxStatement => ({
+const headerStatement = (topic: string, of: NginxHeaderEdit["of"], name: string, value: string): NginxStatement => ({
   kind: "header",
   topic,
   of,
@@ -148,7 +154,7 @@ const edit = (topic: string, of: NginxHeaderEdit["of"], name: string, value: str
   value: value.trim(),
 });
 
-function headerMap(
+function configMapHeaders(
   topic: string,
   of: NginxHeaderEdit["of"],
   key: string | undefined,
@@ -158,7 +164,7 @@ function headerMap(
   const map = lookup("ConfigMap", key);
   if (map === undefined)
     return [{ kind: "unknown", topic, text: key, mayGuard: false, advice: "add this ConfigMap to the input" }];
-  return [...dataOf(map)].map(([name, value]) => edit(topic, of, name, value));
+  return [...dataOf(map)].map(([name, value]) => headerStatement(topic, of, name, value));
 }
 
 function customHeaders(
@@ -168,7 +174,7 @@ function customHeaders(
 ): readonly NginxStatement[] {
   const allowed = parseList(controller.config.get("global-allowed-response-headers")?.toLowerCase());
   const advice = "nginx returns 503, because global-allowed-response-headers lacks this header";
-  return headerMap(
+  return configMapHeaders(
     "custom-headers",
     "response",
     name && namespacedName(parseNamespacedRef(name, namespace)),
@@ -182,13 +188,13 @@ function customHeaders(
   });
 }
 
-function redirect(get: SettingReader): readonly NginxStatement[] {
-  const [topic, usual, highest] = get("temporal-redirect")
+function redirectStatements(get: SettingReader): readonly NginxStatement[] {
+  const [topic, defaultStatus, highest] = get("temporal-redirect")
     ? ["temporal-redirect", 302, 307]
     : ["permanent-redirect", 301, 308];
   const target = get(topic);
-  const stated = parseCount(get(`${topic}-code`)) ?? 0;
-  const status = stated >= 300 && stated <= highest ? stated : usual;
+  const configuredStatus = parseCount(get(`${topic}-code`)) ?? 0;
+  const status = configuredStatus >= 300 && configuredStatus <= highest ? configuredStatus : defaultStatus;
   return target === undefined ? [] : [{ kind: "rewrite", topic, pattern: "^", target, status, keepsQuery: false }];
 }
 
@@ -214,14 +220,14 @@ function zoneLimit(
 
 export function corsSettingsOf({ get, isOn }: IngressSettings) {
   if (!isOn("enable-cors")) return undefined;
-  const usualHeaders =
+  const defaultAllowHeaders =
     "DNT,Keep-Alive,User-Agent,X-Requested-With,If-Modified-Since,Cache-Control,Content-Type,Range,Authorization";
   const listOrAll = (text: string) => (parseList(text).includes("*") ? ["*"] : parseList(text));
   return {
     allowOrigins: listOrAll(get("cors-allow-origin") ?? "*"),
     allowCredentials: isOn("cors-allow-credentials", true),
     allowMethods: listOrAll(get("cors-allow-methods")?.toUpperCase() ?? "GET, PUT, POST, DELETE, PATCH, OPTIONS"),
-    allowHeaders: listOrAll(get("cors-allow-headers") ?? usualHeaders),
+    allowHeaders: listOrAll(get("cors-allow-headers") ?? defaultAllowHeaders),
     exposeHeaders: parseList(get("cors-expose-headers")),
     maxAge: parseCount(get("cors-max-age")) ?? 1_728_000,
   };
@@ -248,7 +254,7 @@ export function canaryShare({ get }: IngressSettings): { readonly weight: number
  * The mode of `auth-tls-verify-client`. For a value that it does not know, the controller requires a client
  * certificate.
  */
-export const verifyClient = ({ get }: IngressSettings) =>
+export const clientVerificationMode = ({ get }: IngressSettings) =>
   (["off", "optional", "optional_no_ca"] as const).find((mode) => mode === get("auth-tls-verify-client")) ?? "on";
 
 export const defaultIdleSeconds = ({ config }: NginxController): number =>

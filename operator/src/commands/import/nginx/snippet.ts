@@ -2,7 +2,7 @@
 // Snippets are never run or copied. `mayGuard` marks an unknown directive that may restrict access.
 import { escapeRegex, isFramingHeader, isToken } from "../../../core/lib/index.ts";
 import { type Directive, parseDirectives } from "./directives.ts";
-import { re2Groups } from "./patterns.ts";
+import { re2GroupCount } from "./patterns.ts";
 import { headerOfVariable, hostVariables, normalizeCidr, parseBytes, parseCount, schemeVariables } from "./values.ts";
 
 /** A test of the nginx variable `uri`, `request_uri`, `request_method`, `host`, `scheme` or `http_NAME`. */
@@ -56,13 +56,13 @@ export function parseSnippet(topic: string, text: string | undefined): readonly 
   const isOverridden = ({ name }: Directive) => /^(?:server|http)-/.test(topic) && name.endsWith("_set_header");
   return directives
     .filter((each) => !isOverridden(each))
-    .flatMap((each) => recognize(each) ?? [unknown(each)])
+    .flatMap((each) => parseKnownDirective(each) ?? [unknownDirective(each)])
     .map((parsed) => ({ ...parsed, topic }));
 }
 
 type ParsedDirectives = readonly ParsedDirective[] | undefined;
 
-const ignorable =
+const ignorableDirectives =
   /^(?:proxy_(?:http_version|(?:request_)?buffer\w*|busy\w+|max_temp\w+|cache_bypass)|client_\w+_buffer_size|server_tokens|log_not_found|access_log|chunked_transfer_encoding|keepalive_\w+|tcp_no\w+|limit_req_zone)$/;
 
 /**
@@ -73,26 +73,26 @@ const isAboutCache = ({ name, args }: Directive): boolean =>
   /^proxy_(?:cache(?:_\w+)?|no_cache)$/.test(name) &&
   !(name === "proxy_cache_bypass" && args.every((arg) => /^\$http_(?:upgrade|pragma|cache_control)$/.test(arg)));
 
-function recognize(directive: Directive): ParsedDirectives {
+function parseKnownDirective(directive: Directive): ParsedDirectives {
   const { name, args, block } = directive;
   if (block === undefined && isAboutCache(directive)) return [{ kind: "cache", name, args }];
-  if (block === undefined) return ignorable.test(name) ? [] : directiveParsers.get(name)?.(args);
+  if (block === undefined) return ignorableDirectives.test(name) ? [] : directiveParsers.get(name)?.(args);
   const when = name === "if" ? ifCondition(args) : name === "location" ? locationCondition(args) : undefined;
-  const inner = all(block.map(recognize));
-  if (when === undefined || re2Groups(when.pattern) === undefined) return undefined;
+  const inner = flattenIfAllParsed(block.map(parseKnownDirective));
+  if (when === undefined || re2GroupCount(when.pattern) === undefined) return undefined;
   if (when.variable === "request_method" && when.pattern === "^OPTIONS$" && !when.isNegated && inner === undefined)
-    return preflight(block);
+    return parsePreflightBlock(block);
   const fixedResponse = name === "location" ? parseFixedResponse(block, args.at(-1)) : undefined;
-  if (fixedResponse !== undefined) return conditional(fixedResponse, when);
+  if (fixedResponse !== undefined) return applyCondition(fixedResponse, when);
   // An empty location has no backend, so nginx looks for a file and returns 404.
   if (name === "location" && inner?.length === 0) return [{ kind: "denial", status: 404, when }];
-  return inner && all(inner.map((parsed) => conditional(parsed, when)));
+  return inner && flattenIfAllParsed(inner.map((parsed) => applyCondition(parsed, when)));
 }
 
-const all = (parts: readonly ParsedDirectives[]): ParsedDirectives =>
+const flattenIfAllParsed = (parts: readonly ParsedDirectives[]): ParsedDirectives =>
   parts.includes(undefined) ? undefined : parts.flatMap((part) => part ?? []);
 
-function conditional(parsed: ParsedDirective, when: NginxCondition): ParsedDirectives {
+function applyCondition(parsed: ParsedDirective, when: NginxCondition): ParsedDirectives {
   if ("when" in parsed) return undefined;
   if (parsed.kind === "denial") return [{ ...parsed, when }];
   if (parsed.kind === "address" && !parsed.allows && parsed.range === "all")
@@ -131,8 +131,8 @@ export function patternForOperator(operator: string, operand: string): string {
 }
 
 /** Reads a block that answers CORS preflights, which means the same as the annotations for CORS. */
-function preflight(block: readonly Directive[]): ParsedDirectives {
-  const edits = all(block.slice(0, -1).map(recognize));
+function parsePreflightBlock(block: readonly Directive[]): ParsedDirectives {
+  const edits = flattenIfAllParsed(block.slice(0, -1).map(parseKnownDirective));
   if (!/^return\s+20[04]\b/.test(block.at(-1)?.text ?? "") || edits?.every(({ kind }) => kind === "header") !== true)
     return undefined;
   const stated = edits.flatMap((edit) =>
@@ -147,7 +147,7 @@ function preflight(block: readonly Directive[]): ParsedDirectives {
 
 const annotation = (name: string, value: string) => ({ kind: "annotation", name, value }) as const;
 
-function header(of: NginxHeaderEdit["of"], stated = "", value = "", isAdded = false): ParsedDirectives {
+function parseHeaderEdit(of: NginxHeaderEdit["of"], stated = "", value = "", isAdded = false): ParsedDirectives {
   const name = stated.toLowerCase();
   if (!isToken(name) || /^-|\*/.test(name)) return undefined;
   // Envoy handles upgrades and framing itself.
@@ -156,10 +156,10 @@ function header(of: NginxHeaderEdit["of"], stated = "", value = "", isAdded = fa
   return [{ kind: "header", of, name, value, isAdded }];
 }
 
-const headerLines = (of: NginxHeaderEdit["of"]) => (args: readonly string[]) =>
-  all(
+const headerLinesParser = (of: NginxHeaderEdit["of"]) => (args: readonly string[]) =>
+  flattenIfAllParsed(
     args.map((line) =>
-      header(
+      parseHeaderEdit(
         of,
         line.split(":", 1)[0]?.trim(),
         /:(.*)/s
@@ -170,14 +170,14 @@ const headerLines = (of: NginxHeaderEdit["of"]) => (args: readonly string[]) =>
     ),
   );
 
-const address =
+const addressRuleParser =
   (allows: boolean) =>
   ([text = ""]: readonly string[]): ParsedDirectives => {
     const range = text === "all" ? text : normalizeCidr(text);
     return range === undefined ? undefined : [{ kind: "address", allows, range }];
   };
 
-const timeout =
+const timeoutParser =
   (name: string) =>
   ([text = ""]: readonly string[]): ParsedDirectives => {
     const [, count, unit = ""] = /^(\d+)([smhd]?)$/.exec(text) ?? [];
@@ -209,8 +209,11 @@ function parseFixedResponse(directives: readonly Directive[], path = ""): NginxR
   const status = parseCount(code) ?? 0;
   const stated = directives.find(({ name, args }) => name === "add_header" && /^content-type$/i.test(args[0] ?? ""));
   const fallback = directives.find(({ name }) => name === "default_type");
-  const isAll = directives.every((each) => [last, stated, fallback].includes(each) || ignorable.test(each.name));
-  if (status < 200 || status > 204 || second !== undefined || !isAll || body.includes("$")) return undefined;
+  const hasNoOtherDirectives = directives.every(
+    (each) => [last, stated, fallback].includes(each) || ignorableDirectives.test(each.name),
+  );
+  if (status < 200 || status > 204 || second !== undefined || !hasNoOtherDirectives || body.includes("$"))
+    return undefined;
   const ofPath = typesByExtension.get(/\.(\w+)\$?$/.exec(path)?.[1] ?? "");
   const contentType = stated?.args[1] ?? ofPath ?? fallback?.args[0] ?? "text/html";
   return { kind: "rewrite", pattern: "^", target: "", keepsQuery: false, status, content: { body, contentType } };
@@ -231,7 +234,9 @@ export function parseRewrite(pattern: string, target: string, flag = "break"): N
 function parseRewriteDirective([pattern = "", target = "", flag = "last"]: readonly string[]): ParsedDirectives {
   const rewrite = parseRewrite(pattern, target, flag);
   // A rewrite that is not a redirect is supported only with `break`: after `last`, nginx selects a location again.
-  return re2Groups(pattern) !== undefined && (rewrite.status !== undefined || flag === "break") ? [rewrite] : undefined;
+  return re2GroupCount(pattern) !== undefined && (rewrite.status !== undefined || flag === "break")
+    ? [rewrite]
+    : undefined;
 }
 
 function parseLimitReq(args: readonly string[]): ParsedDirectives {
@@ -240,16 +245,16 @@ function parseLimitReq(args: readonly string[]): ParsedDirectives {
 }
 
 const directiveParsers = new Map<string, (args: readonly string[]) => ParsedDirectives>([
-  ["more_set_headers", headerLines("response")],
-  ["more_clear_headers", headerLines("response")],
-  ["proxy_hide_header", headerLines("response")],
-  ["add_header", ([name, value]) => header("response", name, value, true)],
-  ["more_set_input_headers", headerLines("request")],
-  ["more_clear_input_headers", headerLines("request")],
-  ["proxy_set_header", ([name, value]) => header("request", name, value)],
-  ["grpc_set_header", ([name, value]) => header("request", name, value)],
-  ["allow", address(true)],
-  ["deny", address(false)],
+  ["more_set_headers", headerLinesParser("response")],
+  ["more_clear_headers", headerLinesParser("response")],
+  ["proxy_hide_header", headerLinesParser("response")],
+  ["add_header", ([name, value]) => parseHeaderEdit("response", name, value, true)],
+  ["more_set_input_headers", headerLinesParser("request")],
+  ["more_clear_input_headers", headerLinesParser("request")],
+  ["proxy_set_header", ([name, value]) => parseHeaderEdit("request", name, value)],
+  ["grpc_set_header", ([name, value]) => parseHeaderEdit("request", name, value)],
+  ["allow", addressRuleParser(true)],
+  ["deny", addressRuleParser(false)],
   ["return", parseReturn],
   ["internal", () => [{ kind: "denial", status: 404 }]],
   ["rewrite", parseRewriteDirective],
@@ -258,24 +263,27 @@ const directiveParsers = new Map<string, (args: readonly string[]) => ParsedDire
     "client_max_body_size",
     ([size = ""]) => (parseBytes(size) === undefined ? undefined : [annotation("proxy-body-size", size)]),
   ],
-  ["proxy_read_timeout", timeout("proxy-read-timeout")],
-  ["grpc_read_timeout", timeout("proxy-read-timeout")],
-  ["proxy_send_timeout", timeout("proxy-send-timeout")],
-  ["grpc_send_timeout", timeout("proxy-send-timeout")],
+  ["proxy_read_timeout", timeoutParser("proxy-read-timeout")],
+  ["grpc_read_timeout", timeoutParser("proxy-read-timeout")],
+  ["proxy_send_timeout", timeoutParser("proxy-send-timeout")],
+  ["grpc_send_timeout", timeoutParser("proxy-send-timeout")],
 ]);
 
 /** Statements that cannot keep a client out. Any other statement may be a guard. */
-const harmless =
+const nonGuardDirectives =
   /^(?:if|location|set|resolver|lua_shared_dict|limit_\w+_(?:zone|status)|sub_filter\w*|proxy_(?:cache\w*|no_cache|ignore_headers|cookie\w+|redirect|intercept_errors)|expires|etag|gzip\w*|brotli\w*|add_header|more_(?:set|clear)_headers|charset|default_type|error_page|error_log|log_format|large_client_header_buffers|\w+_timeout)$/;
 
 function mayGuard({ name, args, block = [] }: Directive, isInLocation = false): boolean {
   if (["map", "geo", "upstream"].includes(name)) return false;
   if (isInLocation && (/^proxy_(?:pass|set_header)$/.test(name) || (name === "return" && args[0] === "200")))
     return false;
-  return !(harmless.test(name) || ignorable.test(name)) || block.some((inner) => mayGuard(inner, name === "location"));
+  return (
+    !(nonGuardDirectives.test(name) || ignorableDirectives.test(name)) ||
+    block.some((inner) => mayGuard(inner, name === "location"))
+  );
 }
 
-const advices: readonly (readonly [RegExp, string])[] = [
+const adviceByPattern: readonly (readonly [RegExp, string])[] = [
   [/_by_lua/, "do it in the application, or in a server for ExternalAuth"],
   [/sub_filter/, "change the content in the application"],
   [/proxy_cache/, "write a rule with an HTTPFilter of the form cache"],
@@ -283,9 +291,10 @@ const advices: readonly (readonly [RegExp, string])[] = [
   [/modsecurity/, "put a WAF in front of the Gateway"],
 ];
 
-const unknown = (directive: Directive): ParsedDirective => ({
+const unknownDirective = (directive: Directive): ParsedDirective => ({
   kind: "unknown",
   text: directive.text.replaceAll(/\s+/g, " ").trim(),
   mayGuard: mayGuard(directive),
-  advice: advices.find(([pattern]) => pattern.test(directive.text))?.[1] ?? "write a rule or an HTTPFilter for it",
+  advice:
+    adviceByPattern.find(([pattern]) => pattern.test(directive.text))?.[1] ?? "write a rule or an HTTPFilter for it",
 });

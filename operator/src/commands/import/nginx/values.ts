@@ -10,11 +10,12 @@ export function parseNamespacedRef(text: string, namespace: string): NamespacedN
   return slash === -1 ? { namespace, name: text } : { namespace: text.slice(0, slash), name: text.slice(slash + 1) };
 }
 
-export const isLabel = (text: string): boolean => /^[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?$/.test(text);
-export const isName = (text: string): boolean =>
+export const isRfc1123Label = (text: string): boolean => /^[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?$/.test(text);
+export const isRfc1123Subdomain = (text: string): boolean =>
   text.length <= 253 && text.split(".").every((part) => /^[a-z0-9](?:[-a-z0-9]*[a-z0-9])?$/.test(part));
-export const isHostname = (text: string): boolean => isName(text.replace(/^\*\./, "")) && isIP(text) === 0;
-export const isReference = ({ namespace, name }: NamespacedName): boolean => isLabel(namespace) && isName(name);
+export const isHostname = (text: string): boolean => isRfc1123Subdomain(text.replace(/^\*\./, "")) && isIP(text) === 0;
+export const isValidNamespacedName = ({ namespace, name }: NamespacedName): boolean =>
+  isRfc1123Label(namespace) && isRfc1123Subdomain(name);
 
 /** Parses a boolean as does Go's `strconv.ParseBool`. */
 export function parseFlag(text = ""): boolean | undefined {

@@ -24,11 +24,11 @@ export type LogEntry = {
   readonly wasForwarded: boolean;
 };
 
-const format =
+const logLinePattern =
   /\] "([A-Z]+) (\/[!#->@-~]*)(?:\?[^\s"]*)? HTTP\/[\d.]+" (\d{3}) \d+ "[^"]*" "[^"]*" \d+ [\d.]+ \[([^\]\s]*)\] (?:\[[^\]\s]*\] )?(\S+)/;
 
 export function parseNginxLogLine(line: string): LogEntry | undefined {
-  const [, method, path = "", status = "", upstream = "", endpoint] = format.exec(line) ?? [];
+  const [, method, path = "", status = "", upstream = "", endpoint] = logLinePattern.exec(line) ?? [];
   return method === undefined ? undefined : { method, path, status, upstream, wasForwarded: endpoint !== "-" };
 }
 
@@ -114,14 +114,14 @@ export async function* logLines(file: string): AsyncGenerator<string> {
   // The callback can ignore errors, because `pipeline` also passes them to the loop below.
   const bytes = file.endsWith(".gz") ? pipeline(stored, createGunzip(), () => undefined) : stored;
   try {
-    for await (const line of createInterface({ input: Readable.from(decoded(bytes)), crlfDelay: Infinity }))
+    for await (const line of createInterface({ input: Readable.from(decodeChunks(bytes)), crlfDelay: Infinity }))
       yield line.startsWith('{"log":') ? textOf(fieldOf(parseJson(line), "log")) : line;
   } catch (error) {
     throw new ImportError(`cannot read ${file}: ${messageOf(error)}`);
   }
 }
 
-async function* decoded(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {
+async function* decodeChunks(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   for await (const chunk of chunks) {
     decoder ??= new TextDecoder(encodingOf(chunk));

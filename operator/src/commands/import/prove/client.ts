@@ -29,38 +29,40 @@ export async function sendProbes(
   const outcomes: ProbeOutcome[] = [];
   const queue = probes.entries();
 
-  async function work(): Promise<void> {
-    let kept: { readonly key: string; readonly agent: Agent } | undefined;
+  async function runWorker(): Promise<void> {
+    let connection: { readonly key: string; readonly agent: Agent } | undefined;
     try {
       for (const [index, probe] of queue) {
         const port = target.portOf(probe);
         // Equal keys share a connection. A probe with a body gets its own, since a rejected body closes it.
         const key = [port, probe.host, probe.address, probe.hasCertificate, probe.bodyBytes && index].join();
-        if (kept?.key !== key) {
-          kept?.agent.destroy();
-          kept = { key, agent: createAgent(target, port ?? 0, probe) };
+        if (connection?.key !== key) {
+          connection?.agent.destroy();
+          connection = { key, agent: createAgent(target, port ?? 0, probe) };
         }
-        outcomes[index] = port === undefined ? { status: noResponse } : await sendRepeatedly(kept.agent, probe);
+        outcomes[index] = port === undefined ? { status: noResponse } : await sendRepeatedly(connection.agent, probe);
         onSent();
       }
     } finally {
-      kept?.agent.destroy();
+      connection?.agent.destroy();
     }
   }
 
-  await Promise.all(Array.from({ length: 6 }, work));
+  await Promise.all(Array.from({ length: 6 }, runWorker));
   return outcomes;
 }
 
 function createAgent(target: ProbeTarget, port: number, { scheme, host, address, hasCertificate }: Probe): Agent {
   const agent = new Agent({ keepAlive: true });
   // https://www.haproxy.org/download/3.0/doc/proxy-protocol.txt
-  const ends = isIPv6(address) ? `TCP6 ${address} ::1` : `TCP4 ${address} 127.0.0.1`;
-  const greeting = target.usesProxyProtocol ? `PROXY ${ends} 50000 ${scheme === "https" ? 443 : 80}\r\n` : "";
+  const proxyAddresses = isIPv6(address) ? `TCP6 ${address} ::1` : `TCP4 ${address} 127.0.0.1`;
+  const proxyHeader = target.usesProxyProtocol
+    ? `PROXY ${proxyAddresses} 50000 ${scheme === "https" ? 443 : 80}\r\n`
+    : "";
   agent.createConnection = (_, done) => {
     const socket = connect({ host: target.address, port, noDelay: true, timeout: timeoutMs });
     socket.on("error", () => socket.destroy()).on("timeout", () => socket.destroy());
-    socket.write(greeting, (error) => {
+    socket.write(proxyHeader, (error) => {
       if (error || scheme === "http") return done?.(error ?? null, socket);
       // Nothing verifies the server: probes have no real credentials, and certificates are not compared.
       done?.(
@@ -74,20 +76,20 @@ function createAgent(target: ProbeTarget, port: number, { scheme, host, address,
 }
 
 async function sendInSession(agent: Agent, probe: Probe): Promise<ProbeOutcome> {
-  const first = await send(agent, probe);
+  const first = await sendProbe(agent, probe);
   const cookie = [probe.headers["cookie"], first["set-cookie"]?.split(";", 1)[0]].filter(Boolean).join("; ");
   const pods = new Set([first["pod"]]);
   for (let count = 0; count < 20; count++)
-    pods.add((await send(agent, { ...probe, headers: { ...probe.headers, cookie } }))["pod"]);
+    pods.add((await sendProbe(agent, { ...probe, headers: { ...probe.headers, cookie } }))["pod"]);
   return { ...first, pods: String(pods.size) };
 }
 
 async function sendRepeatedly(agent: Agent, probe: Probe): Promise<ProbeOutcome> {
   const { burst } = probe;
-  if (burst === undefined) return probe.session ? sendInSession(agent, probe) : send(agent, probe);
+  if (burst === undefined) return probe.session ? sendInSession(agent, probe) : sendProbe(agent, probe);
   const start = performance.now();
   for (let passed = 0; ; passed++) {
-    const outcome = await send(agent, probe);
+    const outcome = await sendProbe(agent, probe);
     const elapsedMs = performance.now() - start;
     if (outcome["status"] !== "200")
       return { ...outcome, burst: passed >= burst.size ? "limited" : `limited after ${passed}` };
@@ -95,7 +97,7 @@ async function sendRepeatedly(agent: Agent, probe: Probe): Promise<ProbeOutcome>
   }
 }
 
-const send = (agent: Agent, probe: Probe): Promise<ProbeOutcome> =>
+const sendProbe = (agent: Agent, probe: Probe): Promise<ProbeOutcome> =>
   new Promise((resolve) => {
     const { method, path, host, headers, bodyBytes } = probe;
     let hasResponse = false;

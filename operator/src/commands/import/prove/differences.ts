@@ -1,7 +1,7 @@
 // Decides whether a known difference between Envoy and nginx explains an unexpected response in `import --prove`. The
 // tests are narrow, so that none hides a mistake. `before` is nginx's value of an aspect, `after` is Envoy's.
 import { findLocation, isLocationGuarded, redirectsToHttps } from "../nginx/locations.ts";
-import { literalStart } from "../nginx/patterns.ts";
+import { literalPathPrefix } from "../nginx/patterns.ts";
 import type { NginxConfig } from "../nginx/servers.ts";
 import type { KnownDifference, Note } from "../report/notes.ts";
 import { noResponse } from "./client.ts";
@@ -16,13 +16,13 @@ export type ProbeObservation = Prediction & {
 };
 
 type DifferenceTest = (
-  seen: ProbeObservation & { readonly before: string; readonly after: string; readonly note: Note },
+  observation: ProbeObservation & { readonly before: string; readonly after: string; readonly note: Note },
 ) => boolean;
 
 const isPathLike = (aspect: string): boolean => /^(?:path|location|request .*)$/.test(aspect);
-const decoded = (text: string): string => text.split("?").map(normalizedPath).join("?");
+const decodeUrl = (text: string): string => text.split("?").map(normalizedPath).join("?");
 
-const tests: Readonly<Record<KnownDifference, DifferenceTest>> = {
+const differenceTests: Readonly<Record<KnownDifference, DifferenceTest>> = {
   blocked: ({ got }) => got["status"] === "403",
   "default-certificate": ({ probe, after, server }) =>
     probe.scheme === "https" && !server?.tls?.secret && [noResponse, "404"].includes(after),
@@ -31,18 +31,18 @@ const tests: Readonly<Record<KnownDifference, DifferenceTest>> = {
     /^[^?]*%(?:2f|5c)/i.test(probe.path) &&
     (got["status"] === "307" ||
       (note.verdict === "decided" && server !== undefined && findLocation(server, probe.path) !== location)),
-  "normalized-path": ({ aspect, before, after, probe, ...seen }) =>
-    meetsGuardInOtherCase({ probe, ...seen }) ||
+  "normalized-path": ({ aspect, before, after, probe, ...observation }) =>
+    meetsGuardInOtherCase({ probe, ...observation }) ||
     (/\/[/.]|%/.test(probe.path) &&
       isPathLike(aspect) &&
-      !encodesMore(before, after) &&
-      decoded(before) === decoded(after)),
+      !hasMoreEscapes(before, after) &&
+      decodeUrl(before) === decodeUrl(after)),
   "encoded-match": ({ probe, server, location }) =>
     probe.path.includes("%") && server !== undefined && findLocation(server, probe.path) !== location,
   "encoded-rewrite": ({ aspect, before, after }) =>
-    isPathLike(aspect) && encodesMore(before, after) && decoded(before) === decoded(after),
+    isPathLike(aspect) && hasMoreEscapes(before, after) && decodeUrl(before) === decodeUrl(after),
   "sign-in-encoding": ({ aspect, before, after }) =>
-    aspect === "location" && decoded(decoded(before)) === decoded(decoded(after)),
+    aspect === "location" && decodeUrl(decodeUrl(before)) === decodeUrl(decodeUrl(after)),
   "https-redirect": ({ probe, expected, got, nginx, server, location }) =>
     probe.scheme === "http" &&
     server !== undefined &&
@@ -50,9 +50,9 @@ const tests: Readonly<Record<KnownDifference, DifferenceTest>> = {
     redirectsToHttps(server, location, nginx.controller) &&
     expected["status"] !== "200" &&
     (expected["status"] === got["status"] || !String(expected["location"]).startsWith("https:")) &&
-    decoded(got["location"] ?? "") === decoded(`https://${probe.host}${probe.path}`),
+    decodeUrl(got["location"] ?? "") === decodeUrl(`https://${probe.host}${probe.path}`),
   "redirect-query": ({ aspect, before, after }) =>
-    aspect === "location" && after.includes("?") && decoded(before) === decoded(after.replace(/\?.*/, "")),
+    aspect === "location" && after.includes("?") && decodeUrl(before) === decodeUrl(after.replace(/\?.*/, "")),
   cors: ({ probe, expected, got, aspect, before, after }) => {
     const origin = "response access-control-allow-origin";
     const isAsStrict =
@@ -75,7 +75,7 @@ const tests: Readonly<Record<KnownDifference, DifferenceTest>> = {
     aspect === "request host" && "x-forwarded-host" in probe.headers && after === probe.host,
   "no-session": ({ aspect, after }) => aspect === "pods" || (aspect === "cookie" && after === ""),
   tidy: ({ probe, server, location }) => {
-    const start = literalStart(`^${location?.path}`).replace(/\/$/, "");
+    const start = literalPathPrefix(`^${location?.path}`).replace(/\/$/, "");
     const path = normalizedPath(probe.path);
     if (server?.locations.some((other) => [`${path}/`, `${path}/(.*)`].includes(other.path))) return true;
     return location?.type === "Exact" ? path !== location.path : !`${path}/`.startsWith(`${start}/`);
@@ -99,11 +99,19 @@ function meetsGuardInOtherCase({
   );
 }
 
-const encodesMore = (before: string, after: string): boolean => after.split("%").length > before.split("%").length;
+const hasMoreEscapes = (before: string, after: string): boolean => after.split("%").length > before.split("%").length;
 
 /** The reported difference that explains the observation. */
-export function findKnownDifference(seen: ProbeObservation, notes: readonly Note[]): KnownDifference | undefined {
-  const [before, after] = [String(seen.expected[seen.aspect] ?? ""), seen.got[seen.aspect] ?? ""];
-  return notes.find((note) => note.difference !== undefined && tests[note.difference]({ ...seen, before, after, note }))
-    ?.difference;
+export function findKnownDifference(
+  observation: ProbeObservation,
+  notes: readonly Note[],
+): KnownDifference | undefined {
+  const [before, after] = [
+    String(observation.expected[observation.aspect] ?? ""),
+    observation.got[observation.aspect] ?? "",
+  ];
+  return notes.find(
+    (note) =>
+      note.difference !== undefined && differenceTests[note.difference]({ ...observation, before, after, note }),
+  )?.difference;
 }

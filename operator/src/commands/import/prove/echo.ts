@@ -25,7 +25,7 @@ export type EchoServers = {
 type EchoRequest = IncomingMessage | Http2ServerRequest;
 type EchoResponse = ServerResponse | Http2ServerResponse;
 
-const tlsHandshake = 0x16;
+const tlsHandshakeByte = 0x16;
 
 export async function listenOnLoopback(server: Server): Promise<number> {
   await once(server.listen(0, loopback), "listening");
@@ -52,7 +52,7 @@ export function createEchoServers(credentials: KeyAndCertificate): EchoServers {
       const start: unknown = socket.read();
       if (!Buffer.isBuffer(start)) return;
       socket.unshift(start);
-      (start[0] === tlsHandshake ? secure : start.toString("latin1", 0, 3) === "PRI" ? http2 : http1).emit(
+      (start[0] === tlsHandshakeByte ? secure : start.toString("latin1", 0, 3) === "PRI" ? http2 : http1).emit(
         "connection",
         socket,
       );
@@ -82,10 +82,10 @@ export function createEchoServers(credentials: KeyAndCertificate): EchoServers {
 
 function respond(service: string, request: EchoRequest, response: EchoResponse): void {
   const { "x-large": _, ...headers } = request.headers;
-  if (headers["x-sent-from"] !== undefined) return authorize(request, response);
+  if (headers["x-sent-from"] !== undefined) return respondAsAuthServer(request, response);
   const [plain, secure] = request.httpVersionMajor === 2 ? ["h2c", "h2"] : ["http", "https"];
   const protocol = "encrypted" in request.socket ? secure : plain;
-  const seen = {
+  const requestDescription = {
     service,
     pod: request.socket.localPort,
     path: request.url,
@@ -94,7 +94,7 @@ function respond(service: string, request: EchoRequest, response: EchoResponse):
   };
   response.statusCode = Number(/^[2-5]\d\d$/.exec(String(headers["x-code"] ?? headers["x-probe-status"]))?.[0] ?? 200);
   // The description of the request goes into a header, so that HEAD and compressed responses have it too.
-  const encoded = Buffer.from(JSON.stringify(seen)).toString("base64url");
+  const encoded = Buffer.from(JSON.stringify(requestDescription)).toString("base64url");
   response.setHeader("x-probe-seen", encoded);
   // `x-code` marks a request for an error page. The client gets only that page's content headers, so the description
   // goes into Content-Type too.
@@ -117,11 +117,12 @@ function respond(service: string, request: EchoRequest, response: EchoResponse):
  * Responds to an authentication request, as oauth2-proxy does. The probe's login cookie says at which path the request
  * must arrive, and which identity headers to return.
  */
-function authorize({ headers, url = "" }: EchoRequest, response: EchoResponse): void {
+function respondAsAuthServer({ headers, url = "" }: EchoRequest, response: EchoResponse): void {
   const cookie = new RegExp(`${testLogin.cookie}=([^;]*)`).exec(headers.cookie ?? "")?.[1];
-  const ticket = new URLSearchParams(cookie);
-  const isAtPath = ["", url.split("?")[0]].includes(ticket.get("path") ?? "");
+  const cookieParams = new URLSearchParams(cookie);
+  const isAtPath = ["", url.split("?")[0]].includes(cookieParams.get("path") ?? "");
   response.statusCode = cookie === undefined ? 401 : isAtPath ? 202 : 404;
-  for (const name of parseList(ticket.get("headers") ?? "").filter(isToken)) response.setHeader(name, testLogin.user);
+  for (const name of parseList(cookieParams.get("headers") ?? "").filter(isToken))
+    response.setHeader(name, testLogin.user);
   response.end();
 }

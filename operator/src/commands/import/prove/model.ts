@@ -12,20 +12,20 @@ import {
   findLocation,
   findServer,
   redirectsToHttps,
-  skipsLogin,
-  slashLocation,
+  skipsAuthentication,
+  slashRedirectLocation,
   statementsAt,
 } from "../nginx/locations.ts";
 import { searchPattern } from "../nginx/patterns.ts";
 import {
-  errorBackend,
+  errorPageBackendOf,
   isPassthrough,
   type NginxConfig,
   type NginxLocation,
   type NginxServer,
   oldestWithAnnotation,
 } from "../nginx/servers.ts";
-import { canaryShare, corsSettingsOf, identityHeaders, signInUrl, verifyClient } from "../nginx/settings.ts";
+import { canaryShare, clientVerificationMode, corsSettingsOf, identityHeaders, signInUrl } from "../nginx/settings.ts";
 import { type AddressRule, type NginxHeaderEdit, statementsOfKind } from "../nginx/snippet.ts";
 import { expandVariables, headerOfVariable, hostVariables, parseList } from "../nginx/values.ts";
 import { type Expectation, type Probe, testLogin } from "./proof.ts";
@@ -63,8 +63,8 @@ export function predictNginx(nginx: NginxConfig, probe: Probe): Prediction {
   const root = findLocation(server, "/");
   if (probe.scheme === "https" && isPassthrough(server) && root?.backend)
     return { server, location: root, expected: { service: formatBackend(root.backend) } };
-  const visit = { probe, controller, server, location, variable: variablesOf(probe, uri, controller) };
-  return { server, location, expected: rejectEarly(visit) ?? respond(visit, uri) };
+  const request = { probe, controller, server, location, variable: variablesOf(probe, uri, controller) };
+  return { server, location, expected: predictEarlyRejection(request) ?? predictResponse(request, uri) };
 }
 
 function variablesOf(probe: Probe, uri: string, controller: NginxController): RequestAtLocation["variable"] {
@@ -104,31 +104,32 @@ function isInRange(address: string, range: string): boolean {
 export const isAddressAllowed = (rules: readonly AddressRule[], address: string): boolean =>
   rules.find(({ range }) => isInRange(address, range))?.allows ?? true;
 
-function rejectEarly({ probe, server, location, controller }: RequestAtLocation): Expectation | undefined {
+function predictEarlyRejection({ probe, server, location, controller }: RequestAtLocation): Expectation | undefined {
   const verifying = oldestWithAnnotation(server, "auth-tls-secret");
-  const needsCertificate = verifying !== undefined && verifyClient(verifying) === "on";
+  const needsCertificate = verifying !== undefined && clientVerificationMode(verifying) === "on";
   if (needsCertificate && probe.scheme === "https" && !probe.hasCertificate) return { status: "400" };
   const isLarge = Object.values(probe.headers).some((value) => value.length > 8192);
   if (isLarge && !controller.config.has("large-client-header-buffers")) return { status: "400" };
   return (probe.bodyBytes ?? 0) > (location.settings.maxBodyBytes || Infinity) ? { status: "413" } : undefined;
 }
 
-function respond(visit: RequestAtLocation, uri: string): Expectation {
-  const { probe, server, location, controller, variable } = visit;
-  if (slashLocation(server, uri)) return redirect(301, `${uri}/${expandVariables("$is_args$args", variable)}`, visit);
-  const cors = corsHeaders(visit);
+function predictResponse(request: RequestAtLocation, uri: string): Expectation {
+  const { probe, server, location, controller, variable } = request;
+  if (slashRedirectLocation(server, uri))
+    return expectedRedirect(301, `${uri}/${expandVariables("$is_args$args", variable)}`, request);
+  const cors = corsHeaders(request);
   if (probe.method === "OPTIONS" && cors["response access-control-allow-origin"])
     return { status: "204", service: "", ...cors };
-  const rewritten = rewrite(visit, uri);
+  const rewritten = rewrite(request, uri);
   if (typeof rewritten !== "string") return rewritten;
   if (variable("scheme") === "http" && redirectsToHttps(server, location, controller)) {
     const path = location.settings.isOn("preserve-trailing-slash") ? probe.path : probe.path.replace(/\/$/, "");
-    return redirect(redirectStatusOf(controller), `https://${probe.host}${path}`, visit);
+    return expectedRedirect(redirectStatusOf(controller), `https://${probe.host}${path}`, request);
   }
-  return predictDenial(visit) ?? forward(visit, rewritten);
+  return predictDenial(request) ?? predictForwarding(request, rewritten);
 }
 
-const redirect = (status: number, url: string, { probe, variable }: RequestAtLocation): Expectation => ({
+const expectedRedirect = (status: number, url: string, { probe, variable }: RequestAtLocation): Expectation => ({
   status: String(status),
   location: URL.parse(url, `${variable("scheme")}://${probe.host}`)?.href ?? url,
 });
@@ -137,8 +138,8 @@ const redirect = (status: number, url: string, { probe, variable }: RequestAtLoc
  * Runs the location's `return` and `rewrite` statements. Returns nginx's own response if one of them gives it, and
  * otherwise the path that the Service gets.
  */
-function rewrite(visit: RequestAtLocation, uri: string): Expectation | string {
-  const { server, location, variable, probe } = visit;
+function rewrite(request: RequestAtLocation, uri: string): Expectation | string {
+  const { server, location, variable, probe } = request;
   for (const statement of statementsAt(server, location)) {
     if (statement.kind !== "denial" && statement.kind !== "rewrite") continue;
     const { when, status } = statement;
@@ -152,7 +153,7 @@ function rewrite(visit: RequestAtLocation, uri: string): Expectation | string {
     );
     const query = statement.keepsQuery ? variable("args") : "";
     const url = query ? `${target}${target.includes("?") ? "&" : "?"}${query}` : target;
-    return status === undefined ? url : redirect(status, url, visit);
+    return status === undefined ? url : expectedRedirect(status, url, request);
   }
   return probe.path;
 }
@@ -160,24 +161,24 @@ function rewrite(visit: RequestAtLocation, uri: string): Expectation | string {
 const encodePath = (path: string): string =>
   path.replaceAll(/[^!-~]|[#%?]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`);
 
-function predictDenial(visit: RequestAtLocation): Expectation | undefined {
-  const { probe, server, location, controller, variable } = visit;
+function predictDenial(request: RequestAtLocation): Expectation | undefined {
+  const { probe, server, location, controller, variable } = request;
   const { get } = location.settings;
   const rules = addressRulesAt(server, location);
   const signIn = signInUrl(location.settings);
   const guards: [boolean, Expectation][] = [];
   if (rules.length > 0) guards.push([isAddressAllowed(rules, variable("remote_addr") ?? ""), { status: "403" }]);
-  if (get("auth-type") && !skipsLogin(location, controller)) {
+  if (get("auth-type") && !skipsAuthentication(location, controller)) {
     const realm = get("auth-realm");
     guards.push([
       probe.headers["authorization"] === testLogin.authorization,
       { status: "401", ...(realm && { "response www-authenticate": `Basic realm="${realm}"` }) },
     ]);
   }
-  if (get("auth-url") && !skipsLogin(location, controller))
+  if (get("auth-url") && !skipsAuthentication(location, controller))
     guards.push([
       cookieOf(probe, testLogin.cookie) !== undefined,
-      signIn ? redirect(302, expandVariables(signIn, variable), visit) : { status: "401" },
+      signIn ? expectedRedirect(302, expandVariables(signIn, variable), request) : { status: "401" },
     ]);
   if (get("satisfy") !== "any") return guards.find(([passes]) => !passes)?.[1];
   return guards.some(([passes]) => passes) ? undefined : guards.at(-1)?.[1];
@@ -207,32 +208,32 @@ function predictFailure({ probe, location: { settings }, controller }: RequestAt
   if (probe.outage?.isTotal) return { status: "502" };
   if (Number(probe.headers["x-probe-silence-ms"]) > settings.idleSeconds * 1000) return { status: "504" };
   const status = probe.headers["x-probe-status"];
-  const pages = errorBackend(settings, controller);
+  const pages = errorPageBackendOf(settings, controller);
   return status === undefined
     ? undefined
     : { status, ...(pages && { service: formatBackend(pages), "request x-code": status }) };
 }
 
-function forward(visit: RequestAtLocation, path: string): Expectation {
-  const { probe, location, controller } = visit;
+function predictForwarding(request: RequestAtLocation, path: string): Expectation {
+  const { probe, location, controller } = request;
   const { backend, settings } = location;
   if (backend === undefined) return { status: "404" };
   const hsts = probe.scheme === "https" ? hstsOf(controller) : undefined;
   return (
-    predictFailure(visit) ?? {
+    predictFailure(request) ?? {
       status: "200",
-      service: chooseBackends(visit, backend).map(formatBackend),
+      service: chooseBackends(request, backend).map(formatBackend),
       path,
-      protocol: protocolOf(visit),
+      protocol: protocolOf(request),
       body: "complete",
       ...(probe.session && { pods: "1" }),
       cookie:
         settings.get("affinity") === "cookie"
           ? `${settings.get("session-cookie-name") ?? "INGRESSCOOKIE"}; HttpOnly`
           : "",
-      ...requestHeaders(visit),
-      ...corsHeaders(visit),
-      ...expectedHeaders(visit, "response", {
+      ...requestHeaders(request),
+      ...corsHeaders(request),
+      ...expectedHeaders(request, "response", {
         "strict-transport-security": hsts ?? "",
         server: isConfigEnabled(controller, "allow-backend-server-header") ? "echo" : "",
       }),
@@ -242,8 +243,8 @@ function forward(visit: RequestAtLocation, path: string): Expectation {
 }
 
 function protocolOf({ probe, location }: RequestAtLocation): string {
-  const stated = location.settings.get("backend-protocol")?.toUpperCase() ?? "";
-  return { HTTPS: "https", GRPC: "h2c", GRPCS: "h2", AUTO_HTTP: probe.scheme }[stated] ?? "http";
+  const backendProtocol = location.settings.get("backend-protocol")?.toUpperCase() ?? "";
+  return { HTTPS: "https", GRPC: "h2c", GRPCS: "h2", AUTO_HTTP: probe.scheme }[backendProtocol] ?? "http";
 }
 
 function chooseBackends(
@@ -264,19 +265,19 @@ function chooseBackends(
   return [...(weight < total ? [main] : []), ...(weight > 0 ? [canary.backend] : [])];
 }
 
-function requestHeaders(visit: RequestAtLocation): Expectation {
+function requestHeaders(request: RequestAtLocation): Expectation {
   const {
     probe: { headers, address },
     location,
     controller,
     variable,
-  } = visit;
+  } = request;
   const { get } = location.settings;
-  const hasLogin = !skipsLogin(location, controller);
+  const hasLogin = !skipsAuthentication(location, controller);
   const isChained =
     isConfigEnabled(controller, "use-forwarded-headers") && isConfigEnabled(controller, "compute-full-forwarded-for");
   const fromServer = hasLogin && get("auth-url") ? identityHeaders(location.settings) : [];
-  return expectedHeaders(visit, "request", {
+  return expectedHeaders(request, "request", {
     host: get("upstream-vhost") ?? "$best_http_host",
     "x-real-ip": "$remote_addr",
     "x-forwarded-for": isChained ? [...parseList(headers["x-forwarded-for"]), address].join(",") : "$remote_addr",
@@ -297,9 +298,9 @@ function requestHeaders(visit: RequestAtLocation): Expectation {
 function expectedHeaders(
   { server, location, variable }: RequestAtLocation,
   of: NginxHeaderEdit["of"],
-  usual: Readonly<Record<string, string | undefined>>,
+  defaultHeaders: Readonly<Record<string, string | undefined>>,
 ): Expectation {
-  const headers = new Map(Object.entries(usual));
+  const headers = new Map(Object.entries(defaultHeaders));
   const isOfCors = (name: string) => name.startsWith("access-control-") && location.settings.isOn("enable-cors");
   for (const { name, value, isAdded } of statementsOfKind(statementsAt(server, location), "header").filter(
     (edit) => edit.of === of,

@@ -2,14 +2,14 @@
 import { compareText, type Fields, fieldsOf, isFields, listOf, parseJson } from "../../../core/lib/index.ts";
 import { parseStreamServices } from "../convert/streams.ts";
 import { ImportError } from "../import-error.ts";
-import { type ImportedController, type ImportedIngresses, streamsHost } from "../import.ts";
+import { type ImportedController, type ImportedIngresses, streamsPseudoHost } from "../import.ts";
 import { dig, namespacedName, type SourceObject } from "../input/objects.ts";
 import { statementsAt } from "../nginx/locations.ts";
 import type { KnownDifference } from "../report/notes.ts";
 import { createLogReplay, logLines, parseNginxLogLine } from "./access-log.ts";
 import { findKnownDifference } from "./differences.ts";
 import { formatBackend, type Prediction, predictNginx } from "./model.ts";
-import { deriveProbes, outageProbes, withinLimits } from "./probes.ts";
+import { deriveProbes, fitProbesToRateLimits, outageProbes } from "./probes.ts";
 import { defaultClientAddress, type Expectation, type Probe, type ProbeOutcome } from "./proof.ts";
 
 export type TestCase = {
@@ -34,9 +34,9 @@ export async function planProof(
   objects: readonly SourceObject[],
   log: string | undefined,
 ): Promise<ProofPlan> {
-  const naming = notes.filter(({ difference }) => difference !== undefined);
+  const notesWithDifference = notes.filter(({ difference }) => difference !== undefined);
   const byHost = Map.groupBy(
-    naming.flatMap((note) => (note.hosts?.length ? note.hosts : [""]).map((host) => ({ host, note }))),
+    notesWithDifference.flatMap((note) => (note.hosts?.length ? note.hosts : [""]).map((host) => ({ host, note }))),
     ({ host }) => host,
   );
 
@@ -73,7 +73,7 @@ export async function planProof(
     const logged = entries
       .filter((entry) => entry.nginx === nginx)
       .map((entry) => ({ ...entry, host: entry.server.host }));
-    const all = withinLimits<{ host: string; probe: Probe; expected?: Expectation }>(nginx, [
+    const all = fitProbesToRateLimits<{ host: string; probe: Probe; expected?: Expectation }>(nginx, [
       ...derived,
       ...outages,
       ...logged,
@@ -88,7 +88,7 @@ export async function planProof(
       ...streamTestCases(nginx),
     ];
   });
-  return { testCases, ports: portsOf(objects), skippedLines };
+  return { testCases, ports: servicePortsById(objects), skippedLines };
 }
 
 /** Makes a probe bypass the cache, because the model has none and expects each probe to reach its Service. */
@@ -105,7 +105,7 @@ const streamTestCases = ({ controller, gateway, hasStreams }: ImportedController
     )
     .map(({ port, backend }) => ({
       gateway,
-      host: streamsHost,
+      host: streamsPseudoHost,
       rule: `tcp-services ${port}`,
       probe: {
         scheme: "http",
@@ -119,7 +119,7 @@ const streamTestCases = ({ controller, gateway, hasStreams }: ImportedController
       expected: { service: formatBackend(backend) },
     }));
 
-const portsOf = (objects: readonly SourceObject[]): ProofPlan["ports"] =>
+const servicePortsById = (objects: readonly SourceObject[]): ProofPlan["ports"] =>
   Object.fromEntries(
     objects
       .filter(({ kind }) => kind === "Service")

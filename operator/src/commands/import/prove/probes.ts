@@ -15,11 +15,11 @@ const maxBodyBytes = 32 * 1024 ** 2;
 const maxIdleSeconds = 5;
 const maxBurstPerSecond = 50;
 
-const ownAddress = (index: number): string => `198.18.${(index >> 8) & 255}.${index & 255}`;
-const firstOf = (range: string): string => range.replace(/\/.*/, "");
+const uniqueClientAddress = (index: number): string => `198.18.${(index >> 8) & 255}.${index & 255}`;
+const firstAddressOf = (range: string): string => range.replace(/\/.*/, "");
 
 /** The headers of a load balancer that has terminated TLS. */
-const offloaded = { "x-forwarded-proto": "https", "x-forwarded-port": "443" };
+const tlsOffloadHeaders = { "x-forwarded-proto": "https", "x-forwarded-port": "443" };
 
 /** A request that passes the authentication and the IP allowlist of its location. */
 export function admittedProbe(
@@ -30,13 +30,16 @@ export function admittedProbe(
 ): Probe {
   const { get } = location.settings;
   const rules = addressRulesAt(server, location);
-  const candidates = [defaultClientAddress, ...rules.flatMap(({ range }) => (range === "all" ? [] : firstOf(range)))];
+  const candidates = [
+    defaultClientAddress,
+    ...rules.flatMap(({ range }) => (range === "all" ? [] : firstAddressOf(range))),
+  ];
   const isOffloaded =
     !server.tls &&
     isConfigEnabled(controller, "use-forwarded-headers") &&
     redirectsToHttps(server, location, controller);
   const url = get("auth-url");
-  const ticket = {
+  const cookieParams = {
     path: /\/\/[^/]*(\/[^?$]*)(?:$|\?)/.exec(url ?? "")?.[1] ?? "",
     headers: identityHeaders(location.settings).join(),
   };
@@ -47,9 +50,9 @@ export function admittedProbe(
     path,
     address: candidates.find((address) => isAddressAllowed(rules, address)) ?? defaultClientAddress,
     headers: {
-      ...(isOffloaded && offloaded),
+      ...(isOffloaded && tlsOffloadHeaders),
       ...(get("auth-type") && { authorization: testLogin.authorization }),
-      ...(url && { cookie: `${testLogin.cookie}=${new URLSearchParams(ticket).toString()}` }),
+      ...(url && { cookie: `${testLogin.cookie}=${new URLSearchParams(cookieParams).toString()}` }),
     },
     ...(oldestWithAnnotation(server, "auth-tls-secret") && { hasCertificate: true }),
   };
@@ -59,7 +62,7 @@ export function admittedProbe(
  * Keeps rate limits from affecting other probes: each probe gets its own address, and the probes that need a specific
  * address stay within the burst.
  */
-export function withinLimits<T extends { readonly probe: Probe }>(
+export function fitProbesToRateLimits<T extends { readonly probe: Probe }>(
   nginx: NginxConfig,
   testCases: readonly T[],
 ): readonly T[] {
@@ -69,7 +72,7 @@ export function withinLimits<T extends { readonly probe: Probe }>(
     const { server, location } = predictNginx(nginx, probe);
     if (server === undefined || location === undefined || location.settings.limits.length === 0) return testCase;
     const { settings } = location;
-    const address = ownAddress(index);
+    const address = uniqueClientAddress(index);
     if (probe.address === defaultClientAddress && isAddressAllowed(addressRulesAt(server, location), address))
       return { ...testCase, probe: { ...probe, address } };
     const count = counts.get(settings) ?? 0;
@@ -84,11 +87,11 @@ export function deriveProbes(nginx: NginxConfig, server: NginxServer): readonly 
   const seen = new Set<IngressSettings>();
   const probes = server.locations.flatMap((location) => {
     const samples = (server.isRegex ? sampleMatches(location.path) : [location.path]).filter(isSendable);
-    const paths = [...samples.flatMap(variantsOf), ...statementPaths(server, location)].filter(isSendable);
+    const paths = [...samples.flatMap(pathVariantsOf), ...statementPaths(server, location)].filter(isSendable);
     const byPath = paths.map((path) => admittedProbe(nginx, server, findLocation(server, path) ?? location, path));
-    const own = byPath.filter((probe) => predictNginx(nginx, probe).location === location);
-    const served = own.find((probe) => predictNginx(nginx, probe).expected["status"] === "200");
-    const base = served ?? own[0];
+    const locationProbes = byPath.filter((probe) => predictNginx(nginx, probe).location === location);
+    const served = locationProbes.find((probe) => predictNginx(nginx, probe).expected["status"] === "200");
+    const base = served ?? locationProbes[0];
     if (base === undefined) return byPath;
     const isFirst = served !== undefined && !seen.has(location.settings);
     if (isFirst) seen.add(location.settings);
@@ -100,7 +103,7 @@ export function deriveProbes(nginx: NginxConfig, server: NginxServer): readonly 
         (path) => ({ ...base, path, scheme: base.scheme === "http" ? "https" : "http" }) as const,
       ),
       ...(isConfigEnabled(nginx.controller, "use-forwarded-headers")
-        ? [{ ...withHeaders(base, offloaded), scheme: "http" } as const]
+        ? [{ ...withHeaders(base, tlsOffloadHeaders), scheme: "http" } as const]
         : []),
       ...(served ? [...headerProbes(location, base), ...canaryProbes(location, base)] : []),
       ...(isFirst ? [...limitProbes(location.settings, base), ...sessionProbes(location, base)] : []),
@@ -109,7 +112,7 @@ export function deriveProbes(nginx: NginxConfig, server: NginxServer): readonly 
   return [...new Map(probes.map((probe) => [JSON.stringify(probe), probe])).values()];
 }
 
-function variantsOf(path: string): readonly string[] {
+function pathVariantsOf(path: string): readonly string[] {
   const stem = path.replace(/\/$/, "");
   return [
     path,
@@ -143,7 +146,7 @@ const withHeaders = (probe: Probe, headers: Probe["headers"]): Probe => ({
 
 function guardProbes(server: NginxServer, location: NginxLocation, base: Probe): readonly Probe[] {
   const ranges = addressRulesAt(server, location).map(({ range }) =>
-    range === "all" ? "203.0.113.9" : firstOf(range),
+    range === "all" ? "203.0.113.9" : firstAddressOf(range),
   );
   const conditions = statementsOfKind(statementsAt(server, location), "denial").flatMap(({ when }) => when ?? []);
   return [
@@ -192,10 +195,10 @@ function canaryProbes({ canary }: NginxLocation, base: Probe): readonly Probe[] 
     ...sampleMatches(get("canary-by-header-pattern") ?? "yes"),
   ];
   return values.flatMap((value) =>
-    ["always", "never", "yes"].map((wish) =>
+    ["always", "never", "yes"].map((cookieValue) =>
       withHeaders(base, {
         [get("canary-by-header")?.toLowerCase() ?? ""]: value,
-        cookie: `${base.headers["cookie"] ?? "a=1"}; ${get("canary-by-cookie") ?? "b"}=${wish}`,
+        cookie: `${base.headers["cookie"] ?? "a=1"}; ${get("canary-by-cookie") ?? "b"}=${cookieValue}`,
       }),
     ),
   );

@@ -11,10 +11,10 @@ import {
   type Proof,
   type ProofMismatch,
 } from "./proof.ts";
-import { type RigOptions, withRig } from "./rig.ts";
+import { type TestRigOptions, withTestRig } from "./rig.ts";
 import type { ProofPlan, TestCase } from "./plan.ts";
 
-export type ProveOptions = Omit<RigOptions, "ports"> & {
+export type ProveOptions = Omit<TestRigOptions, "ports"> & {
   /** Addresses of the old controller: at most one for each scheme. */
   readonly against: readonly URL[];
   readonly onProgress: (sent: number, total: number) => void;
@@ -23,14 +23,14 @@ export type ProveOptions = Omit<RigOptions, "ports"> & {
 type ProbeResult = { readonly testCase: TestCase; readonly got: ProbeOutcome };
 
 /** `kept` are the test cases to save for later runs. For a reported difference, they expect Envoy's response. */
-export async function prove(
+export async function runProof(
   objects: readonly SourceObject[],
   plan: ProofPlan,
   options: ProveOptions,
 ): Promise<{ readonly proof: Proof; readonly kept: readonly TestCase[] }> {
   const results: ProbeResult[] = [];
   let sent = 0;
-  const problems = await withRig(objects, { ...options, ports: plan.ports }, async (rig) => {
+  const problems = await withTestRig(objects, { ...options, ports: plan.ports }, async (rig) => {
     for (const [gateway, testCases] of Map.groupBy(plan.testCases, (testCase) => testCase.gateway)) {
       const outcomes = await rig.send(
         gateway,
@@ -41,38 +41,43 @@ export async function prove(
     }
     return rig.problems;
   });
-  const old = await probeOldController(results, options.against);
-  const judged = results.map((result) => {
+  const oldResponses = await probeOldController(results, options.against);
+  const evaluated = results.map((result) => {
     const { testCase, got } = result;
     const aspects = differingAspects(testCase.expected, got);
     const differences = aspects.map((aspect) => testCase.explain?.(got, aspect));
-    const wrong = aspects.filter((_, index) => differences[index] === undefined);
+    const unexplained = aspects.filter((_, index) => differences[index] === undefined);
     const mismatch =
-      wrong.length > 0
-        ? mismatchOf(result, wrong)
+      unexplained.length > 0
+        ? mismatchOf(result, unexplained)
         : aspects.length === 0
-          ? compareWithOld(result, old.get(testCase))
+          ? compareWithOld(result, oldResponses.get(testCase))
           : undefined;
     return { ...result, aspects, mismatch, difference: mismatch ? undefined : differences[0] };
   });
-  const brief = (outcome: ProbeOutcome) => [outcome["status"], outcome["location"]].filter(Boolean).join(" ");
+  const summarizeOutcome = (outcome: ProbeOutcome) =>
+    [outcome["status"], outcome["location"]].filter(Boolean).join(" ");
   const proof: Proof = {
-    requests: judged.length,
-    same: judged.filter(({ aspects, mismatch }) => aspects.length === 0 && !mismatch).length,
-    named: [...Map.groupBy(judged, ({ difference }) => difference)].flatMap(([difference, [first, ...others]]) =>
+    requests: evaluated.length,
+    same: evaluated.filter(({ aspects, mismatch }) => aspects.length === 0 && !mismatch).length,
+    named: [...Map.groupBy(evaluated, ({ difference }) => difference)].flatMap(([difference, [first, ...others]]) =>
       difference && first ? { difference, count: others.length + 1, example: mismatchOf(first, first.aspects) } : [],
     ),
-    mismatches: judged.flatMap(({ mismatch }) => mismatch ?? []),
+    mismatches: evaluated.flatMap(({ mismatch }) => mismatch ?? []),
     problems,
     skippedLines: plan.skippedLines,
     sideBySide: results.flatMap(({ testCase, got }) => {
-      const before = old.get(testCase);
+      const before = oldResponses.get(testCase);
       return before
-        ? { request: formatProbe(testCase.probe), old: brief(before), new: got["service"] ?? brief(got) }
+        ? {
+            request: formatProbe(testCase.probe),
+            old: summarizeOutcome(before),
+            new: got["service"] ?? summarizeOutcome(got),
+          }
         : [];
     }),
   };
-  const kept = judged
+  const kept = evaluated
     .filter(({ testCase }) => !testCase.isFromLog)
     .map(({ testCase, got, aspects, difference }): TestCase => {
       const changed = Object.fromEntries(
@@ -103,7 +108,7 @@ const mismatchOf = (
  * Whether a test case may be sent to the running ingress-nginx. Real applications are behind it, so it gets only plain GET
  * and HEAD requests, and none from logs.
  */
-const isHarmless = ({ probe, isFromLog }: TestCase): boolean =>
+const isSafeForLiveController = ({ probe, isFromLog }: TestCase): boolean =>
   !isFromLog &&
   ["GET", "HEAD"].includes(probe.method) &&
   Object.keys(probe.headers).length === 0 &&
@@ -118,7 +123,7 @@ async function probeOldController(
   for (const { protocol, hostname, port, origin } of urls) {
     const testCases = results
       .map(({ testCase }) => testCase)
-      .filter((testCase) => `${testCase.probe.scheme}:` === protocol && isHarmless(testCase));
+      .filter((testCase) => `${testCase.probe.scheme}:` === protocol && isSafeForLiveController(testCase));
     const target = {
       address: hostname.replaceAll(/[[\]]/g, ""),
       portOf: () => Number(port || (protocol === "https:" ? 443 : 80)),
@@ -139,9 +144,13 @@ async function probeOldController(
  * Compares an outcome with the old controller's. An application may return anything, so a forwarded request is a
  * mismatch only if the old controller denies it.
  */
-function compareWithOld({ testCase, got }: ProbeResult, old: ProbeOutcome | undefined): ProofMismatch | undefined {
-  if (old === undefined || (got["service"] && !["401", "403"].includes(old["status"] ?? ""))) return undefined;
-  const expected = { status: old["status"] ?? "", location: old["location"] ?? "" };
+function compareWithOld(
+  { testCase, got }: ProbeResult,
+  oldResponses: ProbeOutcome | undefined,
+): ProofMismatch | undefined {
+  if (oldResponses === undefined || (got["service"] && !["401", "403"].includes(oldResponses["status"] ?? "")))
+    return undefined;
+  const expected = { status: oldResponses["status"] ?? "", location: oldResponses["location"] ?? "" };
   const aspects = differingAspects(expected, got);
   return aspects.length === 0
     ? undefined

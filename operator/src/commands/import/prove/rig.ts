@@ -16,14 +16,14 @@ import {
   freePorts,
   gatewayPortKey,
   gatewayPortKeys,
+  proofStubEndpointSlice,
+  proofStubSecrets,
+  proofStubServices,
   servicePorts,
-  standInEndpointSlice,
-  standInSecrets,
-  standInServices,
   toLocalObject,
 } from "./stand-ins.ts";
 
-export type RigOptions = {
+export type TestRigOptions = {
   /** The path of Envoy's binary. */
   readonly envoy: string;
   readonly settings: TranslationSettings;
@@ -32,26 +32,26 @@ export type RigOptions = {
   readonly ports: Readonly<Record<string, Fields>>;
 };
 
-export type Rig = {
+export type TestRig = {
   readonly problems: readonly string[];
   readonly send: (gateway: string, probes: readonly Probe[], onSent?: () => void) => Promise<readonly ProbeOutcome[]>;
 };
 
 const maxWaitMs = 120_000;
 
-export async function withRig<T>(
+export async function withTestRig<T>(
   objects: readonly SourceObject[],
-  options: RigOptions,
-  use: (rig: Rig) => Promise<T>,
+  options: TestRigOptions,
+  use: (rig: TestRig) => Promise<T>,
 ): Promise<T> {
   const certificates = await createTestCertificates();
   const echoes = createEchoServers(certificates.server);
   const folder = await createRunFolder(options.env);
-  const guard = createWatchdog(folder);
+  const watchdog = createWatchdog(folder);
   const session = await startSession({
     ...options,
     folder,
-    guard,
+    guard: watchdog,
     concurrency: 1,
     verbose: false,
     drainMs: 0,
@@ -74,18 +74,22 @@ export async function withRig<T>(
     );
   }
 
-  const memberOf = (gateway: string) => [...session.members()].find(([key]) => key === gateway)?.[1];
+  const envoyOfGateway = (gateway: string) => [...session.members()].find(([key]) => key === gateway)?.[1];
 
   async function getFromAdmin(gateway: string, path: string): Promise<string | undefined> {
-    const socketPath = memberOf(gateway)?.adminSocketPath;
+    const socketPath = envoyOfGateway(gateway)?.adminSocketPath;
     return socketPath && (await callAdmin({ socketPath }, "GET", path, maxWaitMs))?.body;
   }
 
   /** Waits until Envoy's admin interface shows a change, since Envoy applies what is published a moment later. */
-  async function untilEnvoyShows(gateway: string, path: string, isApplied: (text: string) => boolean): Promise<void> {
+  async function waitForAdminOutput(
+    gateway: string,
+    path: string,
+    isApplied: (text: string) => boolean,
+  ): Promise<void> {
     const deadline = Date.now() + maxWaitMs;
     for (;;) {
-      const member = memberOf(gateway);
+      const member = envoyOfGateway(gateway);
       if (member === undefined) return;
       const response = await getFromAdmin(gateway, path);
       if (response !== undefined && isApplied(response)) return;
@@ -98,42 +102,46 @@ export async function withRig<T>(
   try {
     const backends = servicePorts(objects, (id) => options.ports[id]);
     const slices = await Promise.all(
-      backends.map(async (backend) => standInEndpointSlice(backend, 0, await echoes.portOf(backend.id))),
+      backends.map(async (backend) => proofStubEndpointSlice(backend, 0, await echoes.portOf(backend.id))),
     );
     const sockets = gatewayPortKeys(objects);
     const [closedPort, ...free] = await freePorts(sockets.length + 1);
     const ports = new Map(sockets.map((socket, index) => [socket, free[index]]));
     const problems = await apply([
       ...objects.flatMap((object) => toLocalObject(object, ports)),
-      ...standInServices(backends),
+      ...proofStubServices(backends),
       ...slices,
-      ...standInSecrets(objects, certificates),
+      ...proofStubSecrets(objects, certificates),
     ]);
 
-    async function setPods(gateway: string, service: string, live: number, hasDead: boolean): Promise<void> {
+    async function setPods(gateway: string, service: string, livePods: number, hasDeadPod: boolean): Promise<void> {
       const backend = backends.find(({ id }) => id === service);
       const clusters = await getFromAdmin(gateway, "/clusters");
       // If no working rule leads to the Service, there is nothing to change. The results of the probes will show that.
       if (backend === undefined || !clusters?.includes(`${backend.namespace}/${backend.name}`)) return;
       const pods = [
-        [await echoes.portOf(service), live > 0],
-        [await echoes.portOf(service, 1), live > 1],
-        [closedPort, hasDead],
+        [await echoes.portOf(service), livePods > 0],
+        [await echoes.portOf(service, 1), livePods > 1],
+        [closedPort, hasDeadPod],
       ] as const;
-      await apply(pods.map(([port, exists], pod) => standInEndpointSlice(backend, pod, exists ? port : undefined)));
-      await untilEnvoyShows(gateway, "/clusters", (text) =>
+      await apply(pods.map(([port, exists], pod) => proofStubEndpointSlice(backend, pod, exists ? port : undefined)));
+      await waitForAdminOutput(gateway, "/clusters", (text) =>
         pods.every(([port, exists]) => text.includes(`${loopback}:${port}::`) === exists),
       );
     }
 
-    const send: Rig["send"] = async (gateway, probes, onSent) => {
+    const send: TestRig["send"] = async (gateway, probes, onSent) => {
       const portOf = ({ port, scheme }: Probe) =>
         ports.get(gatewayPortKey(gateway, port ?? (scheme === "https" ? 443 : 80)));
       const target = { address: loopback, portOf, usesProxyProtocol: true, credentials: certificates.client };
       const served = session.reconciler.ir.proxies;
-      const wanted = [...served.keys()].flatMap((key) => (key === gateway ? (served.get(key)?.ports ?? []) : []));
-      await untilEnvoyShows(gateway, "/listeners", (text) => wanted.every(({ port }) => text.includes(`:${port}\n`)));
-      await untilEnvoyShows(gateway, "/stats?filter=workers_started", (text) => text.includes(": 1"));
+      const listenerPorts = [...served.keys()].flatMap((key) =>
+        key === gateway ? (served.get(key)?.ports ?? []) : [],
+      );
+      await waitForAdminOutput(gateway, "/listeners", (text) =>
+        listenerPorts.every(({ port }) => text.includes(`:${port}\n`)),
+      );
+      await waitForAdminOutput(gateway, "/stats?filter=workers_started", (text) => text.includes(": 1"));
       const outcomes: ProbeOutcome[] = [];
       for (const group of Map.groupBy(
         probes.entries(),
@@ -157,6 +165,6 @@ export async function withRig<T>(
     await session.close();
     echoes.close();
     await removeRunFolder(folder);
-    guard.close();
+    watchdog.close();
   }
 }

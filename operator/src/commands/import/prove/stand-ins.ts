@@ -10,7 +10,7 @@ import { type NamespacedName, parseNamespacedRef } from "../nginx/values.ts";
 import { type KeyAndCertificate, listenOnLoopback, loopback } from "./echo.ts";
 import { testLogin } from "./proof.ts";
 
-const standInName = "stand-in.invalid";
+const stubName = "stand-in.invalid";
 
 export type TestCertificates = {
   readonly authority: string;
@@ -24,7 +24,7 @@ export async function createTestCertificates(): Promise<TestCertificates> {
   const issue = async (use: "server" | "client") => {
     const { certificate, privateKey } = await issueCertificate(
       authority,
-      { commonName: use, dnsNames: [standInName], use },
+      { commonName: use, dnsNames: [stubName], use },
       lifetime,
     );
     return { cert: certificate, key: privateKey.reveal() };
@@ -40,10 +40,10 @@ export async function freePorts(count: number): Promise<readonly number[]> {
 }
 
 /** The values of the named fields, at any depth. */
-function valuesOf(value: unknown, names: readonly string[]): readonly unknown[] {
-  if (Array.isArray(value)) return value.flatMap((item) => valuesOf(item, names));
+function findFieldValues(value: unknown, names: readonly string[]): readonly unknown[] {
+  if (Array.isArray(value)) return value.flatMap((item) => findFieldValues(item, names));
   return Object.entries(fieldsOf(value)).flatMap(([name, inner]) =>
-    names.includes(name) ? inner : valuesOf(inner, names),
+    names.includes(name) ? inner : findFieldValues(inner, names),
   );
 }
 
@@ -61,7 +61,7 @@ export function servicePorts(
   known: (id: string) => Fields | undefined,
 ): readonly ServicePort[] {
   const ports = objects.flatMap((object) =>
-    valuesOf(object.value["spec"], ["backendRef", "backendRefs"]).map((value): ServicePort => {
+    findFieldValues(object.value["spec"], ["backendRef", "backendRefs"]).map((value): ServicePort => {
       const [service, port] = [referenceOf(value, object), Number(dig(value, "port"))];
       const id = `${namespacedName(service)}:${port}`;
       return {
@@ -78,14 +78,14 @@ export function servicePorts(
   return [...new Map(ports.map((each) => [`${each.id} ${textOf(each.fields["protocol"])}`, each])).values()];
 }
 
-export const standInServices = (ports: readonly ServicePort[]): readonly Fields[] =>
+export const proofStubServices = (ports: readonly ServicePort[]): readonly Fields[] =>
   [...Map.groupBy(ports, namespacedName)].map(([key, all]) =>
     createManifest("Service", parseNamespacedRef(key, ""), {
       ports: all.map(({ port, fields }) => ({ port, ...fields })),
     }),
   );
 
-export const standInEndpointSlice = (
+export const proofStubEndpointSlice = (
   { namespace, name, fields }: ServicePort,
   pod: number,
   port: number | undefined,
@@ -102,7 +102,7 @@ export const standInEndpointSlice = (
   endpoints: port === undefined ? [] : [{ addresses: [loopback] }],
 });
 
-export function standInSecrets(
+export function proofStubSecrets(
   objects: readonly SourceObject[],
   { authority, server }: TestCertificates,
 ): readonly Fields[] {
@@ -116,8 +116,8 @@ export function standInSecrets(
   };
   const references = objects.flatMap((object) =>
     object.kind === "BackendTLSPolicy"
-      ? { namespace: object.namespace, name: standInName }
-      : valuesOf(object.value["spec"], [
+      ? { namespace: object.namespace, name: stubName }
+      : findFieldValues(object.value["spec"], [
           "certificateRefs",
           "clientCertificateRef",
           "usersFrom",
@@ -167,15 +167,15 @@ export function toLocalObject(object: SourceObject, ports: ReadonlyMap<string, n
         clients: { ...fieldsOf(spec["clients"]), proxyProtocol: "Required" },
         // The GeoIP databases are replaced by an empty file: a proof downloads nothing, and compares no header that
         // comes from them.
-        ...(spec["geoIP"] !== undefined && { geoIP: { countryDatabase: noDatabase, asnDatabase: noDatabase } }),
+        ...(spec["geoIP"] !== undefined && { geoIP: { countryDatabase: emptyDatabase, asnDatabase: emptyDatabase } }),
       });
     case "BackendTLSPolicy":
       return changed({
-        validation: { hostname: standInName, caCertificateRefs: [{ group: "", kind: "Secret", name: standInName }] },
+        validation: { hostname: stubName, caCertificateRefs: [{ group: "", kind: "Secret", name: stubName }] },
       });
     default:
       return ["Service", "EndpointSlice", "Secret", "TrafficExtension"].includes(object.kind) ? [] : [object.value];
   }
 }
 
-const noDatabase = { url: "file:///dev/null" };
+const emptyDatabase = { url: "file:///dev/null" };

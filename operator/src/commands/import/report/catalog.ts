@@ -10,35 +10,35 @@ type SettingVerdict = readonly [verdict: "same" | "differs" | "no effect" | "dec
 type VerdictTable = readonly (readonly [RegExp, ...SettingVerdict])[];
 
 /** Builds a table of verdicts. The first row whose pattern matches a setting's name, or `name=value`, applies. */
-const table = (rows: readonly (readonly [string, ...SettingVerdict])[]): VerdictTable =>
+const buildVerdictTable = (rows: readonly (readonly [string, ...SettingVerdict])[]): VerdictTable =>
   rows.map(([names, ...settingVerdict]) => [new RegExp(`^(?:${names})$`, "s"), ...settingVerdict]);
 
-function lookUp(rows: VerdictTable, name: string, value = ""): SettingVerdict | undefined {
+function findVerdict(rows: VerdictTable, name: string, value = ""): SettingVerdict | undefined {
   const row = rows.find(([names]) => names.test(name) || names.test(`${name}=${value}`));
   return row && [row[1], row[2]];
 }
 
-const off = "(0|f|F|false|False|FALSE)";
-const withoutPage = (status: string) => `${status} lacks the HTML page of nginx`;
+const falsePattern = "(0|f|F|false|False|FALSE)";
+const lacksHtmlPageNote = (status: string) => `${status} lacks the HTML page of nginx`;
 
 /** The row for snippets that have `add_header`, or a statement that can make nginx respond to a request itself. */
 const snippetRow = (names: string) =>
   [
     String.raw`(${names})-snippet=.*\b(add_header|return|rewrite|deny|internal|location|limit_req|client_max_body_size|\w+_timeout)\b.*`,
     "differs",
-    `imported, but add_header applies to every status, and ${withoutPage("a redirect or a refusal")}`,
+    `imported, but add_header applies to every status, and ${lacksHtmlPageNote("a redirect or a refusal")}`,
   ] as const;
 
-const annotations = table([
+const annotationVerdicts = buildVerdictTable([
   ["proxy-body-size=0", "same", "no limit"],
   [
     "proxy-body-size",
     "differs",
-    `bodyLimit; the Service may get the start of a chunked body that is too large, and ${withoutPage("the 413")}`,
+    `bodyLimit; the Service may get the start of a chunked body that is too large, and ${lacksHtmlPageNote("the 413")}`,
   ],
-  [`(force-)?ssl-redirect=${off}`, "same", "it adds no redirect"],
-  ["(force-)?ssl-redirect", "differs", `the redirect keeps a trailing slash, and ${withoutPage("the redirect")}`],
-  [`preserve-trailing-slash=${off}`, "differs", "the redirect to HTTPS keeps a trailing slash"],
+  [`(force-)?ssl-redirect=${falsePattern}`, "same", "it adds no redirect"],
+  ["(force-)?ssl-redirect", "differs", `the redirect keeps a trailing slash, and ${lacksHtmlPageNote("the redirect")}`],
+  [`preserve-trailing-slash=${falsePattern}`, "differs", "the redirect to HTTPS keeps a trailing slash"],
   ["preserve-trailing-slash", "same", "the redirect to HTTPS keeps a trailing slash"],
   ["use-regex", "same", "paths match as in nginx"],
   ["rewrite-target", "differs", "a rewrite; the Service also gets X-Envoy-Original-Path"],
@@ -46,9 +46,9 @@ const annotations = table([
   [
     "app-root|from-to-www-redirect|(permanent|temporal)-redirect(-code)?",
     "differs",
-    `RequestRedirect; ${withoutPage("the redirect")}`,
+    `RequestRedirect; ${lacksHtmlPageNote("the redirect")}`,
   ],
-  ["proxy-read-timeout", "differs", `an idle timeout for both directions; ${withoutPage("the 504")}`],
+  ["proxy-read-timeout", "differs", `an idle timeout for both directions; ${lacksHtmlPageNote("the 504")}`],
   ["proxy-send-timeout", "differs", "proxy-read-timeout limits silence in both directions"],
   ["proxy-connect-timeout", "differs", "a setting of the Service; when the timeout expires, clients get 503, not 504"],
   [
@@ -75,12 +75,12 @@ const annotations = table([
   ],
   ["limit-(rps|rpm|burst-multiplier|whitelist|allowlist)", "same", "localRateLimit"],
   ["limit-(connections|rate|rate-after)", "decide", "connections and bandwidth are not limited for each client"],
-  ["(white|allow|deny)list-source-range", "differs", `rbac; ${withoutPage("the 403")}`],
+  ["(white|allow|deny)list-source-range", "differs", `rbac; ${lacksHtmlPageNote("the 403")}`],
   ["satisfy", "same", "the guards of the rule"],
-  ["auth-type", "differs", `basicAuth; ${withoutPage("the 401")}`],
+  ["auth-type", "differs", `basicAuth; ${lacksHtmlPageNote("the 401")}`],
   ["auth-(secret|secret-type|realm)", "same", "basicAuth"],
   [
-    `auth-always-set-cookie=${off}`,
+    `auth-always-set-cookie=${falsePattern}`,
     "differs",
     "clients get the auth server's cookies even if the Service returns an error",
   ],
@@ -133,7 +133,7 @@ const annotations = table([
     "differs",
     "clients.sessionCookies of the MeshConfig applies to all hosts, and gets this attribute only if all Ingresses with affinity set it; over HTTPS the cookie is always Secure",
   ],
-  [`service-upstream=${off}`, "same", "Envoy connects to the pods"],
+  [`service-upstream=${falsePattern}`, "same", "Envoy connects to the pods"],
   ["service-upstream", "differs", "routeTo: ClusterIP, for all routes of the Service"],
   ["server-alias", "same", "routes for these names"],
   [
@@ -167,13 +167,13 @@ const annotations = table([
   ["http2-push-preload", "no effect", "browsers no longer support server push"],
 ]);
 
-const globalKeys = table([
+const configMapVerdicts = buildVerdictTable([
   [
     "hsts.*|(add|hide|proxy-set)-headers|allow-backend-server-header|proxy-add-original-uri-header|compute-full-forwarded-for",
     "same",
     "header changes",
   ],
-  ["block-(cidrs|user-agents|referers)", "differs", `applied to every rule; ${withoutPage("the 403")}`],
+  ["block-(cidrs|user-agents|referers)", "differs", `applied to every rule; ${lacksHtmlPageNote("the 403")}`],
   snippetRow("http|server|location"),
   [
     "no-(auth|tls-redirect)-locations|http-redirect-code|limit-req-status-code|(http|server|location)-snippet",
@@ -185,7 +185,7 @@ const globalKeys = table([
     "same",
     "a setting of the MeshConfig",
   ],
-  [`(use-gzip|enable-brotli|server-tokens|use-geoip2)=${off}`, "same", "it is off"],
+  [`(use-gzip|enable-brotli|server-tokens|use-geoip2)=${falsePattern}`, "same", "it is off"],
   [
     "use-gzip|enable-brotli",
     "differs",
@@ -228,7 +228,7 @@ const globalKeys = table([
   ],
 ]);
 
-const guards = /^(?:auth-(?:type|url|tls-secret)|\w+list-source-range|ssl-passthrough|enable-modsecurity)$/;
+const guardAnnotations = /^(?:auth-(?:type|url|tls-secret)|\w+list-source-range|ssl-passthrough|enable-modsecurity)$/;
 
 /** Annotations that need another one. */
 const prerequisites: readonly (readonly [RegExp, string])[] = [
@@ -243,7 +243,7 @@ const prerequisites: readonly (readonly [RegExp, string])[] = [
   [/^(?:enable-owasp|modsecurity)-/, "enable-modsecurity"],
 ];
 
-function whyInvalid(name: string, value: string): string | undefined {
+function invalidValueReason(name: string, value: string): string | undefined {
   if (value === "") return "it is empty";
   if (/^proxy-\w+-timeout$|^limit-rp[sm]$|^canary-weight/.test(name) && parseCount(value) === undefined)
     return "the controller takes only a whole number";
@@ -255,7 +255,7 @@ function whyInvalid(name: string, value: string): string | undefined {
     : undefined;
 }
 
-function whyIgnored(name: string, settings: IngressSettings, { servers }: NginxConfig): string | undefined {
+function ignoredSettingReason(name: string, settings: IngressSettings, { servers }: NginxConfig): string | undefined {
   const { get, isOn, ingress } = settings;
   if (isOn("canary") && !name.startsWith("canary")) return "a canary has the settings of its main Ingress";
   const needed = prerequisites.find(([names]) => names.test(name))?.[1];
@@ -279,7 +279,7 @@ function noteSetting(
   ignored?: string,
 ): void {
   const [verdict, message] = settingVerdict ?? ["no effect", "ingress-nginx has no such setting"];
-  const why = settingVerdict && (whyInvalid(subject.topic, value) ?? ignored);
+  const why = settingVerdict && (invalidValueReason(subject.topic, value) ?? ignored);
   const quote =
     subject.topic.endsWith("-snippet") && verdict !== "same" && !message.startsWith("imported")
       ? `"${value.replaceAll(/\s+/g, " ")}": `
@@ -299,14 +299,15 @@ export function noteAnnotations(settings: IngressSettings, nginx: NginxConfig, n
         notes,
         { source, topic, hosts },
         value,
-        lookUp(annotations, topic, value),
-        whyIgnored(topic, settings, nginx),
+        findVerdict(annotationVerdicts, topic, value),
+        ignoredSettingReason(topic, settings, nginx),
       );
   for (const topic of source.annotations.keys().filter((each) => !each.startsWith(prefix))) {
     const name = topic.replace(/.*\//, "");
-    if (!/nginx|^ingress\./.test(topic) && !lookUp(annotations, name)) continue;
+    if (!/nginx|^ingress\./.test(topic) && !findVerdict(annotationVerdicts, name)) continue;
     const message = `the controller reads annotations that begin with ${prefix}`;
-    if (hasWorkload || own.has(name) || !guards.test(name)) notes.add({ source, topic, hosts }, "no effect", message);
+    if (hasWorkload || own.has(name) || !guardAnnotations.test(name))
+      notes.add({ source, topic, hosts }, "no effect", message);
     else
       notes.confirm({ source, topic, hosts }, `it is not imported: ${message}, unless its Deployment says otherwise`);
   }
@@ -322,7 +323,9 @@ export function noteGlobalKeys({ config, configMap: source }: NginxController, n
       notes,
       { source, topic },
       value,
-      isShared ? lookUp(annotations, topic.replace("global-", ""), value) : lookUp(globalKeys, topic, value),
+      isShared
+        ? findVerdict(annotationVerdicts, topic.replace("global-", ""), value)
+        : findVerdict(configMapVerdicts, topic, value),
     );
   }
 }

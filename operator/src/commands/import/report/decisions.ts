@@ -20,7 +20,7 @@ const heading =
   "# Decisions for gatewright import. Remove the # before one answer to each question, then import again.\n";
 
 /** Appends the open questions that the text lacks, as comments. */
-export function withQuestions(text: string, notes: readonly Note[]): string {
+export function appendOpenQuestions(text: string, notes: readonly Note[]): string {
   const present = new Set(text.split("\n"));
   const added = notes.flatMap(({ verdict, message, question }) => {
     if (question === undefined || verdict === "decided") return [];

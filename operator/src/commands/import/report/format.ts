@@ -34,27 +34,30 @@ export function formatImportReport(report: ImportReport, format: ReportFormat, i
   const sections: readonly ReportSection[] = [
     ...[
       stateSection(unit, states, rowNotes),
-      list(
+      listSection(
         "Not read",
         report.unreadable.map(({ file, line, message }) => `${file}:${line}: ${message}`),
       ),
-      list("Not imported", rest.filter(({ verdict }) => verdict === "not served").map(describe)),
-      list(
+      listSection("Not imported", rest.filter(({ verdict }) => verdict === "not served").map(describeEntry)),
+      listSection(
         objects ? "All Gateways" : "All hosts",
-        rest.filter(({ verdict }) => verdict !== "not served").map(describe),
+        rest.filter(({ verdict }) => verdict !== "not served").map(describeEntry),
       ),
-      list("Open decisions", [...new Set(notes.flatMap(openQuestion))]),
+      listSection("Open decisions", [...new Set(notes.flatMap(openQuestion))]),
       fileSection(report),
     ].filter(({ rows }) => rows.length > 0),
     ...(report.proof ? proofSections(report.proof) : []),
-    ...(report.nextSteps.length > 0 ? [list("Next steps", report.nextSteps)] : []),
+    ...(report.nextSteps.length > 0 ? [listSection("Next steps", report.nextSteps)] : []),
   ];
   return sections.map(format === "text" ? asText : asMarkdown).join("\n");
 }
 
-const list = (title: string, items: readonly string[]): ReportSection => ({ title, rows: items.map((item) => [item]) });
+const listSection = (title: string, items: readonly string[]): ReportSection => ({
+  title,
+  rows: items.map((item) => [item]),
+});
 
-function describe({ topic, verdict, message, object, file, line }: ReportEntry): string {
+function describeEntry({ topic, verdict, message, object, file, line }: ReportEntry): string {
   const location = [object, file && `${file}:${line}`].filter(Boolean).join(", ");
   return `${topic}: ${verdict === "decide" ? "to decide" : verdict}, ${message}${location && ` (${location})`}`;
 }
@@ -72,13 +75,16 @@ function stateSection(unit: string, hosts: readonly HostRow[], notes: readonly R
     ({ host }) => host,
   );
   // The topics that concern only one path or one name of an Ingress.
-  const partial = ["rules", "server-alias", "from-to-www-redirect"];
-  const left = new Set(
+  const partialTopics = ["rules", "server-alias", "from-to-www-redirect"];
+  const unimportedCount = new Set(
     notes.flatMap(({ verdict, topic, object }) =>
-      unit === "host" && verdict === "not served" && !partial.includes(topic) ? [object] : [],
+      unit === "host" && verdict === "not served" && !partialTopics.includes(topic) ? [object] : [],
     ),
   ).size;
-  const rest = left === 0 ? "" : `; ${left} ${left === 1 ? "Ingress is" : "Ingresses are"} not imported`;
+  const rest =
+    unimportedCount === 0
+      ? ""
+      : `; ${unimportedCount} ${unimportedCount === 1 ? "Ingress is" : "Ingresses are"} not imported`;
   return {
     title:
       [
@@ -89,7 +95,7 @@ function stateSection(unit: string, hosts: readonly HostRow[], notes: readonly R
       ].join(", ") + rest,
     columns: [unit, "state", "notes"],
     rows: hosts.flatMap(({ host, state }) =>
-      (byHost.get(host)?.map(({ note }) => describe(note)) ?? [""]).map((text, index) =>
+      (byHost.get(host)?.map(({ note }) => describeEntry(note)) ?? [""]).map((text, index) =>
         index === 0 ? [host, state, text] : ["", "", text],
       ),
     ),
@@ -103,7 +109,7 @@ function fileSection({ files }: ImportReport): ReportSection {
     removed: "removed; delete its objects from the cluster too",
   };
   const written = files.filter(({ change }) => change === "written").length;
-  return list("Files", [
+  return listSection("Files", [
     ...(written > 0 ? [`${written} written`] : []),
     ...files.flatMap(({ file, change }) => (change === "written" ? [] : `${file}: ${words[change]}`)),
   ]);
@@ -121,7 +127,7 @@ function proofSections({
   sideBySide,
 }: Proof): readonly ReportSection[] {
   const failures = [...Map.groupBy(mismatches, ({ rule }) => rule)].map(([rule, all]) =>
-    list(
+    listSection(
       `${rule}: ${all.length} ${all.length === 1 ? "mismatch" : "mismatches"}`,
       all
         .slice(0, maxExamples)
@@ -129,7 +135,7 @@ function proofSections({
     ),
   );
   return [
-    list(
+    listSection(
       `Proof: ${requests} requests, ${same} the same, ${requests - same - mismatches.length} with a reported difference, ${mismatches.length} wrong`,
       [
         ...problems.map((problem) => `error: ${problem}`),
@@ -163,11 +169,11 @@ function asText({ title, columns, rows }: ReportSection): string {
   return [title, ...lines].map((line) => `${printable(line).trimEnd()}\n`).join("");
 }
 
-const escape = (text: string): string => printable(text).replaceAll(/[\\`*_[\]<>|$&~]/g, "\\$&");
+const escapeMarkdown = (text: string): string => printable(text).replaceAll(/[\\`*_[\]<>|$&~]/g, "\\$&");
 
 function asMarkdown({ title, columns, rows }: ReportSection): string {
   const lines = columns
-    ? [columns, columns.map(() => "---"), ...rows].map((row) => `| ${row.map(escape).join(" | ")} |`)
-    : rows.map(([item = ""]) => escape(item).replace(/^ */, "$&- "));
-  return `## ${escape(title)}\n\n${lines.join("\n")}\n`;
+    ? [columns, columns.map(() => "---"), ...rows].map((row) => `| ${row.map(escapeMarkdown).join(" | ")} |`)
+    : rows.map(([item = ""]) => escapeMarkdown(item).replace(/^ */, "$&- "));
+  return `## ${escapeMarkdown(title)}\n\n${lines.join("\n")}\n`;
 }

@@ -6,8 +6,16 @@ import { ImportError } from "../import-error.ts";
 import { namespacedName, type SourceObject } from "../input/objects.ts";
 
 /** The verdicts of notes, the most urgent first. */
-export const verdicts = ["blocked", "decide", "not served", "differs", "no effect", "decided", "same"] as const;
-export type NoteVerdict = (typeof verdicts)[number];
+export const verdictsByUrgency = [
+  "blocked",
+  "decide",
+  "not served",
+  "differs",
+  "no effect",
+  "decided",
+  "same",
+] as const;
+export type NoteVerdict = (typeof verdictsByUrgency)[number];
 
 /** A difference from nginx that `--prove` can observe. It accepts one only where a note names it. */
 export type KnownDifference =
@@ -48,9 +56,9 @@ export type NoteSubject = {
 /** The possible answers to a question, each with its effect. One in capitals, such as `PORT`, is a placeholder. */
 export type Choices = Readonly<Record<string, string>>;
 
-export const denial: Choices = { deny: "keep answering 403" };
+export const denyChoice: Choices = { deny: "keep answering 403" };
 /** The answers for an authentication or access rule that cannot be imported. */
-export const blockedChoices: Choices = { ...denial, open: "serve the requests without it" };
+export const blockedChoices: Choices = { ...denyChoice, open: "serve the requests without it" };
 
 export type Note = NoteSubject & {
   readonly verdict: NoteVerdict;
@@ -79,15 +87,15 @@ export type ImportNotes = {
 /** The answers by the id of the question. An annotation can raise several questions, and so have several answers. */
 export type Decisions = ReadonlyMap<string, readonly string[]>;
 
-const placeholders: ReadonlyMap<string, RegExp> = new Map([
+const placeholderPatterns: ReadonlyMap<string, RegExp> = new Map([
   ["NAMESPACE/NAME", /^[a-z0-9][a-z0-9-]*\/[a-z0-9][a-z0-9.-]*$/],
   ["ISSUER", /[:@.]/],
   ["URL", /^(https?|oci|file):\/\/\S+$/],
   ["PORT", /^[1-9]\d{0,4}$/],
 ]);
 
-const isChoice = (answer: string, choices: Choices): boolean =>
-  Object.keys(choices).some((choice) => placeholders.get(choice)?.test(answer) ?? choice === answer);
+const isValidAnswer = (answer: string, choices: Choices): boolean =>
+  Object.keys(choices).some((choice) => placeholderPatterns.get(choice)?.test(answer) ?? choice === answer);
 
 /** Policies of several kinds often share a name, so their ids have the kind. */
 function questionId({ source, topic }: NoteSubject): string {
@@ -99,7 +107,7 @@ function questionId({ source, topic }: NoteSubject): string {
 export function createImportNotes(decisions: Decisions): ImportNotes {
   const notes = new Map<string, Map<string, { readonly note: Note; readonly hosts: Set<string> }>>();
 
-  function put(note: Note): void {
+  function addNote(note: Note): void {
     const id = questionId(note);
     const byMessage = notes.get(id) ?? new Map<string, { readonly note: Note; readonly hosts: Set<string> }>();
     const entry = byMessage.get(note.message) ?? { note, hosts: new Set<string>() };
@@ -109,10 +117,10 @@ export function createImportNotes(decisions: Decisions): ImportNotes {
 
   const ask: ImportNotes["ask"] = (subject, message, choices, open = "decide") => {
     const id = questionId(subject);
-    const [answer, other] = decisions.get(id)?.filter((each) => isChoice(each, choices)) ?? [];
+    const [answer, other] = decisions.get(id)?.filter((each) => isValidAnswer(each, choices)) ?? [];
     if (other !== undefined) throw new ImportError(`the decision ${id} is both ${answer} and ${other}`);
     const question = { id, choices };
-    put(
+    addNote(
       answer === undefined
         ? { ...subject, verdict: open, message, question }
         : { ...subject, verdict: "decided", message: `${message}; decision: ${answer}`, question, answer },
@@ -121,7 +129,7 @@ export function createImportNotes(decisions: Decisions): ImportNotes {
   };
 
   return {
-    add: (subject, verdict, message) => put({ ...subject, verdict, message }),
+    add: (subject, verdict, message) => addNote({ ...subject, verdict, message }),
     ask,
     confirm: (subject, message) => void ask(subject, message, { accept: "keep the result as it is" }),
     isAnswered: (subject) => decisions.has(questionId(subject)),
@@ -141,7 +149,7 @@ export function unusedDecisions(decisions: Decisions, notes: readonly Note[]): r
   );
   return [...decisions].flatMap(([id, answers]) =>
     answers
-      .filter((answer) => !questions.get(id)?.some(({ choices }) => isChoice(answer, choices)))
+      .filter((answer) => !questions.get(id)?.some(({ choices }) => isValidAnswer(answer, choices)))
       .map((answer) => `${id}: ${answer}`),
   );
 }

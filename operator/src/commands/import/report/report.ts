@@ -2,7 +2,7 @@
 import { compareText } from "../../../core/lib/index.ts";
 import { dig, type FileLocation, namespacedName, stringMapOf, type UnreadableDocument } from "../input/objects.ts";
 import type { Proof } from "../prove/proof.ts";
-import { type Note, verdicts } from "./notes.ts";
+import { type Note, verdictsByUrgency } from "./notes.ts";
 
 export type HostState = "ready" | "decide" | "blocked";
 /**
@@ -43,7 +43,7 @@ export function toReportEntries(notes: readonly Note[]): readonly ReportEntry[] 
     })
     .toSorted(
       (left, right) =>
-        verdicts.indexOf(left.verdict) - verdicts.indexOf(right.verdict) ||
+        verdictsByUrgency.indexOf(left.verdict) - verdictsByUrgency.indexOf(right.verdict) ||
         compareText(left.object ?? "", right.object ?? "") ||
         compareText(left.topic, right.topic),
     );
@@ -66,19 +66,19 @@ export function hostStates(
   notes: readonly ReportEntry[],
   broken: readonly string[],
 ): ImportReport["hosts"] {
-  const having = (state: HostState) => notes.flatMap((note) => (note.verdict === state ? note.hosts : []));
-  const blocked = new Set([...having("blocked"), ...broken]);
-  const undecided = new Set(having("decide"));
+  const hostsWithVerdict = (state: HostState) => notes.flatMap((note) => (note.verdict === state ? note.hosts : []));
+  const blocked = new Set([...hostsWithVerdict("blocked"), ...broken]);
+  const undecided = new Set(hostsWithVerdict("decide"));
   return [...new Set([...hosts, ...blocked, ...undecided])]
     .toSorted(compareText)
     .map((host) => ({ host, state: blocked.has(host) ? "blocked" : undecided.has(host) ? "decide" : "ready" }));
 }
 
 /** The answers that preserve an object's behaviour in Envoy Gateway. Any other answer changes it. */
-const faithful = new Set(["except", "grant", "older", "apply"]);
+const behaviourKeepingAnswers = new Set(["except", "grant", "older", "apply"]);
 
 const differs = ({ verdict, answer }: ReportEntry): boolean =>
-  verdict === "differs" || (answer !== undefined && !faithful.has(answer));
+  verdict === "differs" || (answer !== undefined && !behaviourKeepingAnswers.has(answer));
 
 /** The state of each object with notes. One that fails closed or behaves differently is never ready. */
 export function objectStates(notes: readonly ReportEntry[]): NonNullable<ImportReport["objects"]> {

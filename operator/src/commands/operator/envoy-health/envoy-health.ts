@@ -39,7 +39,7 @@ type ConfigurationHealth = {
 };
 
 /** How many Envoys a status names. */
-const maxNamed = 5;
+const maxEnvoysInStatus = 5;
 
 export function createEnvoyHealth(options: EnvoyHealthOptions): EnvoyHealth {
   const { report, storedFaults, now } = options;
@@ -52,7 +52,7 @@ export function createEnvoyHealth(options: EnvoyHealthOptions): EnvoyHealth {
         for (const { key, obstacle } of envoys.pods) yield { proxy, nodeId: key, isReady: obstacle === undefined };
       for (const node of options.nodes()) yield { ...node, proxy: nodesConfiguration };
     },
-    storedSince: ({ proxy, nodeId }) => sinceIn(storedFaults(proxy).behind, nodeId),
+    storedSince: ({ proxy, nodeId }) => parseBehindSince(storedFaults(proxy).behind, nodeId),
     onRound: () => {
       rounds++;
       for (const [proxy, entry] of entries) publish(proxy, entry);
@@ -63,10 +63,12 @@ export function createEnvoyHealth(options: EnvoyHealthOptions): EnvoyHealth {
   function faultsOf(proxy: string, { envoys, watchRollout }: ConfigurationHealth): EnvoyFaults {
     const obstacles = [...envoys.obstacles, ...envoys.pods.flatMap(({ obstacle }) => obstacle ?? [])];
     const rollout = watchRollout(obstacles, now().getTime());
-    const behind = lagMonitor.isUndecided(proxy) ? storedFaults(proxy).behind : faultOf(lagMonitor.behind().get(proxy));
+    const behind = lagMonitor.isUndecided(proxy)
+      ? storedFaults(proxy).behind
+      : lagFaultOf(lagMonitor.behind().get(proxy));
     // The pods may not have been listed before the second round.
-    const isKnown = rollout.kind === "well" && rounds > 1;
-    const stuck = rollout.kind === "stuck" ? rollout.fault : isKnown ? undefined : storedFaults(proxy).stuck;
+    const isKnownHealthy = rollout.kind === "well" && rounds > 1;
+    const stuck = rollout.kind === "stuck" ? rollout.fault : isKnownHealthy ? undefined : storedFaults(proxy).stuck;
     return { ...(behind && { behind }), ...(stuck && { stuck }) };
   }
 
@@ -126,16 +128,16 @@ export function createEnvoyHealth(options: EnvoyHealthOptions): EnvoyHealth {
   };
 }
 
-function faultOf(envoys: readonly LaggingEnvoy[] = []): EnvoyFault | undefined {
+function lagFaultOf(envoys: readonly LaggingEnvoy[] = []): EnvoyFault | undefined {
   const [first] = envoys;
   if (first === undefined) return undefined;
-  const named = envoys.slice(0, maxNamed).map((each) => `Envoy ${each.nodeId} ${describeLag(each)}`);
-  const rest = envoys.length > maxNamed ? [`and ${more(envoys.length - maxNamed, "Envoy")}`] : [];
+  const named = envoys.slice(0, maxEnvoysInStatus).map((each) => `Envoy ${each.nodeId} ${describeLag(each)}`);
+  const rest = envoys.length > maxEnvoysInStatus ? [`and ${more(envoys.length - maxEnvoysInStatus, "Envoy")}`] : [];
   return { reason: first.reason, message: [...named, ...rest].join("; ") };
 }
 
-/** Reads the time that `faultOf` has written for an Envoy, in seconds. */
-function sinceIn(fault: EnvoyFault | undefined, nodeId: string): number | undefined {
+/** Reads the time that `lagFaultOf` has written for an Envoy, in seconds. */
+function parseBehindSince(fault: EnvoyFault | undefined, nodeId: string): number | undefined {
   const [, rest = ""] = fault?.message.split(`Envoy ${nodeId} has been behind since `) ?? [];
   const sinceMs = Date.parse(rest.slice(0, rest.indexOf(",")));
   return Number.isNaN(sinceMs) ? undefined : sinceMs / 1000;

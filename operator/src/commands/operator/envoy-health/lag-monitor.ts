@@ -102,20 +102,20 @@ export function createLagMonitor(options: LagMonitorOptions): LagMonitor {
   /** In a quick rollout, the earlier replicas end before this one has confirmed their reports. */
   const storedTimeOf = (envoy: ExpectedEnvoy) => (isStarting() ? options.storedSince(envoy) : undefined) ?? Infinity;
 
-  const timesOf = (isWanted: (candidate: LagCandidate) => boolean) =>
+  const sinceTimesOf = (isWanted: (candidate: LagCandidate) => boolean) =>
     new Map([...candidates].flatMap(([id, each]) => (isWanted(each) ? [[id, each.sinceSeconds] as const] : [])));
 
   const ownReport = (): EnvoyAckReport => ({
     beat: `${now().toISOString()} ${attempts++}`,
     isStale: !options.isViewCurrent(),
     ...groupByAckState(options.attendees()),
-    behind: timesOf(isReported),
-    suspected: timesOf((each) => !isReported(each)),
+    behind: sinceTimesOf(isReported),
+    suspected: sinceTimesOf((each) => !isReported(each)),
   });
 
-  async function round(): Promise<void> {
-    const own = ownReport();
-    const texts = await options.exchange(formatAckReport(own)).catch((error: unknown) => {
+  async function runRound(): Promise<void> {
+    const thisReport = ownReport();
+    const texts = await options.exchange(formatAckReport(thisReport)).catch((error: unknown) => {
       if (!isFailing && !isClosed)
         logger.warn({ failure: messageOf(error) }, "cannot exchange the state of Envoys with other replicas; retrying");
       return undefined;
@@ -124,17 +124,17 @@ export function createLagMonitor(options: LagMonitorOptions): LagMonitor {
     cancel = clock.after(roundMs, start);
     isFailing = texts === undefined;
     if (texts !== undefined) {
-      receive(own, texts);
+      storePeerReports(thisReport, texts);
       findLagging();
     }
     options.onRound();
   }
 
   function start(): void {
-    if (!isClosed) round().catch((error: unknown) => logger.error({ err: error }, "a bug: comparing Envoys failed"));
+    if (!isClosed) runRound().catch((error: unknown) => logger.error({ err: error }, "a bug: comparing Envoys failed"));
   }
 
-  function receive(own: EnvoyAckReport, texts: ReadonlyMap<string, string>): void {
+  function storePeerReports(thisReport: EnvoyAckReport, texts: ReadonlyMap<string, string>): void {
     const next = new Map<string, PeerReport>();
     for (const [name, text] of [...texts].toSorted(([left], [right]) => compareText(left, right))) {
       const [report, before] = [name === replica ? undefined : parseAckReport(text), peerReports.get(name)];
@@ -142,14 +142,14 @@ export function createLagMonitor(options: LagMonitorOptions): LagMonitor {
       if (before?.report.beat === report.beat) next.set(name, { ...before, age: before.age + 1 });
       else next.set(name, { report, age: 0, isConfirmed: before !== undefined || rounds > 0 });
     }
-    peerReports = next.set(replica, { report: own, age: 0, isConfirmed: true });
+    peerReports = next.set(replica, { report: thisReport, age: 0, isConfirmed: true });
   }
 
   function findLagging(): void {
     rounds++;
     const nowSeconds = Math.floor(now().getTime() / 1000);
     const serving = [...(options.replicas?.() ?? [])];
-    const knowsAll = serving.every((name) => peerReports.has(name));
+    const hasAllReports = serving.every((name) => peerReports.has(name));
     // The last report of a terminated replica stays for as long as its pod exists, but no longer explains anything.
     const reporting = [...peerReports].filter(
       ([name, each]) => isLive(each) || serving.length === 0 || serving.includes(name),
@@ -158,20 +158,20 @@ export function createLagMonitor(options: LagMonitorOptions): LagMonitor {
     const next = new Map<string, LagCandidate>();
     for (const envoy of options.envoys()) {
       const id = envoyId(envoy);
-      const found = lagOf(id, reporting);
+      const found = findLagCause(id, reporting);
       // An Envoy whose version is too old never becomes ready. Other Envoys get no requests until they are ready.
       if (found === undefined || (!envoy.isReady && found.reason !== "EnvoyTooOld")) continue;
       const before = candidates.get(id);
-      if (found.reason === "Disconnected" && !knowsAll && before?.cause.reason !== "Disconnected") continue;
+      if (found.reason === "Disconnected" && !hasAllReports && before?.cause.reason !== "Disconnected") continue;
       // Taking over the verdicts of other replicas keeps a status the same when the leader changes.
-      const isShared = live.some(({ report }) => report.behind.has(id));
+      const isReportedByPeer = live.some(({ report }) => report.behind.has(id));
       const times = live.flatMap(({ report }) => report.behind.get(id) ?? report.suspected.get(id) ?? []);
       next.set(id, {
         ...envoy,
         cause: before === undefined || before.latest.detail === found.detail ? found : before.cause,
         latest: found,
         sinceSeconds: Math.min(before?.sinceSeconds ?? nowSeconds - found.forSeconds, storedTimeOf(envoy), ...times),
-        rounds: Math.max(before?.rounds ?? 0, isShared ? graceRounds : 0) + 1,
+        rounds: Math.max(before?.rounds ?? 0, isReportedByPeer ? graceRounds : 0) + 1,
       });
     }
     candidates = next;
@@ -201,7 +201,10 @@ const laggingEnvoyOf = ({ nodeId, cause: { reason, detail }, sinceSeconds }: Lag
 });
 
 /** Why an Envoy lacks the current configuration; undefined if it has it. While it moves, two replicas may list it. */
-function lagOf(id: string, peerReports: readonly (readonly [replica: string, PeerReport])[]): LagFinding | undefined {
+function findLagCause(
+  id: string,
+  peerReports: readonly (readonly [replica: string, PeerReport])[],
+): LagFinding | undefined {
   let isCurrent = false;
   let liveFinding: LagFinding | undefined;
   let silentFinding: LagFinding | undefined;
@@ -216,16 +219,21 @@ function lagOf(id: string, peerReports: readonly (readonly [replica: string, Pee
     else if (version !== undefined) return { reason: "EnvoyTooOld", detail: tooOldMessage(version), forSeconds };
     else if (isStale) liveFinding = { ...stale("has an outdated view of the API server"), forSeconds };
     else if (current.has(id)) isCurrent = true;
-    else liveFinding = { reason: "NotAcknowledged", detail: forSeconds > 0 ? unacknowledged : unserved, forSeconds };
+    else
+      liveFinding = {
+        reason: "NotAcknowledged",
+        detail: forSeconds > 0 ? unacknowledgedDetail : unservedDetail,
+        forSeconds,
+      };
   }
-  return isCurrent ? undefined : (liveFinding ?? silentFinding ?? disconnected);
+  return isCurrent ? undefined : (liveFinding ?? silentFinding ?? disconnectedFinding);
 }
 
-const unacknowledged = "does not acknowledge what the operator sends";
+const unacknowledgedDetail = "does not acknowledge what the operator sends";
 /** The operator may have nothing to send, as for a Gateway whose parameters have been invalid since it started. */
-const unserved = "has got no whole configuration since it connected";
+const unservedDetail = "has got no whole configuration since it connected";
 
-const disconnected: LagFinding = {
+const disconnectedFinding: LagFinding = {
   reason: "Disconnected",
   detail: "is connected to no replica of the operator",
   forSeconds: 0,

@@ -26,7 +26,7 @@ export type EnvoyAckReport = {
 /** An Envoy that responds within this time is current, however many changes follow each other. */
 const ackTimeoutMs = 10_000;
 /** Keeps a report on 10,000 Envoys within the 256 KiB that the annotations of an object can have. */
-const maxBehind = 500;
+const maxLaggingEntries = 500;
 
 /**
  * A short ID for an Envoy. It includes the key of the configuration, which the Envoy's certificate proves, so that no
@@ -38,14 +38,14 @@ export const envoyId = ({ proxy, nodeId }: Pick<ConnectedEnvoy, "proxy" | "nodeI
 export function groupByAckState(
   envoys: readonly ConnectedEnvoy[],
 ): Pick<EnvoyAckReport, "current" | "waiting" | "tooOld"> {
-  const sorted = { current: new Set<string>(), waiting: new Map<string, number>(), tooOld: new Map<string, string>() };
+  const groups = { current: new Set<string>(), waiting: new Map<string, number>(), tooOld: new Map<string, string>() };
   for (const envoy of envoys) {
     const { tooOld, isSynced, waitingMs } = envoy;
-    if (tooOld !== undefined) sorted.tooOld.set(envoyId(envoy), tooOld);
-    else if (isSynced && waitingMs < ackTimeoutMs) sorted.current.add(envoyId(envoy));
-    else sorted.waiting.set(envoyId(envoy), Math.round(waitingMs / 1000));
+    if (tooOld !== undefined) groups.tooOld.set(envoyId(envoy), tooOld);
+    else if (isSynced && waitingMs < ackTimeoutMs) groups.current.add(envoyId(envoy));
+    else groups.waiting.set(envoyId(envoy), Math.round(waitingMs / 1000));
   }
-  return sorted;
+  return groups;
 }
 
 export const formatAckReport = ({
@@ -63,8 +63,8 @@ export const formatAckReport = ({
     current: [...current],
     waiting: Object.fromEntries(waiting),
     tooOld: Object.fromEntries(tooOld),
-    behind: Object.fromEntries(behind.entries().take(maxBehind)),
-    suspected: Object.fromEntries(suspected.entries().take(maxBehind)),
+    behind: Object.fromEntries(behind.entries().take(maxLaggingEntries)),
+    suspected: Object.fromEntries(suspected.entries().take(maxLaggingEntries)),
   });
 
 /** Returns undefined if the text is not a report. Skips entries that it does not understand. */

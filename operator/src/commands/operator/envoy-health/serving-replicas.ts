@@ -2,7 +2,7 @@ import type { EndpointSlice } from "@gatewright/crd-types/discovery/v1";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 
 /** The Service through which Envoys reach the operator. */
-const service = "gatewright";
+const operatorServiceName = "gatewright";
 
 /** Returns a function that lists the operator's ready pods by name. Call it before the reconciler's first round. */
 export function followServingReplicas(
@@ -11,16 +11,17 @@ export function followServingReplicas(
 ): () => readonly string[] {
   const slices = store.objects.EndpointSlice;
   const changes = slices.watch();
-  const own = new Map<string, EndpointSlice>();
+  const operatorSlices = new Map<string, EndpointSlice>();
   onRound(() => {
     for (const key of changes.take()) {
       const slice = key.startsWith(`${namespace}/`) ? slices.get(key) : undefined;
-      if (slice?.metadata.labels?.["kubernetes.io/service-name"] === service) own.set(key, slice);
-      else own.delete(key);
+      if (slice?.metadata.labels?.["kubernetes.io/service-name"] === operatorServiceName)
+        operatorSlices.set(key, slice);
+      else operatorSlices.delete(key);
     }
   });
   return () =>
-    [...own.values()]
+    [...operatorSlices.values()]
       .flatMap(({ endpoints }) => endpoints ?? [])
       .flatMap(({ conditions, targetRef }) => (conditions?.ready === false ? [] : (targetRef?.name ?? [])));
 }

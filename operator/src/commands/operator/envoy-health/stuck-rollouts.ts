@@ -12,11 +12,11 @@ export type RolloutHealth =
 /** Returns a function that tells whether the obstacles have lasted longer than usual. */
 export function createRolloutWatch(): (obstacles: readonly RolloutObstacle[], nowMs: number) => RolloutHealth {
   /** When we first saw each obstacle for which Kubernetes records no time, by its message. */
-  let seenMs: ReadonlyMap<string, number> = new Map();
+  let firstSeenMs: ReadonlyMap<string, number> = new Map();
   return (obstacles, nowMs) => {
     const untimed = obstacles.filter(({ since }) => since === undefined);
-    seenMs = new Map(untimed.map(({ message }) => [message, seenMs.get(message) ?? nowMs]));
-    const sinceMs = ({ since, message }: RolloutObstacle) => seenMs.get(message) ?? Date.parse(since ?? "");
+    firstSeenMs = new Map(untimed.map(({ message }) => [message, firstSeenMs.get(message) ?? nowMs]));
+    const sinceMs = ({ since, message }: RolloutObstacle) => firstSeenMs.get(message) ?? Date.parse(since ?? "");
     const [first, ...others] = obstacles
       .filter((each) => nowMs - sinceMs(each) >= each.usualMs)
       // An obstacle with a known cause comes first.

@@ -4,7 +4,7 @@ import { type Clock, deepEqual } from "../../../core/lib/index.ts";
 import { lastKnownGoodKey, type LastKnownGoodName, supersedes } from "../../../gatewayapi/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import type { ConfigMapData, SavedData } from "../saved-data.ts";
-import { type CopyTopic, formatCopy, parseCopy, splitCopyName } from "./copies.ts";
+import { type CopyTopic, decodeLastKnownGood, encodeLastKnownGood, splitCopyName } from "./copies.ts";
 
 export type CopyConflictsOptions = {
   readonly memory: Reconciler["memory"];
@@ -24,20 +24,20 @@ const leaderGraceMs = 5_000;
 
 /** Any replica, even the leader, can miss the last good version. So the one with the later version passes it on. */
 export function createCopyConflicts({ memory, shelves, isLeader, clock }: CopyConflictsOptions): CopyConflicts {
-  const conflicting = new Map<string, LastKnownGoodName>();
+  const pendingConflicts = new Map<string, LastKnownGoodName>();
   let isRunning = false;
   let isClosed = false;
 
-  async function run(): Promise<void> {
+  async function resolveAfterGrace(): Promise<void> {
     isRunning = true;
-    while (conflicting.size > 0) {
-      const waiting = [...conflicting];
+    while (pendingConflicts.size > 0) {
+      const waiting = [...pendingConflicts];
       await new Promise<void>((resolve) => clock.after(leaderGraceMs, resolve));
       for (const [key, name] of waiting) {
-        if (conflicting.get(key) !== name) continue;
-        conflicting.delete(key);
+        if (pendingConflicts.get(key) !== name) continue;
+        pendingConflicts.delete(key);
         if (isClosed || isLeader() || (await resolveConflict(name))) continue;
-        conflicting.set(key, name);
+        pendingConflicts.set(key, name);
         break;
       }
     }
@@ -49,7 +49,7 @@ export function createCopyConflicts({ memory, shelves, isLeader, clock }: CopyCo
     const { topic, id } = splitCopyName(name);
     const { stored, offer } = shelves[topic];
     const [local, saved] = [memory?.get(lastKnownGoodKey(name)), stored.get(id)];
-    const [data, copy] = [local && formatCopy(local), saved && parseCopy(topic, saved)];
+    const [data, copy] = [local && encodeLastKnownGood(local), saved && decodeLastKnownGood(topic, saved)];
     // We cannot tell whether the leader never saved a guard or an administrator deleted its copy, so we save it.
     if (local && data && (copy === undefined || supersedes(local, copy))) return await offer(id, data);
     // The source decides whether to keep a guard or spec, and it has already received the saved copy.
@@ -59,10 +59,11 @@ export function createCopyConflicts({ memory, shelves, isLeader, clock }: CopyCo
 
   return {
     note: (name, local, saved) => {
-      if (isLeader() || deepEqual(local, saved)) return void conflicting.delete(lastKnownGoodKey(name));
-      // A new object tells `run` that the entry has changed during the delay, so the leader gets more time.
-      conflicting.set(lastKnownGoodKey(name), { ...name });
-      if (!isRunning) void run();
+      if (isLeader() || deepEqual(local, saved)) return void pendingConflicts.delete(lastKnownGoodKey(name));
+      // A new object tells `resolveAfterGrace` that the entry has changed during the delay, so the leader gets more
+      // time.
+      pendingConflicts.set(lastKnownGoodKey(name), { ...name });
+      if (!isRunning) void resolveAfterGrace();
     },
     close: () => void (isClosed = true),
   };

@@ -7,16 +7,16 @@ import { readClusterObject } from "../../../cluster/source/kubernetes/index.ts";
 import { fieldOf, fieldsOf, ownLabels, parseJson, textOf } from "../../../core/lib/index.ts";
 import { type Change, isStoredKind, objectKey } from "../../../core/store/index.ts";
 import {
-  keptConfig,
   type LastKnownGood,
   lastKnownGoodKey,
   type LastKnownGoodName,
   parseRevision,
   parseTlsSecret,
+  toSavedMeshConfig,
 } from "../../../gatewayapi/index.ts";
 import { type ConfigMapData, joinText, splitText } from "../saved-data.ts";
 
-const topics = {
+const topicByKind = {
   GatewayClass: "settings",
   XMesh: "settings",
   Gateway: "settings",
@@ -25,11 +25,11 @@ const topics = {
   Spec: "specs",
 } as const satisfies Record<LastKnownGood["kind"], string>;
 
-export type CopyTopic = (typeof topics)[LastKnownGood["kind"]];
+export type CopyTopic = (typeof topicByKind)[LastKnownGood["kind"]];
 
 /** The two parts of a copy's name. */
 export function splitCopyName(name: LastKnownGoodName): { readonly topic: CopyTopic; readonly id: string } {
-  const topic = topics[name.kind];
+  const topic = topicByKind[name.kind];
   return { topic, id: `-${hash("sha256", topic === "settings" ? lastKnownGoodKey(name) : name.key).slice(0, 16)}` };
 }
 
@@ -40,28 +40,28 @@ export function splitCopyName(name: LastKnownGoodName): { readonly topic: CopyTo
 const originEntry = "secret.key";
 
 /** Undefined if the entry needs no copy. A private key is copied only while its own Secret is unusable. */
-export function formatCopy(kept: LastKnownGood): ConfigMapData | undefined {
-  if (kept.kind === "Secret") {
-    const { certificate, uid, revision = "", fault } = kept.certificate;
+export function encodeLastKnownGood(entry: LastKnownGood): ConfigMapData | undefined {
+  if (entry.kind === "Secret") {
+    const { certificate, uid, revision = "", fault } = entry.certificate;
     if (fault === undefined) return undefined;
     return {
       "tls.crt": btoa(certificate.certificateChain),
       "tls.key": btoa(certificate.privateKey.reveal()),
-      [originEntry]: btoa(`${kept.key} ${uid} ${revision}`.trim()),
+      [originEntry]: btoa(`${entry.key} ${uid} ${revision}`.trim()),
     };
   }
-  if ("change" in kept) {
-    const { object } = kept.change;
+  if ("change" in entry) {
+    const { object } = entry.change;
     // The version is fixed, so that a status update does not cause the copy to be written again.
     const metadata = { ...object?.metadata, resourceVersion: "1" };
     return splitText(JSON.stringify({ ...object, metadata, status: undefined }));
   }
-  const { kind, key: name, config, ...more } = kept;
+  const { kind, key: name, config, ...more } = entry;
   return config && splitText(JSON.stringify({ owner: { kind, name, ...more }, ...config.metadata, spec: config.spec }));
 }
 
 /** Undefined if the copy is damaged. */
-export function parseCopy(topic: CopyTopic, data: ConfigMapData): LastKnownGood | undefined {
+export function decodeLastKnownGood(topic: CopyTopic, data: ConfigMapData): LastKnownGood | undefined {
   if (topic === "certificates") return parseCertificate(data);
   const saved = fieldsOf(parseJson(joinText(data)));
   if (topic === "settings") return parseSettings(saved);
@@ -95,25 +95,34 @@ function parseSettings({
   const metadata = { ...version, name: textOf(name), namespace: textOf(namespace), resourceVersion: "" };
   const configOf = (fields: unknown) => {
     const object = parseObject({ kind: "MeshConfig", metadata, spec: fieldsOf(fields) })?.object;
-    return object?.kind === "MeshConfig" ? keptConfig(object) : undefined;
+    return object?.kind === "MeshConfig" ? toSavedMeshConfig(object) : undefined;
   };
   const config = configOf(spec);
   if (config === undefined) return undefined;
   // Earlier releases ignore the fields of `owner` that they do not know.
   const { kind, name: key, uid, className, revision, defaults, isNew, stated } = fieldsOf(owner);
   const common = { key: textOf(key), config, ...parseRevision(revision) };
-  const own = stated === undefined ? undefined : configOf(stated)?.spec;
+  const statedSpec = stated === undefined ? undefined : configOf(stated)?.spec;
   if (kind === "Gateway")
-    return { kind, uid: textOf(uid), className: textOf(className), ...common, ...(own && { stated: own }) };
-  const named = { ...(isDefaultsName(defaults) && { defaults }), ...(isNew === true && { isNew: true as const }) };
-  return kind === "GatewayClass" || kind === "XMesh" ? { kind, ...common, ...named } : undefined;
+    return {
+      kind,
+      uid: textOf(uid),
+      className: textOf(className),
+      ...common,
+      ...(statedSpec && { stated: statedSpec }),
+    };
+  const defaultsFields = {
+    ...(isDefaultsName(defaults) && { defaults }),
+    ...(isNew === true && { isNew: true as const }),
+  };
+  return kind === "GatewayClass" || kind === "XMesh" ? { kind, ...common, ...defaultsFields } : undefined;
 }
 
 /**
  * Releases up to 0.5.0 saved nothing about Gateways. But a Gateway's Service shows that it was served, and by which
  * class.
  */
-export function gatewayOfService({ object }: Change): LastKnownGood | undefined {
+export function inferGatewayFromService({ object }: Change): LastKnownGood | undefined {
   if (object?.kind !== "Service" || object.metadata.labels?.[ownLabels.managedBy] !== "gatewright") return undefined;
   const { namespace = "", labels, ownerReferences } = object.metadata;
   const owner = ownerReferences?.find(({ kind }) => kind === "Gateway");

@@ -5,11 +5,11 @@ import { defaultsAnnotation } from "@gatewright/crd-types/internal";
 import { type ApiServer, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import { classifyResponse, createApplyQueue, type EventRecorder } from "../../../cluster/writer/kubernetes/index.ts";
 import type { Clock, Logger } from "../../../core/lib/index.ts";
-import { lastGoodReference } from "../../../gatewayapi/index.ts";
+import { lastGoodParametersRef } from "../../../gatewayapi/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import { eventSubjectOf } from "../regarding.ts";
 
-export type KeptReferencesOptions = {
+export type ClassRefRestorerOptions = {
   readonly api: ApiServer;
   readonly reconciler: Pick<Reconciler, "store" | "translation" | "memory" | "read" | "onRound">;
   readonly events: Pick<EventRecorder, "tell">;
@@ -18,17 +18,17 @@ export type KeptReferencesOptions = {
   readonly clock: Clock;
 };
 
-export type KeptReferences = {
+export type ClassRefRestorer = {
   /** Call it when the leader may have changed. */
   readonly update: () => void;
   readonly close: () => Promise<void>;
 };
 
 /**
- * The settings stay in effect meanwhile. A reference can be removed only if its MeshConfig has no settings, and the
- * annotation only if it is `none`.
+ * Creates the controller that restores them. The class's settings stay in effect meanwhile. A reference can be removed
+ * only if its MeshConfig has no settings, and the annotation only if it is `none`.
  */
-export function createKeptReferences(options: KeptReferencesOptions): KeptReferences {
+export function createClassRefRestorer(options: ClassRefRestorerOptions): ClassRefRestorer {
   const { api, reconciler, events, isLeader, logger, clock } = options;
   const classes = reconciler.store.objects.GatewayClass;
   const changed = classes.watch();
@@ -36,22 +36,22 @@ export function createKeptReferences(options: KeptReferencesOptions): KeptRefere
     clock,
     maxInFlight: 1,
     mayRun: isLeader,
-    work: writeBack,
+    work: restoreSettings,
     onError: (gatewayClass, error) =>
       logger.error({ gatewayClass, err: error }, "failed to restore the parametersRef; this is a bug"),
   });
 
-  function removedFrom(name: string) {
+  function findRemovedSettings(name: string) {
     const [object, view] = [classes.get(name), reconciler.translation.classes.get(name)];
     if (object === undefined || view === undefined) return undefined;
-    const parametersRef = object.spec.parametersRef ? undefined : lastGoodReference(reconciler, name);
-    const hasName = view.isNew ?? object.metadata.annotations?.[defaultsAnnotation] !== undefined;
-    const defaults = hasName ? undefined : view.defaults;
+    const parametersRef = object.spec.parametersRef ? undefined : lastGoodParametersRef(reconciler, name);
+    const hasDefaultsName = view.isNew ?? object.metadata.annotations?.[defaultsAnnotation] !== undefined;
+    const defaults = hasDefaultsName ? undefined : view.defaults;
     return (parametersRef ?? defaults) && { object, parametersRef, defaults };
   }
 
-  async function writeBack(name: string): Promise<number | undefined> {
-    const removed = await reconciler.read(() => removedFrom(name));
+  async function restoreSettings(name: string): Promise<number | undefined> {
+    const removed = await reconciler.read(() => findRemovedSettings(name));
     if (removed === undefined) return undefined;
     const { object, parametersRef, defaults } = removed;
     const { resourceVersion = "" } = object.metadata;
@@ -95,7 +95,7 @@ export function createKeptReferences(options: KeptReferencesOptions): KeptRefere
   }
 
   reconciler.onRound(() => {
-    for (const name of changed.take()) if (removedFrom(name)) queue.wake(name);
+    for (const name of changed.take()) if (findRemovedSettings(name)) queue.wake(name);
   });
 
   return { update: queue.resume, close: queue.close };

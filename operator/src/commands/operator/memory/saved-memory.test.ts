@@ -53,7 +53,7 @@ const servedBy = ({ ir, translation }: Reconciler) => ({
   requirement: translation.guards?.requirements.get("a/gw"),
 });
 
-describe("createSavedMemory()", () => {
+describe("persistLastKnownGood()", () => {
   let cluster: ReturnType<typeof createFakeCluster>;
   let old: Reconciler;
   beforeEach(async () => {

@@ -9,8 +9,8 @@ import type { Change } from "../../../core/store/index.ts";
 import { meshSettingsOf } from "../../../gatewayapi/index.ts";
 import { createReconciler } from "../../../serve/reconcile/index.ts";
 import { reportDroppedProtections } from "../dropped-protections.ts";
-import { createKeptReferences } from "./references.ts";
-import { createSavedMemory } from "./saved-memory.ts";
+import { createClassRefRestorer } from "./references.ts";
+import { persistLastKnownGood } from "./saved-memory.ts";
 
 const referenceTo = (name: string) => ({
   group: "config.aether.io",
@@ -81,13 +81,13 @@ describe("the settings of a class", () => {
       keepsClasses: true,
     });
     const common = { api, clock, logger, reconciler, controllerName, namespace: rootNamespace, isLeader };
-    const settings = createSavedMemory({
+    const settings = persistLastKnownGood({
       ...common,
       guards: () => assert.fail(),
       events: { tell: () => assert.fail() },
     });
     const dropped: string[] = [];
-    const references = createKeptReferences({
+    const references = createClassRefRestorer({
       ...common,
       events: { tell: (_, { reason }) => told.push(reason) },
     });

@@ -6,11 +6,11 @@ import { replicaNameOf } from "../election.ts";
 import { createEnvoyHealth, type EnvoyHealth } from "../envoy-health/envoy-health.ts";
 import { followServingReplicas } from "../envoy-health/serving-replicas.ts";
 import type { OperatorOptions } from "../options.ts";
-import type { LateParts } from "./pipeline.ts";
+import type { LateBoundParts } from "./pipeline.ts";
 import type { Replica } from "./replica.ts";
 
 /** Wires up the monitor that finds outdated Envoys and stuck rollouts, across all replicas of the operator. */
-export function createHealthPart(options: OperatorOptions, replica: Replica, later: LateParts): EnvoyHealth {
+export function createHealthPart(options: OperatorOptions, replica: Replica, lateBound: LateBoundParts): EnvoyHealth {
   const { api, namespace, ads, reconciler } = replica;
   const { controllerName, env, logger, leaderElection } = options;
   const { Gateway, XMesh } = reconciler.store.objects;
@@ -28,8 +28,8 @@ export function createHealthPart(options: OperatorOptions, replica: Replica, lat
       : async () => new Map(),
     ...(leaderElection && { replicas: followServingReplicas(reconciler, namespace) }),
     attendees: ads.attendees,
-    isViewCurrent: later.isViewCurrent,
-    nodes: later.meshEnvoys,
+    isViewCurrent: lateBound.isViewCurrent,
+    nodes: lateBound.meshEnvoys,
     report: (proxy, state) => reconciler.report(gatewayOf(proxy), state),
     storedFaults: (proxy) =>
       envoyFaultsIn(proxy === nodesConfiguration ? meshConditions() : Gateway.get(proxy)?.status?.conditions),

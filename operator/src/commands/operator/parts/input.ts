@@ -7,13 +7,13 @@ import {
 } from "../../../cluster/source/kubernetes/index.ts";
 import { systemClock } from "../../../core/lib/index.ts";
 import { backendKinds, type Change } from "../../../core/store/index.ts";
-import { authorityDataOf, dataRefsOf, definitionOf } from "../../../gatewayapi/index.ts";
+import { backendDefinitionOf, caSourceObjectsOf, dataRefsOf } from "../../../gatewayapi/index.ts";
 import type { Webhook } from "../webhook.ts";
 import { type Availability, createAvailability } from "../availability.ts";
 import { createHandOver, type HandOver } from "../hand-over.ts";
 import type { OperatorOptions } from "../options.ts";
-import { askPeer } from "../peer-view.ts";
-import { createSavedMemory, type SavedMemory } from "../memory/saved-memory.ts";
+import { isPeerViewCurrent } from "../peer-view.ts";
+import { type LastKnownGoodPersister, persistLastKnownGood } from "../memory/saved-memory.ts";
 import type { Replica } from "./replica.ts";
 import type { Writers } from "./writers.ts";
 
@@ -21,7 +21,7 @@ export type InputParts = {
   readonly availability: Availability;
   readonly source: KubernetesSource;
   readonly handOver: HandOver;
-  readonly savedMemory: SavedMemory;
+  readonly savedMemory: LastKnownGoodPersister;
 };
 
 /** The operator's Service gives each connection to a replica at random, so we ask several times. */
@@ -33,7 +33,7 @@ export function createInputParts(
   onChanges: (changes: readonly Change[]) => void,
 ): InputParts {
   const { api, discovery, namespaces, reconciler, election } = replica;
-  const savedMemory = createSavedMemory({
+  const savedMemory = persistLastKnownGood({
     ...options,
     api,
     namespace: replica.namespace,
@@ -52,7 +52,7 @@ export function createInputParts(
       "TLSRoute",
       "UDPRoute",
       "ClusterTrustBundle",
-      ...backendKinds.filter((kind) => definitionOf(kind).features.length > 0),
+      ...backendKinds.filter((kind) => backendDefinitionOf(kind).features.length > 0),
     ],
     served: () => discovery.served(),
     absentFields: () => discovery.absentFields(),
@@ -72,18 +72,19 @@ export function createInputParts(
     },
     // The webhook must not reject a filter just because the deletion of its predecessor is still held back.
     onArrival: replica.admission.observe,
-    dataRefsOf: (change) => [...dataRefsOf(change), ...authorityDataOf(change)],
+    dataRefsOf: (change) => [...dataRefsOf(change), ...caSourceObjectsOf(change)],
     onNearlySynced: reconciler.prepare,
     onSynced: reconciler.synced,
     onState: availability.update,
     onMissing: () => void discovery.probe(),
   });
-  return { availability, source, savedMemory, handOver: handOverOf(options, replica, source.freshness) };
+  return { availability, source, savedMemory, handOver: createEnvoyHandOver(options, replica, source.freshness) };
 }
 
-function handOverOf({ adsPort, logger }: OperatorOptions, replica: Replica, freshness: Freshness): HandOver {
+function createEnvoyHandOver({ adsPort, logger }: OperatorOptions, replica: Replica, freshness: Freshness): HandOver {
   const { adsName, identity, ads, election } = replica;
-  const ask = () => askPeer({ address: `${adsName}:${adsPort}`, servername: adsName }, identity).catch(() => false);
+  const ask = () =>
+    isPeerViewCurrent({ address: `${adsName}:${adsPort}`, servername: adsName }, identity).catch(() => false);
   return createHandOver({
     freshness,
     isPeerCurrent: async () => (await Promise.all(Array.from({ length: peerAttempts }, ask))).includes(true),

@@ -3,12 +3,12 @@ import { systemClock } from "../../../core/lib/index.ts";
 import { objectKey } from "../../../core/store/index.ts";
 import { meshSettingsOf } from "../../../gatewayapi/index.ts";
 import { type AuthorityKeeper, createAuthorityKeeper } from "../authority.ts";
-import type { OwnAuthorities } from "../expiry-metrics.ts";
+import type { OperatorCaBundles } from "../expiry-metrics.ts";
 import { createSecretKeeper, type SecretKeeper } from "../generated-secret.ts";
 import { keepMeshAuthority, type MeshAuthority, meshSecretName } from "../mesh-authority.ts";
 import type { OperatorOptions } from "../options.ts";
 import { sessionKeySecret } from "../session-key.ts";
-import { storePassword } from "../store-password.ts";
+import { valkeyPasswordSecret } from "../store-password.ts";
 import type { Replica } from "./replica.ts";
 import type { Workloads } from "./workloads.ts";
 import type { Writers } from "./writers.ts";
@@ -19,7 +19,7 @@ import type { Writers } from "./writers.ts";
 export type SecretKeepers = {
   readonly authority: AuthorityKeeper;
   readonly meshAuthority: MeshAuthority | undefined;
-  readonly ownAuthorities: OwnAuthorities;
+  readonly ownAuthorities: OperatorCaBundles;
   readonly secrets: readonly SecretKeeper[];
 };
 
@@ -44,9 +44,10 @@ export function createSecretKeepers(
       nodes?.renew();
     },
   });
-  const secrets = [{ ...sessionKeySecret, initial: sessionKey, onChange: reconciler.useSessionKey }, storePassword].map(
-    (kept) => createSecretKeeper({ api, namespace, events, logger: options.logger, clock: systemClock }, kept),
-  );
+  const secrets = [
+    { ...sessionKeySecret, initial: sessionKey, onChange: reconciler.useSessionKey },
+    valkeyPasswordSecret,
+  ].map((kept) => createSecretKeeper({ api, namespace, events, logger: options.logger, clock: systemClock }, kept));
   const meshAuthority = createMeshIdentity(options, replica, writers);
   function ownAuthorities(): ReadonlyMap<string, string> {
     const all = new Map([[secret, identity.bundle()]]);

@@ -1,7 +1,7 @@
 // Creates the operator's core: the reconciler, its xDS server, and the fetchers of modules and JWKS.
-import { runsTableLists } from "../../../core/ir/index.ts";
+import { supportsSharedFilterLists } from "../../../core/ir/index.ts";
 import { findClusterDomain, findOutbound, systemClock } from "../../../core/lib/index.ts";
-import { createIssuedKeys, type IssuedKeys } from "../../../mesh/keys/index.ts";
+import { createMeshKeyIssuer, type MeshKeyIssuer } from "../../../mesh/keys/index.ts";
 import {
   certificateMethods,
   createNodeAuthorizer,
@@ -12,9 +12,9 @@ import { createProviderStore, type ProviderStore } from "../../../providers/inde
 import {
   type AdsServer,
   createAdsServer,
+  createJwksMethods,
   createLogService,
   type EnvoyListing,
-  keyMethods,
   type LogService,
 } from "../../../serve/ads/index.ts";
 import type { Delivery, TryModule } from "../../../serve/delivery/index.ts";
@@ -27,7 +27,7 @@ import { isNamespaceScoped } from "../namespaces.ts";
 import type { OperatorOptions } from "../options.ts";
 import type { RuntimeOf } from "../proxy-crashes.ts";
 import { createSavedKeys, type SavedKeys } from "../saved-keys.ts";
-import { viewMethods } from "../peer-view.ts";
+import { peerViewHandlers } from "../peer-view.ts";
 
 export type Pipeline = {
   readonly pods: EnvoyPods;
@@ -36,14 +36,14 @@ export type Pipeline = {
   readonly providers: ProviderStore;
   readonly clusterDomain: string | undefined;
   readonly nodeAuthorizer: NodeAuthorizer;
-  readonly meshKeys: IssuedKeys;
+  readonly meshKeys: MeshKeyIssuer;
   readonly ads: AdsServer & EnvoyListing;
   readonly logs: LogService;
   readonly reconciler: Reconciler;
 };
 
 /** Calls into components that are created later. Nothing may use them before all components exist. */
-export type LateParts = {
+export type LateBoundParts = {
   readonly isServing: () => boolean;
   readonly isLeader: () => boolean;
   readonly runtimeOf: RuntimeOf;
@@ -57,17 +57,17 @@ export type LateParts = {
 export async function createPipeline(
   options: OperatorOptions,
   prerequisites: Prerequisites,
-  later: LateParts,
+  lateBound: LateBoundParts,
 ): Promise<Pipeline> {
   const { logger, controllerName, dashboardPort, meshNamespace } = options;
   const { api, namespace, identity, sessionKey } = prerequisites;
-  const { isServing, isLeader } = later;
-  const pods = createEnvoyPods(later.runtimeOf);
+  const { isServing, isLeader } = lateBound;
+  const pods = createEnvoyPods(lateBound.runtimeOf);
   const modules = createOperatorDelivery(
     options,
     prerequisites,
     { isServing, isLeader, podsOf: pods.podsOf },
-    later.tryModule,
+    lateBound.tryModule,
   );
   const savedKeys: SavedKeys = createSavedKeys({
     ...options,
@@ -81,7 +81,7 @@ export async function createPipeline(
   const clusterDomain = await findClusterDomain();
   const logs = createLogService();
   const nodeAuthorizer = createNodeAuthorizer();
-  const meshKeys = createIssuedKeys({ logger, clock: systemClock });
+  const meshKeys = createMeshKeyIssuer({ logger, clock: systemClock });
   const ads = createAdsServer({
     logger,
     authorize: nodeAuthorizer.authorize,
@@ -89,13 +89,13 @@ export async function createPipeline(
     openSecrets: meshKeys.open,
     collections: scopeCollections,
     adaptationsOf: adaptationsForRelease,
-    getsCompactForms: runsTableLists,
+    getsCompactForms: supportsSharedFilterLists,
     ...modules.serving,
     methods: {
       ...modules.serving.methods,
       ...logs.methods,
-      ...viewMethods(later.isViewUntroubled),
-      ...keyMethods(providers.fetchKeys),
+      ...peerViewHandlers(lateBound.isViewUntroubled),
+      ...createJwksMethods(providers.fetchKeys),
       ...(meshNamespace !== undefined && certificateMethods({ api, identity, namespace: meshNamespace, logger })),
     },
   });

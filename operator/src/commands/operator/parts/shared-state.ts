@@ -5,7 +5,7 @@ import { createModuleRecords, type ModuleRecords } from "../module-records.ts";
 import type { OperatorOptions } from "../options.ts";
 import { createRejectionSharing, type RejectionSharing } from "../rejection-sharing.ts";
 import { createSavedData, type SavedData } from "../saved-data.ts";
-import type { LateParts } from "./pipeline.ts";
+import type { LateBoundParts } from "./pipeline.ts";
 import type { Replica } from "./replica.ts";
 
 /**
@@ -18,7 +18,11 @@ export type SharedState = {
   readonly losses: SavedData;
 };
 
-export function createSharedState(options: OperatorOptions, replica: Replica, { isServing }: LateParts): SharedState {
+export function createSharedState(
+  options: OperatorOptions,
+  replica: Replica,
+  { isServing }: LateBoundParts,
+): SharedState {
   const { api, namespace, election, modules, reconciler } = replica;
   const refusals = createRejectionSharing({
     api,

@@ -2,7 +2,7 @@ import type { Metrics } from "../../../core/telemetry/index.ts";
 import { logDiscardedExtensions } from "../discarded-extensions.ts";
 import { reportDroppedProtections } from "../dropped-protections.ts";
 import { expiryMetrics } from "../expiry-metrics.ts";
-import { reportLeavingPorts } from "../leaving-events.ts";
+import { reportMtlsDisabling } from "../leaving-events.ts";
 import { createLostGuards } from "../lost-guards.ts";
 import { defineMetrics } from "../metrics.ts";
 import type { OperatorOptions } from "../options.ts";
@@ -15,7 +15,7 @@ export function connectParts(options: OperatorOptions, parts: OperatorParts, met
   const { admission, availability, source, endpointEvents } = parts;
   reconciler.onRound(endpointEvents.update);
   election.onChange(endpointEvents.update);
-  reconciler.onRound(reportLeavingPorts(reconciler, events));
+  reconciler.onRound(reportMtlsDisabling(reconciler, events));
   reconciler.onRound(reportDroppedProtections(reconciler, events));
   const lostGuards = createLostGuards(reconciler, events, parts.losses);
   reconciler.onRound(lostGuards.update);

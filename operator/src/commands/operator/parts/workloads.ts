@@ -5,7 +5,7 @@ import type { TryModule } from "../../../serve/delivery/index.ts";
 import { createHeldRuntimes } from "../held-runtimes.ts";
 import { createMeshNodeManager, type MeshNodeManager } from "../../../mesh/nodes/index.ts";
 import type { OperatorOptions } from "../options.ts";
-import { createPodTrials } from "../pod-trials.ts";
+import { createPodTestLoader } from "../pod-trials.ts";
 import { createProxies, type Proxies } from "../proxies.ts";
 import type { Replica } from "./replica.ts";
 import type { Writers } from "./writers.ts";
@@ -32,7 +32,7 @@ export function createWorkloads(options: OperatorOptions, replica: Replica, { ap
     adsPort,
     env: { POD_NAME: name, POD_UID: uid },
   } = options;
-  const tryInPod: TryModule = createPodTrials({
+  const tryInPod: TryModule = createPodTestLoader({
     ...options,
     api,
     namespace,

@@ -14,9 +14,9 @@ import { reportChangedAddresses } from "../address-events.ts";
 import { replicaNameOf } from "../election.ts";
 import type { EnvoyHealth } from "../envoy-health/envoy-health.ts";
 import type { OperatorOptions } from "../options.ts";
-import { crashesIn } from "../proxy-crashes.ts";
+import { findEnvoyCrashes } from "../proxy-crashes.ts";
 import { createStatusOwnership } from "../status-ownership.ts";
-import type { LateParts } from "./pipeline.ts";
+import type { LateBoundParts } from "./pipeline.ts";
 import type { Replica } from "./replica.ts";
 
 /** The parts through which the leader writes statuses, events, the objects of Gateways and finalizers. */
@@ -31,7 +31,7 @@ export function createWriters(
   options: OperatorOptions,
   replica: Replica,
   health: EnvoyHealth,
-  { runtimeOf, replaceKey }: LateParts,
+  { runtimeOf, replaceKey }: LateBoundParts,
 ): Writers {
   const { api, namespace, discovery, reconciler, modules, pods, namespaces, others } = replica;
   const { isLeader } = replica.election;
@@ -59,7 +59,7 @@ export function createWriters(
     onSecretDeleted: replaceKey,
     onPods: (changes) => {
       pods.observe(changes);
-      for (const crash of crashesIn(changes, () => reconciler.ir.proxies.keys(), runtimeOf))
+      for (const crash of findEnvoyCrashes(changes, () => reconciler.ir.proxies.keys(), runtimeOf))
         modules.trials.crashed(crash);
     },
   });

@@ -14,7 +14,7 @@ import type { Authorities, AuthorityRef } from "../../trust/index.ts";
 import type { DesiredCondition } from "../../views.ts";
 import type { BackendSources, BackendView } from "../backend.ts";
 import type { BackendId, BackendTransport } from "../backend-id.ts";
-import type { BackendBypasses } from "../bypass.ts";
+import type { GuardBypassChecks } from "../bypass.ts";
 import type { BackendPurpose } from "../purposes.ts";
 
 /**
@@ -28,7 +28,7 @@ export type BackendDefinition<Stored> = {
    * The port that a reference leads to, given the port that it specifies, if any. Undefined if the reference must
    * specify one.
    */
-  portOf(stated: number | undefined): number | undefined;
+  portOf(declaredPort: number | undefined): number | undefined;
   /** Why no object of this kind may be used in this way, whatever ReferenceGrants exist; undefined if it may. */
   refusalOf(use: BackendUse): Pick<Problem, "reason" | "message"> | undefined;
   /** The label by which EndpointSlices name such a backend. Undefined if it selects pods itself. */
@@ -50,7 +50,7 @@ export type BackendDefinition<Stored> = {
   readonly features: readonly string[];
   /** Builds the `spec` of a valid placeholder for a missing object. `ports` are those that references to it need. */
   standIn(ports: PlaceholderPorts): Fields;
-  translate(context: KindContext): KindTables;
+  translate(context: BackendKindContext): BackendKindTables;
 };
 
 type Methods<Stored> = {
@@ -80,7 +80,7 @@ export type PlaceholderPorts = {
 
 export type UsedBackend = BackendId & { readonly transport: BackendTransport };
 
-export type KindContext = Pick<BackendSources, "policyFor" | "settingsFor" | "clusterNames"> & {
+export type BackendKindContext = Pick<BackendSources, "policyFor" | "settingsFor" | "clusterNames"> & {
   readonly graph: Graph;
   readonly store: Store;
   readonly authorities: Pick<Authorities, "resolve">;
@@ -90,7 +90,7 @@ export type KindContext = Pick<BackendSources, "policyFor" | "settingsFor" | "cl
     ref: SecretObjectReference,
   ) => string | (Problem & { readonly kept?: string });
   readonly certificateWarningsOf?: (namespace: string, ref: SecretObjectReference) => readonly Problem[];
-  readonly bypasses: BackendBypasses;
+  readonly bypasses: GuardBypassChecks;
   /** Whether the objects come from files, whose backends may be on loopback. */
   readonly isFromFiles: boolean;
   /** Resolves a reference that may not leave the namespace of `from`. */
@@ -101,23 +101,26 @@ export type KindContext = Pick<BackendSources, "policyFor" | "settingsFor" | "cl
     transport: BackendTransport,
   ) => { readonly kind: "cluster"; readonly cluster: Cluster } | (Problem & { readonly kind: "unresolved" });
   /** Translates a port of `service`, with the policies that target the backend. */
-  readonly readPort: (backend: UsedBackend, service: Service | undefined, bypassAt?: BypassAt) => BackendView;
+  readonly readPort: (backend: UsedBackend, service: Service | undefined, bypassAt?: GuardBypassAtPort) => BackendView;
 };
 
-export type BypassAt = NonNullable<BackendSources["bypassAt"]>;
+export type GuardBypassAtPort = NonNullable<BackendSources["bypassAt"]>;
 
-export type KindTables = {
+export type BackendKindTables = {
   readonly read: (backend: UsedBackend) => BackendView;
   /** Set for a kind that has a `statusList`. */
-  readonly report?: BackendReport;
+  readonly report?: BackendStatusSource;
 };
 
-export type BackendReport = {
+export type BackendStatusSource = {
   /** A table whose keys are those of the objects that get a status. */
   readonly keys: Table<unknown>;
   /**
-   * The conditions of an object at one Gateway. `deniedNames` returns why that Gateway may not connect to external
-   * hostnames, if it may not; call it only for an object with such a hostname.
+   * The conditions of an object at one Gateway. `externalNameDenialReason` returns why that Gateway may not connect to
+   * external hostnames, if it may not; call it only for an object with such a hostname.
    */
-  readonly conditionsOf: (key: string, deniedNames: () => string | undefined) => readonly DesiredCondition[];
+  readonly conditionsOf: (
+    key: string,
+    externalNameDenialReason: () => string | undefined,
+  ) => readonly DesiredCondition[];
 };

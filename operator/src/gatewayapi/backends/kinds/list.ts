@@ -19,27 +19,28 @@ const definitions = {
 /**
  * The definition of a kind. The type does not ensure that its methods get only objects of that kind, so callers must.
  */
-export const definitionOf = (kind: BackendKind): BackendDefinition<StoredKinds[BackendKind]> => definitions[kind];
+export const backendDefinitionOf = (kind: BackendKind): BackendDefinition<StoredKinds[BackendKind]> =>
+  definitions[kind];
 
 /** A backend in the form of a Service, by its name. */
-export function asService({ objects }: Pick<Store, "objects">, name: string): Service | undefined {
+export function backendAsService({ objects }: Pick<Store, "objects">, name: string): Service | undefined {
   const { kind, key } = parseBackendName(name);
   const object = objects[kind].get(key);
-  return object && definitionOf(kind).asService(object);
+  return object && backendDefinitionOf(kind).asService(object);
 }
 
 export const policyTargetsIn = (store: Pick<Store, "objects">): PolicyTargets => ({
-  serviceOf: (name) => asService(store, name),
-  refusalOf: (name, policy) => definitionOf(parseBackendName(name).kind).refusedPolicies[policy],
+  serviceOf: (name) => backendAsService(store, name),
+  refusalOf: (name, policy) => backendDefinitionOf(parseBackendName(name).kind).refusedPolicies[policy],
 });
 
 /** The labels by which an EndpointSlice names its backend. */
-export const sliceOwners = backendKinds.flatMap((kind) => {
-  const { sliceLabel } = definitionOf(kind);
+export const sliceLabelsByKind = backendKinds.flatMap((kind) => {
+  const { sliceLabel } = backendDefinitionOf(kind);
   return sliceLabel === undefined ? [] : [[kind, sliceLabel] as const];
 });
 
 /** The kinds whose status we write. */
 export const reportedBackendKinds = backendKinds.filter(
-  (kind): kind is ReportedBackendKind => definitionOf(kind).statusList !== undefined,
+  (kind): kind is ReportedBackendKind => backendDefinitionOf(kind).statusList !== undefined,
 );

@@ -1,9 +1,9 @@
 // Lists and renames the Envoy clusters that a route uses: for backends, failover, mirrors and the calls of filters.
 import {
   type Cluster,
+  failoverMemberClusters,
   filtersOfBackend,
   filtersOfRule,
-  membersOf,
   type RequestFilter,
   type Route,
   routeBackendsOf,
@@ -12,14 +12,14 @@ import {
 import { isFilterOf, sessionPersistence } from "../../../filters/index.ts";
 import { sessionOf } from "../rule-filters/backend-filters.ts";
 
-/** The names by which a rule refers to a backend's cluster, and to the clusters of its standbys. */
+/** The names by which a rule refers to a backend's cluster, and to the clusters of its failover backends. */
 export function clusterRefsOf(cluster: Cluster): Pick<WeightedBackend, "cluster" | "members"> {
-  const members = membersOf(cluster);
+  const members = failoverMemberClusters(cluster);
   return { cluster: cluster.name, ...(members.length > 0 && { members }) };
 }
 
-/** A backend or mirror whose clusters all have other names. */
-export const withClusters = <T extends Pick<WeightedBackend, "cluster" | "upgradeClusters" | "members">>(
+/** Returns a copy of a backend or mirror with `rename` applied to each of its cluster names. */
+export const withRenamedClusters = <T extends Pick<WeightedBackend, "cluster" | "upgradeClusters" | "members">>(
   target: T,
   rename: (cluster: string) => string,
 ): T => ({
@@ -32,14 +32,14 @@ export const withClusters = <T extends Pick<WeightedBackend, "cluster" | "upgrad
 /** Names of the clusters that a route sends requests to, and that its filters call. */
 export const clusterNamesOf = ({ action, ...rule }: Route): readonly string[] => [
   ...(action.kind === "forward" ? [...action.backends, ...action.mirrors].flatMap(clustersOfBackend) : []),
-  ...serversCalledBy(filtersOfRule(rule)),
+  ...clustersCalledBy(filtersOfRule(rule)),
 ];
 
 /** Names of the clusters in which a route keeps sessions, whether the rule or the backend asks for them. */
 export function clustersWithSessions(route: Route): readonly string[] {
-  const hasOwn = filtersOfRule(route).some((filter) => isFilterOf(sessionPersistence, filter));
+  const ruleHasSession = filtersOfRule(route).some((filter) => isFilterOf(sessionPersistence, filter));
   return routeBackendsOf(route)
-    .filter((backend) => hasOwn || sessionOf(backend) !== undefined)
+    .filter((backend) => ruleHasSession || sessionOf(backend) !== undefined)
     .flatMap(({ cluster, upgradeClusters = [] }) => [cluster, ...upgradeClusters]);
 }
 
@@ -52,15 +52,15 @@ const clustersOfBackend = ({
   cluster,
   ...upgradeClusters,
   ...members,
-  ...serversCalledBy(filtersOfBackend(filters)),
+  ...clustersCalledBy(filtersOfBackend(filters)),
 ];
 
-export const serversCalledBy = (filters: readonly RequestFilter[]): readonly string[] =>
+export const clustersCalledBy = (filters: readonly RequestFilter[]): readonly string[] =>
   filters.flatMap(({ servers = [] }) => servers.map(({ cluster }) => cluster));
 
 /**
  * Names of the clusters from which Envoy itself fetches an identity provider's new keys while no operator responds. The
  * filters also work without these clusters.
  */
-export const keyServersOf = (filters: readonly RequestFilter[]): readonly string[] =>
+export const jwksFallbackClusters = (filters: readonly RequestFilter[]): readonly string[] =>
   filters.flatMap(({ keySources = [] }) => keySources.flatMap(({ fallback }) => fallback?.cluster ?? []));

@@ -18,9 +18,9 @@ import {
   routeBufferBytes,
   traitsOf,
 } from "../../../filters/index.ts";
-import { isLargeBuffer, withBuffer } from "../../backends/index.ts";
-import { withClusters } from "./clusters-of.ts";
-import { retriedByRule } from "./forward.ts";
+import { bufferLimitedClusterName, isLargeBuffer } from "../../backends/index.ts";
+import { withRenamedClusters } from "./clusters-of.ts";
+import { withRuleRetryCluster } from "./forward.ts";
 import { createRuleReport } from "../report.ts";
 import { translateRetry, translateTimeouts } from "./timeouts.ts";
 
@@ -29,15 +29,18 @@ export const translateRouteDefaults = ({ http, grpc }: api.RouteDefaults): Route
   ...(grpc && { GRPCRoute: translateRuleDefaults(grpc) }),
 });
 
-function translateRuleDefaults(stated: api.RuleDefaults): RuleDefaults {
-  // The schema already rejects everything that this report could receive.
+function translateRuleDefaults(spec: api.RuleDefaults): RuleDefaults {
+  // The report is discarded, because the CRD's schema already rejects every invalid value.
   const report = createRuleReport(0);
-  const timeouts = translateTimeouts(stated.timeouts, report);
-  const retry = translateRetry(stated.retry, report);
+  const timeouts = translateTimeouts(spec.timeouts, report);
+  const retry = translateRetry(spec.retry, report);
   return { ...(Object.keys(timeouts).length > 0 && { timeouts }), ...(retry && { retry }) };
 }
 
-/** A table of these few settings, by Gateway key, so that edits of other settings do not recompute all routes. */
+/**
+ * Builds the table of defaults by Gateway key. It holds only these few settings, so that edits of other settings do not
+ * recompute all routes. `countsBuffers` is set if the Gateway limits the bytes that each namespace may buffer.
+ */
 export const createRouteDefaults = (
   graph: Graph,
   settings: Table<ClientSettings>,
@@ -58,26 +61,30 @@ export const createRouteDefaults = (
     },
   });
 
-/** Gives a route the defaults for the settings that it lacks. Apply it before `routeWithCertificate`. */
+/**
+ * Returns the route with the defaults for the settings that it lacks. This may change its cluster names, so it must run
+ * before `routeWithCertificate`, which derives the final names from them.
+ */
 export function withRouteDefaults(route: Route, defaults: RouteDefaults | undefined): Route {
-  const ofKind = defaults?.[route.origin.kind];
-  if (ofKind === undefined) return route;
-  const own = withBufferFor(withInherited(route, ofKind), ofKind);
-  return ofKind.countsBuffers ? withBufferClusters(own) : own;
+  const kindDefaults = defaults?.[route.origin.kind];
+  if (kindDefaults === undefined) return route;
+  const defaulted = withScaledRetryBuffer(withDefaultTimeoutsAndRetry(route, kindDefaults), kindDefaults);
+  return kindDefaults.countsBuffers ? withBufferLimitedClusters(defaulted) : defaulted;
 }
 
 /**
- * Envoy counts requests only by cluster. So requests that can fill a filter's large buffer use a variant of the
- * cluster.
+ * A circuit breaker enforces the namespace's buffer budget by limiting concurrent requests, and Envoy has one per
+ * cluster. So requests that can fill a filter's large buffer use a variant of the cluster, named after the namespace
+ * and the buffer's size.
  */
-function withBufferClusters(route: Route): Route {
+function withBufferLimitedClusters(route: Route): Route {
   const { action, origin } = route;
   if (action.kind !== "forward") return route;
   const backends = action.backends.map((backend) => {
     const filters = [...filtersOfRule(route), ...filtersOfBackend(backend.filters)];
     const bytes = Math.ceil(Math.max(0, ...filters.map((filter) => traitsOf(filter).bufferBytes ?? 0)));
     return isLargeBuffer(bytes)
-      ? withClusters(backend, (name) => withBuffer(name, { namespace: origin.namespace, bytes }))
+      ? withRenamedClusters(backend, (name) => bufferLimitedClusterName(name, { namespace: origin.namespace, bytes }))
       : backend;
   });
   return backends.every((each, at) => each === action.backends[at])
@@ -85,29 +92,34 @@ function withBufferClusters(route: Route): Route {
     : { ...route, action: { ...action, backends } };
 }
 
-/** Whether a budget for buffers gives a route other clusters. */
-export const needsBufferClusters = (route: Route): boolean => withBufferClusters(route) !== route;
+/** Whether a namespace's buffer budget would switch the route to such variants of its clusters. */
+export const needsBufferClusters = (route: Route): boolean => withBufferLimitedClusters(route) !== route;
 
 /**
  * Envoy retries a request only while its body fits into the route's buffer, and it reads a few times before it learns
  * that an endpoint refuses connections. So the buffer grows with the read size, to hold the same number of reads as by
  * default.
  */
-function withBufferFor(route: Route, { connectionBytes }: RuleDefaults): Route {
+function withScaledRetryBuffer(route: Route, { connectionBytes }: RuleDefaults): Route {
   if (connectionBytes === undefined || route.action.kind !== "forward") return route;
-  const usual = route.action.backends.some(({ members }) => members) ? failoverBufferBytes : routeBufferBytes;
-  return { ...route, bufferBytes: Math.min((usual / connectionBufferBytes) * connectionBytes, maxBufferBytes) };
+  const defaultBufferBytes = route.action.backends.some(({ members }) => members)
+    ? failoverBufferBytes
+    : routeBufferBytes;
+  return {
+    ...route,
+    bufferBytes: Math.min((defaultBufferBytes / connectionBufferBytes) * connectionBytes, maxBufferBytes),
+  };
 }
 
-function withInherited(route: Route, ofKind: RuleDefaults): Route {
+function withDefaultTimeoutsAndRetry(route: Route, kindDefaults: RuleDefaults): Route {
   const { action } = route;
   if (action.kind !== "forward") return route;
   // An idle timeout counts too: it marks a rule for streams, and is the only timeout that a GRPCRoute can set.
   const hasTimeouts = (action.requestTimeoutMs ?? action.backendTimeoutMs ?? action.idleTimeoutMs) !== undefined;
-  const timeouts = hasTimeouts ? undefined : ofKind.timeouts;
-  const retry = action.retry ? undefined : ofKind.retry;
+  const timeouts = hasTimeouts ? undefined : kindDefaults.timeouts;
+  const retry = action.retry ? undefined : kindDefaults.retry;
   const inherited = [timeouts ? ("timeouts" as const) : [], retry ? ("retry" as const) : []].flat();
   if (inherited.length === 0) return route;
-  const retried = retry && { retry, backends: action.backends.map(retriedByRule) };
-  return { ...route, action: { ...action, ...timeouts, ...retried, inherited } };
+  const retryFields = retry && { retry, backends: action.backends.map(withRuleRetryCluster) };
+  return { ...route, action: { ...action, ...timeouts, ...retryFields, inherited } };
 }

@@ -1,8 +1,8 @@
 // Resolves a ServicePolicy's `failover`: the standby backends that get requests while the primary one is down.
-//
-// Filters run in the route, before Envoy chooses a member. So a standby is left out if it has a filter that the primary
-// lacks, or would get data that is meant for the primary. Running its guards for all requests would refuse clients
-// while the primary is healthy. Credentials are added after the choice, so they may differ.
+// Filters run in the route, before Envoy chooses between the primary and a standby. So a standby is left out if it has
+// a filter that the primary lacks, or would get data that is meant for the primary. Running its access checks for all
+// requests would refuse clients while the primary is healthy. Credentials are added after the choice, so they may
+// differ.
 import type { ServicePolicy } from "@gatewright/crd-types/config/v1";
 import type { Cluster, MtlsPayload } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
@@ -10,14 +10,14 @@ import type { Store } from "../../../core/store/index.ts";
 import { traitsOf } from "../../../filters/index.ts";
 import { describeBackend, formatBackendName, parseBackendName } from "../../backend-objects.ts";
 import {
-  asService,
+  backendAsService,
   type BackendId,
   backendKeyOf,
   type BackendReader,
+  backendResolverFor,
   type BackendTransport,
   formatBackendKey,
-  onlyPort,
-  resolverFor,
+  implicitPort,
 } from "../../backends/index.ts";
 import { filtersAtPort, type ServiceFilter, type ServiceFilters } from "../../filters/index.ts";
 import type { ServicePolicies } from "../../policies/index.ts";
@@ -25,11 +25,15 @@ import type { Problem } from "../../problem.ts";
 import type { Grants } from "../../refs/index.ts";
 import { addedHeadersOf } from "../added-headers.ts";
 
-export type Standby = { readonly cluster: Cluster; readonly filters: readonly ServiceFilter[]; readonly host?: string };
+export type FailoverBackend = {
+  readonly cluster: Cluster;
+  readonly filters: readonly ServiceFilter[];
+  readonly host?: string;
+};
 
 export type Failover = {
   /** The standbys that can be used, in order. Undefined if the backend's policy lists none. */
-  readonly standbysOf: (primary: BackendId, transport: BackendTransport) => readonly Standby[] | undefined;
+  readonly standbysOf: (primary: BackendId, transport: BackendTransport) => readonly FailoverBackend[] | undefined;
   /** Why standbys of a ServicePolicy, by its key, are left out. */
   readonly problemsOf: (policy: string) => readonly Problem[];
 };
@@ -43,10 +47,10 @@ type FailoverSources = {
 
 const transports = ["http", "grpc", "reencrypt", "tcp"] as const;
 
-export const isOfRequests = (transport: BackendTransport): boolean => transport === "http" || transport === "grpc";
+export const isHttpTransport = (transport: BackendTransport): boolean => transport === "http" || transport === "grpc";
 
 /** An index whose keys are the backends that some policy lists as standbys, permitted or not. */
-export const indexStandbys = (graph: Graph, policies: Table<ServicePolicy>): Table<unknown> =>
+export const indexFailoverBackends = (graph: Graph, policies: Table<ServicePolicy>): Table<unknown> =>
   graph.index("standbys", policies, ({ metadata: { namespace = "" }, spec: { failover = [] } }) =>
     failover.flatMap((ref) => transports.flatMap((each) => backendKeyOf(ref, namespace, each) ?? [])),
   );
@@ -55,7 +59,8 @@ export function createFailover(
   store: Store,
   { grants, readBackend, servicePolicies, serviceFilters }: FailoverSources,
 ): Failover {
-  const portsOf = (name: string) => asService(store, name)?.spec?.ports?.filter(({ protocol }) => protocol !== "UDP");
+  const portsOf = (name: string) =>
+    backendAsService(store, name)?.spec?.ports?.filter(({ protocol }) => protocol !== "UDP");
 
   /** The transport for which the policy's status checks the standbys: the first one that their primary supports. */
   const transportOf = (primary: BackendId): BackendTransport =>
@@ -99,13 +104,14 @@ export function createFailover(
   }
 
   /** Why a standby with these TrafficExtensions cannot be used: a Gateway runs only those of the primary. */
-  function skippedExtension(
+  function extensionMismatch(
     primary: BackendId,
     transport: BackendTransport,
     ofStandby: readonly string[] | undefined,
     title: string,
   ): string | undefined {
-    const view = ofStandby && isOfRequests(transport) ? readBackend(formatBackendKey(primary, transport)) : undefined;
+    const view =
+      ofStandby && isHttpTransport(transport) ? readBackend(formatBackendKey(primary, transport)) : undefined;
     const skipped = view?.kind === "service" ? ofStandby?.find((key) => !view.extensions?.includes(key)) : undefined;
     return (
       skipped &&
@@ -113,13 +119,13 @@ export function createFailover(
     );
   }
 
-  function resolveAll({ metadata, spec }: ServicePolicy, primary: BackendId, transport: BackendTransport) {
+  function resolveFailoverRefs({ metadata, spec }: ServicePolicy, primary: BackendId, transport: BackendTransport) {
     const from = { group: "config.aether.io", kind: "ServicePolicy", namespace: metadata.namespace ?? "" };
-    const resolve = resolverFor(from, grants, readBackend);
-    const taken = [primary];
-    return (spec.failover ?? []).flatMap((ref, index): readonly (Standby | Problem)[] => {
+    const resolve = backendResolverFor(from, grants, readBackend);
+    const usedBackends = [primary];
+    return (spec.failover ?? []).flatMap((ref, index): readonly (FailoverBackend | Problem)[] => {
       const field = `spec.failover[${index}]`;
-      const target = resolve(ref, isOfRequests(transport) ? "standby" : "standbyConnections", transport);
+      const target = resolve(ref, isHttpTransport(transport) ? "standby" : "standbyConnections", transport);
       if (target.kind === "unresolved") {
         const { reason, subject, message } = target;
         return [{ reason, field, ...(subject && { subject }), message }];
@@ -128,12 +134,12 @@ export function createFailover(
       const title = describeBackend(formatBackendName(backend));
       // A policy with several targets can list them all, to make them each other's standbys. Each target then skips its
       // own entry.
-      if (isSame(backend, primary) && spec.targetRefs.length > 1) return [];
-      if (taken.some((other) => isSame(other, backend)))
+      if (isSameBackendPort(backend, primary) && spec.targetRefs.length > 1) return [];
+      if (usedBackends.some((other) => isSameBackendPort(other, backend)))
         return [
           { reason: "InvalidBackend", field, message: `${title} is already the policy's target or an earlier standby` },
         ];
-      taken.push(backend);
+      usedBackends.push(backend);
       if (cluster.endpoints.kind === "none")
         return [{ reason: "InvalidBackend", field, message: `a policy of ${title} is invalid` }];
       const filters = filtersAtCaller(backend, transport);
@@ -142,7 +148,7 @@ export function createFailover(
         return [{ reason: "IncompatibleFilters", field, message }];
       }
       const message =
-        skippedExtension(primary, transport, target.extensions, title) ??
+        extensionMismatch(primary, transport, target.extensions, title) ??
         (cluster.mtls?.carries === "requests" ? mtlsMismatch(primary, backend, title) : undefined) ??
         filterMismatch(filtersAtCaller(primary, transport), filters, primary, title);
       return [
@@ -156,7 +162,9 @@ export function createFailover(
   return {
     standbysOf: (primary, transport) => {
       const policy = policyOf(primary);
-      return policy?.spec.failover && resolveAll(policy, primary, transport).filter((each) => "cluster" in each);
+      return (
+        policy?.spec.failover && resolveFailoverRefs(policy, primary, transport).filter((each) => "cluster" in each)
+      );
     },
     problemsOf: (key) => {
       const policy = store.objects.ServicePolicy.get(key);
@@ -164,18 +172,20 @@ export function createFailover(
       const problems = (servicePolicies?.views.get(key)?.services ?? [])
         .flatMap((name) => {
           const ports = portsOf(name)?.map(({ port }) => port) ?? [];
-          return (ports.length > 0 ? ports : [onlyPort]).map((port) => ({ ...parseBackendName(name), port }));
+          return (ports.length > 0 ? ports : [implicitPort]).map((port) => ({ ...parseBackendName(name), port }));
         })
         .filter((primary) => policyOf(primary) === policy)
-        .flatMap((primary) => resolveAll(policy, primary, transportOf(primary)).filter((each) => "reason" in each));
+        .flatMap((primary) =>
+          resolveFailoverRefs(policy, primary, transportOf(primary)).filter((each) => "reason" in each),
+        );
       return [...new Map(problems.map((each) => [`${each.field} ${each.message}`, each])).values()];
     },
   };
 }
 
-const isSame = (left: BackendId, right: BackendId): boolean =>
+const isSameBackendPort = (left: BackendId, right: BackendId): boolean =>
   formatBackendName(left) === formatBackendName(right) &&
-  (left.port === right.port || left.port === onlyPort || right.port === onlyPort);
+  (left.port === right.port || left.port === implicitPort || right.port === implicitPort);
 
 /**
  * Says why a standby's filters do not fit those of its primary, or undefined if they do. They must fit because a

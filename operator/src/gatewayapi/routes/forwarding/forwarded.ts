@@ -6,14 +6,14 @@ import {
   type BackendReader,
   type BackendView,
   credentialHeadersOf,
+  credentialsClusterName,
   failoverCluster,
   isSameDestination,
   parseBackendKey,
-  sessionCluster,
-  withCredentials,
+  sessionFailoverCluster,
 } from "../../backends/index.ts";
 import { filtersAtPort, type ServiceFilter, type ServiceFilters } from "../../filters/index.ts";
-import { type Failover, isOfRequests, type Standby } from "./failover.ts";
+import { type Failover, type FailoverBackend, isHttpTransport } from "./failover.ts";
 
 const credentialsIn = (filters: readonly ServiceFilter[]) => filters.filter(({ isCredential }) => isCredential);
 
@@ -24,22 +24,22 @@ export function withBackendCredentials(cluster: Cluster, filters: readonly Servi
 }
 
 /**
- * Adds the `usable` standbys to a backend that accepts raw connections. `ofRequests` are the standbys that the same
+ * Adds the `usable` standbys to a backend that accepts raw connections. `httpStandbys` are the standbys that the same
  * backend has for HTTP requests; if one of them is not usable here, the result has `lacksStandbys`.
  */
-function forConnections(
+function withTcpFailover(
   view: BackendView & { readonly kind: "service" },
-  usable: readonly Standby[],
-  ofRequests: readonly Standby[],
+  usable: readonly FailoverBackend[],
+  httpStandbys: readonly FailoverBackend[],
 ): BackendView {
   const { cluster } = view;
   const standbys = usable.map((each) => each.cluster);
-  const isUsable = (each: Standby) => standbys.some(({ name }) => isSameDestination(name, each.cluster.name));
+  const isUsable = (each: FailoverBackend) => standbys.some(({ name }) => isSameDestination(name, each.cluster.name));
   const failover = standbys.length > 0 && { cluster: failoverCluster([cluster, ...standbys]), standbys, servers: [] };
   return {
     ...view,
     ...(failover && { forwarded: { cluster, failover } }),
-    ...(!ofRequests.every(isUsable) && { lacksStandbys: true }),
+    ...(!httpStandbys.every(isUsable) && { lacksStandbys: true }),
   };
 }
 
@@ -48,12 +48,15 @@ function credentialClusters(view: BackendView & { readonly kind: "service" }, fi
   const own = view.enrolled?.receiver === "own" ? view.cluster : withBackendCredentials(view.cluster, filters);
   return {
     own,
-    cluster: own.credentials ? { ...own, name: withCredentials(own.name, credentialHeadersOf(own)) } : own,
+    cluster: own.credentials ? { ...own, name: credentialsClusterName(own.name, credentialHeadersOf(own)) } : own,
   };
 }
 
-/** Adds only credentials. This is for collectors, which have no standbys. */
-export const withOwnCredentials =
+/**
+ * Wraps a backend reader, so that each cluster adds its backend's credentials. This is for telemetry collectors, which
+ * have no standbys.
+ */
+export const readerWithCredentials =
   (read: BackendReader, serviceFilters: Table<ServiceFilters>): BackendReader =>
   (key) => {
     const view = read(key);
@@ -61,25 +64,28 @@ export const withOwnCredentials =
     return { ...view, cluster: credentialClusters(view, filtersAtPort(serviceFilters, parseBackendKey(key))).cluster };
   };
 
-/** Gives each backend its `forwarded`, if it has credentials or standbys. */
-export const withForwarded =
+/**
+ * Wraps a backend reader, so that a backend with credentials or standbys has the cluster variants for them in its field
+ * `forwarded`.
+ */
+export const readerWithFailover =
   (read: BackendReader, serviceFilters: Table<ServiceFilters>, { standbysOf }: Failover): BackendReader =>
   (key) => {
     const view = read(key);
     if (view.kind === "invalid" || view.cluster.origin.kind === "HTTPFilter") return view;
     const { transport, ...backend } = parseBackendKey(key);
     const standbys = transport === "udp" ? undefined : standbysOf(backend, transport);
-    if (!isOfRequests(transport))
-      return standbys ? forConnections(view, standbys, standbysOf(backend, "http") ?? []) : view;
+    if (!isHttpTransport(transport))
+      return standbys ? withTcpFailover(view, standbys, standbysOf(backend, "http") ?? []) : view;
     const { own, cluster } = credentialClusters(view, filtersAtPort(serviceFilters, backend));
     if (!standbys?.length) return own.credentials ? { ...view, forwarded: { cluster } } : view;
-    const others = standbys.map(({ cluster: of, filters, ...host }) => ({
+    const standbyClusters = standbys.map(({ cluster: of, filters, ...host }) => ({
       ...withBackendCredentials(of, filters),
       ...host,
     }));
-    const forSessions = sessionCluster(cluster.name, own, others);
+    const forSessions = sessionFailoverCluster(cluster.name, own, standbyClusters);
     const failover = {
-      cluster: failoverCluster([own, ...others]),
+      cluster: failoverCluster([own, ...standbyClusters]),
       ...(forSessions && { forSessions }),
       standbys: standbys.map((each) => each.cluster),
       servers: standbys.flatMap(({ filters }) => credentialsIn(filters).flatMap(({ backends = [] }) => backends)),

@@ -8,7 +8,7 @@ import {
   type WeightedBackend,
 } from "../../../core/ir/index.ts";
 import { deepEqual } from "../../../core/lib/index.ts";
-import { isUnverified, tlsUseOf, unverifiedCluster, weightedClusterName } from "../../backends/index.ts";
+import { isUnverifiedCluster, tlsUseOf, unverifiedClusterName, weightedClusterName } from "../../backends/index.ts";
 import type { WeightedCluster } from "../../views.ts";
 import type { References } from "../references.ts";
 import type { RuleReport } from "../report.ts";
@@ -23,8 +23,9 @@ export type MergedBackends = {
 };
 
 /**
- * Undefined if the backends cannot share a cluster. A session must stay with its endpoint when weights change, but
- * Envoy keeps sessions only within a cluster. https://gateway-api.sigs.k8s.io/geps/gep-1619/
+ * Merges the backends into one weighted cluster. Undefined if the backends cannot share a cluster. A session must stay
+ * with its endpoint when weights change, but Envoy keeps sessions only within a cluster.
+ * https://gateway-api.sigs.k8s.io/geps/gep-1619/
  */
 export function mergeForSessions(
   { origin, rule }: SessionOwner,
@@ -32,30 +33,32 @@ export function mergeForSessions(
   { references, report }: { readonly references: References; readonly report: RuleReport },
 ): MergedBackends | undefined {
   const clusters = backends.flatMap(({ cluster }) => references.cluster(cluster) ?? []);
-  const difference = differenceOf(backends, clusters);
+  const difference = mergeBlockerOf(backends, clusters);
   if (difference !== undefined)
     report.refuse("sessionPersistence", `session persistence is not possible across these backends: ${difference}`);
-  const template = clusters.find(isConnected) ?? clusters[0];
+  const template = clusters.find(isConnectable) ?? clusters[0];
   if (difference !== undefined || template === undefined) return undefined;
   const { namespace, name } = origin;
   // The cluster's name includes a hash of the backends. So an edit of the backends creates a new cluster, instead of
   // changing one that the old routes still use.
-  const share = createHash("sha256")
+  const backendsHash = createHash("sha256")
     .update(JSON.stringify([rule, backends.map(({ cluster }) => cluster)]))
     .digest("hex");
-  const ownName = weightedClusterName(namespace, name, share.slice(0, 16), tlsUseOf(template.name));
+  const mergedName = weightedClusterName(namespace, name, backendsHash.slice(0, 16), tlsUseOf(template.name));
   // The shared cluster gets a traffic policy only if all backends agree on it, because the health check of one Service
   // could fail all endpoints of another.
   const { traffic, keepaliveMs, ...plain } = template;
-  const agree = clusters.every((other) => deepEqual(other.traffic, traffic) && other.keepaliveMs === keepaliveMs);
-  if (!agree)
+  const policiesAgree = clusters.every(
+    (other) => deepEqual(other.traffic, traffic) && other.keepaliveMs === keepaliveMs,
+  );
+  if (!policiesAgree)
     report.warn(
       "sessionPersistence",
       "the ServicePolicies of the backends differ, so their load balancing, health checks and limits do not apply",
     );
   const cluster: Cluster = {
-    ...(agree ? template : plain),
-    name: isUnverified(template.name) ? unverifiedCluster(ownName) : ownName,
+    ...(policiesAgree ? template : plain),
+    name: isUnverifiedCluster(template.name) ? unverifiedClusterName(mergedName) : mergedName,
     origin,
     keepsSessions: true,
     ...(clusters.some(({ isPerClient }) => isPerClient) && { isPerClient: true }),
@@ -73,19 +76,19 @@ export function mergeForSessions(
 }
 
 /** Whether Envoy may connect to a backend. Without a usable CA it may not, and the cluster has no endpoints. */
-const isConnected = ({ endpoints }: Cluster): boolean => endpoints.kind !== "none";
+const isConnectable = ({ endpoints }: Cluster): boolean => endpoints.kind !== "none";
 
 /** Why backends cannot share a cluster. */
-function differenceOf(backends: readonly WeightedBackend[], clusters: readonly Cluster[]): string | undefined {
-  const named = clusters.find(({ endpoints }) => endpoints.kind === "dns");
-  if (named !== undefined) return `${formatOrigin(named.origin)} is an external name`;
+function mergeBlockerOf(backends: readonly WeightedBackend[], clusters: readonly Cluster[]): string | undefined {
+  const dnsCluster = clusters.find(({ endpoints }) => endpoints.kind === "dns");
+  if (dnsCluster !== undefined) return `${formatOrigin(dnsCluster.origin)} is an external name`;
   const [service, ...otherServices] = clusters.map(({ mtls }) => mtls);
   if (!otherServices.every((other) => deepEqual(other, service)))
     return "each port with mtls needs its own connections";
   const [changes, ...otherChanges] = backends.map(({ cluster: _cluster, weight: _weight, ...rest }) => rest);
   if (!otherChanges.every((other) => deepEqual(other, changes))) return "their filters differ";
   const [first, ...others] = clusters
-    .filter(isConnected)
+    .filter(isConnectable)
     .map(({ protocol, proxyProtocol, tls }) => ({ protocol, proxyProtocol, tls }));
   return others.every((other) => deepEqual(other, first)) ? undefined : "their protocols or BackendTLSPolicies differ";
 }

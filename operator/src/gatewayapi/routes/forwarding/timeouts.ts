@@ -7,8 +7,8 @@ export type Timeouts = { readonly requestTimeoutMs?: number; readonly backendTim
 
 /** Translates a rule's `timeouts`: https://gateway-api.sigs.k8s.io/geps/gep-1742/ */
 export function translateTimeouts(timeouts: HTTPRouteTimeouts | undefined, report: RuleReport): Timeouts {
-  const request = duration(timeouts?.request, "timeouts.request", report);
-  const backend = duration(timeouts?.backendRequest, "timeouts.backendRequest", report);
+  const request = parseDurationField(timeouts?.request, "timeouts.request", report);
+  const backend = parseDurationField(timeouts?.backendRequest, "timeouts.backendRequest", report);
   if (request !== undefined && request > 0 && backend !== undefined && backend > request)
     report.refuse("timeouts.backendRequest", "is longer than the timeout of the whole request");
   return {
@@ -19,13 +19,13 @@ export function translateTimeouts(timeouts: HTTPRouteTimeouts | undefined, repor
 
 const defaultAttempts = 1;
 /** Envoy rejects a base interval of zero. */
-const leastBackoffMs = 1;
+const minBackoffMs = 1;
 
 /** Translates a rule's `retry`: https://gateway-api.sigs.k8s.io/geps/gep-1731/ */
 export function translateRetry(retry: HTTPRouteRetry | undefined, report: RuleReport): RetryPolicy | undefined {
   if (retry === undefined) return undefined;
   const { codes = [], attempts = defaultAttempts } = retry;
-  const backoff = duration(retry.backoff, "retry.backoff", report);
+  const backoff = parseDurationField(retry.backoff, "retry.backoff", report);
   for (const [index, code] of codes.entries())
     if (!Number.isInteger(code) || code < 400 || code > 599)
       report.refuse(`retry.codes[${index}]`, `${code} is not a status from 400 to 599`);
@@ -34,11 +34,11 @@ export function translateRetry(retry: HTTPRouteRetry | undefined, report: RuleRe
   return {
     attempts,
     statusCodes: [...new Set(codes)].toSorted((left, right) => left - right),
-    ...(backoff !== undefined && { backoffMs: Math.max(backoff, leastBackoffMs) }),
+    ...(backoff !== undefined && { backoffMs: Math.max(backoff, minBackoffMs) }),
   };
 }
 
-function duration(text: string | undefined, field: string, report: RuleReport): number | undefined {
+function parseDurationField(text: string | undefined, field: string, report: RuleReport): number | undefined {
   if (text === undefined) return undefined;
   const parsed = parseDurationMs(text);
   if (parsed === undefined) report.refuse(field, `${JSON.stringify(text)} is not a duration such as 500ms or 1m30s`);

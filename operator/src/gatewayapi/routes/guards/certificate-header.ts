@@ -8,20 +8,20 @@ import {
   routeBackendsOf,
   serviceChecksOf,
   type VirtualHost,
-  withLists,
+  withBackendFilterLists,
 } from "../../../core/ir/index.ts";
 import { type Graph, namespaceOf, type Table } from "../../../core/lib/index.ts";
-import { distrustingCertificates, headerModifier, isEnvoyFilter } from "../../../filters/index.ts";
+import { headerModifier, isEnvoyFilter, withoutCertificateTrust } from "../../../filters/index.ts";
 import { backendOfCluster } from "../../backends/index.ts";
 import { parseParentKey } from "../../listener-parents.ts";
 import type { ListenerGroup } from "../../views.ts";
-import { changedByAuthor } from "../added-headers.ts";
+import { headersChangedByAuthor } from "../added-headers.ts";
 import { clusterNamesOf } from "../forwarding/clusters-of.ts";
 
-export const certificateHeader = "x-forwarded-client-cert";
+export const xfccHeaderName = "x-forwarded-client-cert";
 
 /** A table whose keys are the Gateways that set the header. Edits of other client settings leave it unchanged. */
-export const createCertificateForwarders = (graph: Graph, settings: Table<ClientSettings>): Table<true> =>
+export const createXfccGateways = (graph: Graph, settings: Table<ClientSettings>): Table<true> =>
   graph.map("certificateForwarders", {
     from: settings,
     compute: (clients): true | undefined => (clients.certificateDetails === undefined ? undefined : true),
@@ -34,14 +34,14 @@ export const crossesNamespaces = (route: Route): boolean =>
   );
 
 /** Whether the route's author tries to change the header where it is protected. */
-export const changesCertificateHeader = (route: Route): boolean =>
-  changedByAuthor(route).includes(certificateHeader) && crossesNamespaces(route);
+export const changesProtectedXfcc = (route: Route): boolean =>
+  headersChangedByAuthor(route).includes(xfccHeaderName) && crossesNamespaces(route);
 
 /**
  * Finds, by its route table, the namespace of a ListenerSet that configures a CA and belongs to another team than its
  * Gateway.
  */
-export function createTenantAuthorities(graph: Graph, groups: Table<ListenerGroup>) {
+export function createTenantCaLookup(graph: Graph, groups: Table<ListenerGroup>) {
   const sets = graph.index("tenantAuthorities", groups, ({ gateway, namespace, listeners }) =>
     namespace === namespaceOf(gateway)
       ? []
@@ -53,41 +53,49 @@ export function createTenantAuthorities(graph: Graph, groups: Table<ListenerGrou
   };
 }
 
-const removal = { filter: headerModifier.name, config: { set: [], add: [], remove: [certificateHeader] } };
+const xfccRemovalFilter = { filter: headerModifier.name, config: { set: [], add: [], remove: [xfccHeaderName] } };
 
 /**
- * A team's own CA can sign any name. So the header reaches only the backends of that team, and those of a team that has
- * attached its own route to the listener. A cluster that merges backends for sessions does not show who owns them.
+ * Removes XFCC for backends that must not trust the tenant's CA, which can sign any name. So the header reaches only
+ * the backends of the tenant, and those of a team that has attached its own route to the listener. A cluster that
+ * merges backends for sessions does not show who owns them.
  */
-export function withoutTenantCertificate(route: Route, tenant: string | undefined): Route {
+export function withoutTenantXfcc(route: Route, tenant: string | undefined): Route {
   const { action, origin } = route;
   if (tenant === undefined || action.kind !== "forward") return route;
-  const trusts = ({ cluster }: { readonly cluster: string }) =>
+  const trustsTenantCa = ({ cluster }: { readonly cluster: string }) =>
     [tenant, origin.namespace].includes(namespaceOf(backendOfCluster(cluster)?.key ?? ""));
   const backends = action.backends.map((backend) =>
-    trusts(backend) ? backend : withLists(backend, { serviceChecks: [removal, ...serviceChecksOf(backend)] }),
+    trustsTenantCa(backend)
+      ? backend
+      : withBackendFilterLists(backend, { serviceChecks: [xfccRemovalFilter, ...serviceChecksOf(backend)] }),
   );
   const mirrors = action.mirrors.map((mirror) =>
-    trusts(mirror) ? mirror : { ...mirror, withoutHeaders: [...(mirror.withoutHeaders ?? []), certificateHeader] },
+    trustsTenantCa(mirror) ? mirror : { ...mirror, withoutHeaders: [...(mirror.withoutHeaders ?? []), xfccHeaderName] },
   );
   return { ...route, action: { ...action, backends, mirrors } };
 }
 
-/** For the same reason, the policies of the Gateway and of other teams' Services do not trust such a certificate. */
-export function distrustingTenant(host: VirtualHost, tenantOf: () => string | undefined): VirtualHost {
+/**
+ * Makes the access policies of the Gateway and of other teams' Services ignore certificates from the tenant's CA, since
+ * it can sign any name.
+ */
+export function withTenantCaDistrusted(host: VirtualHost, tenantOf: () => string | undefined): VirtualHost {
   const hasChecks = (route: Route) => routeBackendsOf(route).some((backend) => serviceChecksOf(backend).length > 0);
   const tenant = host.filters || host.routes.some(hasChecks) ? tenantOf() : undefined;
   if (tenant === undefined) return host;
-  const distrusting = (filters: FilterList, ofRoute?: string): FilterList =>
+  const distrustInFilters = (filters: FilterList, routeNamespace?: string): FilterList =>
     filters.map((filter) => {
-      const isForeign = ![tenant, ofRoute].includes(filter.origin?.namespace);
-      const changed = isForeign && isEnvoyFilter(filter) && distrustingCertificates(filter);
+      const isForeign = ![tenant, routeNamespace].includes(filter.origin?.namespace);
+      const changed = isForeign && isEnvoyFilter(filter) && withoutCertificateTrust(filter);
       return changed ? { ...changed, distrusts: tenant } : filter;
     });
   const routes = host.routes.map((route) =>
     mapBackends(route, (backend) =>
-      withLists(backend, { serviceChecks: distrusting(serviceChecksOf(backend), route.origin.namespace) }),
+      withBackendFilterLists(backend, {
+        serviceChecks: distrustInFilters(serviceChecksOf(backend), route.origin.namespace),
+      }),
     ),
   );
-  return { ...host, routes, ...(host.filters && { filters: distrusting(host.filters) }) };
+  return { ...host, routes, ...(host.filters && { filters: distrustInFilters(host.filters) }) };
 }

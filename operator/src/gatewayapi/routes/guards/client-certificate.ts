@@ -7,9 +7,9 @@ import {
 } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import { traitsOf } from "../../../filters/index.ts";
-import { backendOfCluster, type NamedClusters, withClientCertificate } from "../../backends/index.ts";
+import { backendOfCluster, clientCertClusterName, type RouteClusterRefs } from "../../backends/index.ts";
 import type { GatewaySide, RulesView } from "../../views.ts";
-import { clusterNamesOf, clustersWithSessions, withClusters } from "../forwarding/clusters-of.ts";
+import { clusterNamesOf, clustersWithSessions, withRenamedClusters } from "../forwarding/clusters-of.ts";
 import { needsBufferClusters, withRouteDefaults } from "../forwarding/defaults.ts";
 
 // Switches routes to the variants of their clusters that present a Gateway's client certificate to backends, and lists
@@ -19,17 +19,17 @@ import { needsBufferClusters, withRouteDefaults } from "../forwarding/defaults.t
 export const targetWithCertificate = <T extends Pick<WeightedBackend, "cluster" | "upgradeClusters" | "members">>(
   target: T,
   certificate: string | undefined,
-): T => withClusters(target, (name) => withClientCertificate(name, certificate));
+): T => withRenamedClusters(target, (name) => clientCertClusterName(name, certificate));
 
 /** A route for a proxy that presents this certificate to backends. */
 export function routeWithCertificate(route: Route, certificate: string | undefined): Route {
   if (certificate === undefined) return route;
-  const own = mapRouteFilters(route, (list) => filtersWithCertificate(list, certificate));
-  const { action } = own;
-  if (action.kind !== "forward") return own;
+  const withFilterCertificates = mapRouteFilters(route, (list) => filtersWithCertificate(list, certificate));
+  const { action } = withFilterCertificates;
+  if (action.kind !== "forward") return withFilterCertificates;
   const backends = action.backends.map((each) => targetWithCertificate(each, certificate));
   const mirrors = action.mirrors.map((each) => targetWithCertificate(each, certificate));
-  return { ...own, action: { ...action, backends, mirrors } };
+  return { ...withFilterCertificates, action: { ...action, backends, mirrors } };
 }
 
 /**
@@ -46,7 +46,7 @@ export const filtersWithCertificate = <F extends RequestFilter>(
           ...filter,
           servers: filter.servers.map((server) => ({
             ...server,
-            cluster: withClientCertificate(server.cluster, certificate),
+            cluster: clientCertClusterName(server.cluster, certificate),
           })),
         }
       : filter,
@@ -56,7 +56,7 @@ export const filtersWithCertificate = <F extends RequestFilter>(
  * Whether a Gateway's hosts use only the clusters that `withRouteDefaults` names. With a budget for buffers, the
  * cluster of a route with a large buffer also depends on the filters that the class leaves out.
  */
-const settlesClusters = (defaults: RouteDefaults | undefined, routes: readonly Route[]): boolean =>
+const defaultsDecideClusters = (defaults: RouteDefaults | undefined, routes: readonly Route[]): boolean =>
   defaults !== undefined &&
   !routes.some((route) => defaults[route.origin.kind]?.countsBuffers && needsBufferClusters(route));
 
@@ -66,32 +66,33 @@ export const createRouteClusters = (
   { attachments, clientCertificates }: Pick<GatewaySide, "attachments" | "clientCertificates">,
   rules: Table<RulesView>,
   defaults?: Table<RouteDefaults>,
-): Table<NamedClusters> =>
+): Table<RouteClusterRefs> =>
   graph.map("routeClusters", {
     sharesParts: true,
     from: rules,
-    compute: (view, key): NamedClusters => {
+    compute: (view, key): RouteClusterRefs => {
       const parents = attachments.get(key)?.parents ?? [];
       const certificates = new Set([undefined, ...parents.map(({ gateway }) => clientCertificates.get(gateway))]);
       const variantsOf = (names: readonly string[]) => [
-        ...new Set(names.flatMap((name) => [...certificates].map((each) => withClientCertificate(name, each)))),
+        ...new Set(names.flatMap((name) => [...certificates].map((each) => clientCertClusterName(name, each)))),
       ];
-      const stated = view.rules.flatMap(({ routes }) => routes.map(({ route }) => route));
+      const declaredRoutes = view.rules.flatMap(({ routes }) => routes.map(({ route }) => route));
       // A default retry, or a budget for buffers, makes a rule use another variant of its clusters.
-      const inheriting = parents.flatMap(({ gateway }) => {
-        const ofGateway = defaults?.get(gateway);
-        return ofGateway ? stated.map((route) => withRouteDefaults(route, ofGateway)) : [];
+      const defaultedRoutes = parents.flatMap(({ gateway }) => {
+        const gatewayDefaults = defaults?.get(gateway);
+        return gatewayDefaults ? declaredRoutes.map((route) => withRouteDefaults(route, gatewayDefaults)) : [];
       });
-      const sticky = [...stated, ...inheriting].flatMap(clustersWithSessions);
+      const sessionClusters = [...declaredRoutes, ...defaultedRoutes].flatMap(clustersWithSessions);
       const isReplaced =
-        inheriting.length > 0 && parents.every(({ gateway }) => settlesClusters(defaults?.get(gateway), stated));
-      // The events about missing endpoints find a route's own cluster only by its stated name.
+        defaultedRoutes.length > 0 &&
+        parents.every(({ gateway }) => defaultsDecideClusters(defaults?.get(gateway), declaredRoutes));
+      // The events about missing endpoints find a route's own cluster only by its name without defaults.
       const kept = isReplaced
         ? view.clusters.filter(({ name }) => backendOfCluster(name) === undefined)
         : view.clusters;
       return {
-        clusters: variantsOf([...kept.map(({ name }) => name), ...inheriting.flatMap(clusterNamesOf)]),
-        ...(sticky.length > 0 && { withSessions: variantsOf(sticky) }),
+        clusters: variantsOf([...kept.map(({ name }) => name), ...defaultedRoutes.flatMap(clusterNamesOf)]),
+        ...(sessionClusters.length > 0 && { withSessions: variantsOf(sessionClusters) }),
         ...(view.weighted && { weighted: view.weighted }),
       };
     },

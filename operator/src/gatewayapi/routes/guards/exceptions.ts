@@ -1,7 +1,7 @@
 // Narrows each filter's `except`, the requests that skip it, to what can match on one virtual host and rule. A gate is
 // a filter that only marks the requests that match such exceptions: docs/adr/0120-exceptions.md
 import {
-  createExceptionLimits,
+  createUnsafeExceptionTest,
   matchesAllRequests,
   pathsOverlap,
   routesReachedBy,
@@ -20,7 +20,7 @@ import {
   type Route,
   type VirtualHost,
 } from "../../../core/ir/index.ts";
-import { filterPathsHandledBy, hostWideGateOf, skipMarkOfFilter, traitsOf } from "../../../filters/index.ts";
+import { filterPathsHandledBy, hostWideGateOf, skipFlagOfFilter, traitsOf } from "../../../filters/index.ts";
 import { intersectHostnames } from "../../attach/index.ts";
 import { withCorsCopies } from "./skipped-settings.ts";
 
@@ -29,8 +29,8 @@ const hasExceptions = ({ except }: RequestFilter): boolean => except !== undefin
 /** Adapts the exceptions of all filters, or only of those that were added since the last pass (`isNew`). */
 export function withHostExceptions(host: VirtualHost, isNew?: (filter: RequestFilter) => boolean): VirtualHost {
   const { filters, routes } = host;
-  const isConcerned = (route: Route) => filtersOfRoute(route).some(hasExceptions);
-  if (!filters?.some(hasExceptions) && !routes.some(isConcerned)) return host;
+  const routeHasExceptions = (route: Route) => filtersOfRoute(route).some(hasExceptions);
+  if (!filters?.some(hasExceptions) && !routes.some(routeHasExceptions)) return host;
   const narrow = createExceptionNarrower(host);
   const narrowed = <F extends RequestFilter>(filter: F, route?: Route): F =>
     isNew?.(filter) === false ? filter : narrow(filter, route);
@@ -39,7 +39,7 @@ export function withHostExceptions(host: VirtualHost, isNew?: (filter: RequestFi
   return withNarrowedExceptions({
     ...host,
     ...(filters && { filters: filters.map((filter) => narrowed(filter)) }),
-    routes: routes.flatMap((route) => (isConcerned(route) ? copiesOf(route).map(inRoute) : route)),
+    routes: routes.flatMap((route) => (routeHasExceptions(route) ? copiesOf(route).map(inRoute) : route)),
   });
 }
 
@@ -51,9 +51,9 @@ export function withGates(host: VirtualHost): VirtualHost {
   if (!host.routes.some(({ skips }) => skips)) return host;
   const narrowed = createExceptionNarrower(host);
   const routes = host.routes.filter((route) => route.skips?.every((gate) => narrowed(gate, route).except) ?? true);
-  const stated = routes.flatMap(({ skips = [] }) => skips);
-  const hostWide = routes.some(pathChangeOf) ? stated.flatMap((gate) => hostWideGateOf(gate) ?? []) : [];
-  const gates = new Map([...hostWide, ...stated].map((gate) => [skipMarkOfFilter(gate), narrowed(gate)]));
+  const declared = routes.flatMap(({ skips = [] }) => skips);
+  const hostWide = routes.some(pathChangeOf) ? declared.flatMap((gate) => hostWideGateOf(gate) ?? []) : [];
+  const gates = new Map([...hostWide, ...declared].map((gate) => [skipFlagOfFilter(gate), narrowed(gate)]));
   const { filters = [] } = host;
   // The listener's CORS filter applies the policy of the request's route, so the gates of such policies must come before it.
   const hasCors = filters.some((filter) => traitsOf(filter).isCors);
@@ -68,7 +68,7 @@ export function withGates(host: VirtualHost): VirtualHost {
  * listener's filter, on one route.
  */
 function createExceptionNarrower(host: VirtualHost) {
-  const opensMore = createExceptionLimits(host);
+  const opensMorePaths = createUnsafeExceptionTest(host);
   return <F extends RequestFilter>(filter: F, route?: Route): F => {
     if (filter.except === undefined) return filter;
     const except = filter.except.flatMap((entry): readonly FilterException[] => {
@@ -77,7 +77,7 @@ function createExceptionNarrower(host: VirtualHost) {
       if (onHost === undefined || (route && !pathsOverlap(entry.path, route.match.path))) return [];
       const rules = traitsOf(filter).isGuard ? (route ? [route] : routesReachedBy(entry, host)) : [];
       const unless = rules
-        .filter((each) => appliesToRule(entry, each.origin) && opensMore(entry, filter, each))
+        .filter((each) => appliesToRule(entry, each.origin) && opensMorePaths(entry, filter, each))
         .map(({ origin, match }) => ({ rule: origin, path: match.path }));
       const own = unless.length === 0 ? onHost : { ...onHost, unless };
       return [route === undefined && (own.routes ?? own.unless) ? { ...own, isByRoute: true } : own];
@@ -97,8 +97,8 @@ const narrowToRoute = ({ routes, ...rest }: FilterException, { origin }: Route):
  * if the host has none of them.
  */
 function narrowToRoutes(entry: FilterException, host: VirtualHost): FilterException | undefined {
-  const { routes: stated, ...rest } = entry;
-  if (stated === undefined) return entry;
+  const { routes: declared, ...rest } = entry;
+  if (declared === undefined) return entry;
   const named = host.routes.filter(({ origin }) => appliesToRule(entry, origin));
   // A route's OIDC filter handles its callback in a separate route.
   const logins = named.flatMap(filtersOfRoute).filter((filter) => filterPathsHandledBy(filter).length > 0);

@@ -1,10 +1,10 @@
 // Keeps later filters from changing the identity headers and JWT claims that guards (authentication and authorization
 // filters) set or rely on. A tenant owns a ListenerSet in another namespace than its Gateway.
 import {
+  filterListsOfBackend,
   filterPathOf,
   filtersOfRoute,
   gatewayOf,
-  listsOfBackend,
   mapBackends,
   mapRuleFilters,
   type RequestFilter,
@@ -12,7 +12,7 @@ import {
   routeBackendsOf,
   serviceChecksOf,
   type VirtualHost,
-  withLists,
+  withBackendFilterLists,
 } from "../../../core/ir/index.ts";
 import {
   claimsNamespace,
@@ -22,12 +22,12 @@ import {
   restrictsAccess,
   traitsOf,
 } from "../../../filters/index.ts";
-import { describeFilter, filtersForeignTo, loginsIn } from "../added-headers.ts";
-import { causeAt, closedAction } from "../close.ts";
-import { certificateHeader, crossesNamespaces } from "./certificate-header.ts";
-import { forwardingHeaders, reachesGuardsOfOthers } from "./forwarding-headers.ts";
-import { loginHeadersOf, withOwnedHeaders } from "./owned-headers.ts";
-import { lateReadsOf, withoutPrivateReads } from "./service-privacy.ts";
+import { authFiltersIn, describeFilter, filtersOutsideNamespace } from "../added-headers.ts";
+import { causeAtRule, failClosedAction } from "../close.ts";
+import { crossesNamespaces, xfccHeaderName } from "./certificate-header.ts";
+import { forwardingHeaders, reachesForeignGuards } from "./forwarding-headers.ts";
+import { authHeaderNamesOf, withProtectedHeaders } from "./owned-headers.ts";
+import { privateHeaderReadErrors, withoutPrivateReads } from "./service-privacy.ts";
 
 // A guard must not rely on claims that another team has chosen: gatewayapi/order/claims.ts
 
@@ -40,14 +40,14 @@ function mayWriteClaims(filter: RequestFilter): boolean {
 }
 
 /**
- * Describes the guards that would rely on claims which another team has chosen. The filters `ofSet` belong to a
- * ListenerSet in another namespace than its Gateway, and run before the guards of Services. A Service's guards may rely
- * on their claims only if the Service's owner has written the route.
+ * Describes the guards that would rely on claims which another team has chosen. The filters `listenerSetFilters` belong
+ * to a ListenerSet in another namespace than its Gateway, and run before the guards of Services. A Service's guards may
+ * rely on their claims only if the Service's owner has written the route.
  */
-function foreignClaimsOf(ofSet: readonly RequestFilter[], route: Route): readonly string[] {
+function foreignClaimConflicts(listenerSetFilters: readonly RequestFilter[], route: Route): readonly string[] {
   const guards = routeBackendsOf(route).flatMap(serviceChecksOf).filter(needsClaims);
-  return filtersForeignTo(route.origin.namespace, guards).flatMap((guard) =>
-    filtersForeignTo(guard.origin?.namespace, ofSet)
+  return filtersOutsideNamespace(route.origin.namespace, guards).flatMap((guard) =>
+    filtersOutsideNamespace(guard.origin?.namespace, listenerSetFilters)
       .filter(mayWriteClaims)
       .map((filter) => `${describeFilter(filter)} could overwrite the claims that ${describeFilter(guard)} checks`),
   );
@@ -56,9 +56,9 @@ function foreignClaimsOf(ofSet: readonly RequestFilter[], route: Route): readonl
 const changesAnyHeader = (filter: RequestFilter): boolean => traitsOf(filter).changesAnyHeader === true;
 
 const identityHeadersOf = (filters: readonly RequestFilter[]): readonly string[] =>
-  loginsIn(filters).flatMap((filter) => headerUseOf(filter)?.writes ?? []);
+  authFiltersIn(filters).flatMap((filter) => headerUseOf(filter)?.writes ?? []);
 
-function headerProtector(headers: readonly string[]) {
+function createHeaderProtector(headers: readonly string[]) {
   const guardedHeaders = [...new Set(headers)].toSorted();
   return <F extends RequestFilter>(filters: readonly F[]): readonly F[] =>
     filters.map((filter) => (headers.length > 0 && changesAnyHeader(filter) ? { ...filter, guardedHeaders } : filter));
@@ -71,10 +71,10 @@ function headerProtector(headers: readonly string[]) {
 export const tenantFilters = (filters: readonly RequestFilter[], gateway: string): readonly RequestFilter[] =>
   filters.filter(({ origin }) => origin !== undefined && !gateway.startsWith(`${origin.namespace}/`));
 
-/** Why the filters `ofSet`, which come from `tenantFilters`, cannot run before the Services of a route. */
-const conflictsOf = (ofSet: readonly RequestFilter[], route: Route): readonly string[] => [
-  ...lateReadsOf(ofSet, route),
-  ...foreignClaimsOf(ofSet, route),
+/** Why the filters `listenerSetFilters`, which come from `tenantFilters`, cannot run before the Services of a route. */
+const tenantFilterConflicts = (listenerSetFilters: readonly RequestFilter[], route: Route): readonly string[] => [
+  ...privateHeaderReadErrors(listenerSetFilters, route),
+  ...foreignClaimConflicts(listenerSetFilters, route),
 ];
 
 /**
@@ -84,57 +84,57 @@ const conflictsOf = (ofSet: readonly RequestFilter[], route: Route): readonly st
  */
 export function withGuardedHeaders(host: VirtualHost, forwardsCertificates: boolean): VirtualHost {
   const { filters, proxy } = host;
-  const ofLogins = loginHeadersOf(filters);
-  const protectedOn = (route: Route) => [
-    ...ofLogins,
-    ...(forwardsCertificates && crossesNamespaces(route) ? [certificateHeader] : []),
-    ...(reachesGuardsOfOthers(route, route.origin.namespace) ? forwardingHeaders : []),
+  const authHeaders = authHeaderNamesOf(filters);
+  const protectedHeadersOf = (route: Route) => [
+    ...authHeaders,
+    ...(forwardsCertificates && crossesNamespaces(route) ? [xfccHeaderName] : []),
+    ...(reachesForeignGuards(route, route.origin.namespace) ? forwardingHeaders : []),
   ];
-  const ofSet = tenantFilters(filters ?? [], gatewayOf(proxy));
+  const listenerSetFilters = tenantFilters(filters ?? [], gatewayOf(proxy));
   const routes = host.routes.map((route) => {
-    const causes = (ofSet.length === 0 ? [] : conflictsOf(ofSet, route)).map((why) =>
-      causeAt(route, { reason: "InvalidFilter", message: `on the listener, ${why}` }),
+    const causes = (listenerSetFilters.length === 0 ? [] : tenantFilterConflicts(listenerSetFilters, route)).map(
+      (why) => causeAtRule(route, { reason: "InvalidFilter", message: `on the listener, ${why}` }),
     );
     return causes.length > 0
-      ? { ...route, action: closedAction(route.origin.kind, causes, route.action) }
-      : withOwnedHeaders(
-          protectInRoute(route, filters),
-          protectedOn(route),
-          loginsIn(filterPathOf(host, route).listener),
+      ? { ...route, action: failClosedAction(route.origin.kind, causes, route.action) }
+      : withProtectedHeaders(
+          protectRouteHeaders(route, filters),
+          protectedHeadersOf(route),
+          authFiltersIn(filterPathOf(host, route).listener),
         );
   });
-  const blind = (filter: RequestFilter) =>
-    ofSet.includes(filter)
+  const withoutHeaderLeaks = (filter: RequestFilter) =>
+    listenerSetFilters.includes(filter)
       ? withoutPrivateReads(filter, routes.flatMap(routeBackendsOf), filter.origin?.namespace ?? "")
       : filter;
   return {
     ...host,
     routes,
-    ...(filters && { filters: headerProtector(identityHeadersOf(filters))(filters.map(blind)) }),
+    ...(filters && { filters: createHeaderProtector(identityHeadersOf(filters))(filters.map(withoutHeaderLeaks)) }),
   };
 }
 
-function protectInRoute(route: Route, ofListener: readonly RequestFilter[] = []): Route {
+function protectRouteHeaders(route: Route, listenerFilters: readonly RequestFilter[] = []): Route {
   const all = filtersOfRoute(route);
   const checks = routeBackendsOf(route).flatMap(serviceChecksOf);
   if (!all.some((filter) => changesAnyHeader(filter) && !checks.includes(filter))) return route;
-  // `bypassOfGuard` rejects a rule that changes the path after a backend's guards. But the guards of a parent Service
+  // `guardBypassReason` rejects a rule that changes the path after a backend's guards. But the guards of a parent Service
   // are added to the rule after that check, so `:path` is protected here.
   const path = checks.some((filter) => restrictsAccess(traitsOf(filter))) ? [":path"] : [];
-  const guard = headerProtector([...identityHeadersOf([...ofListener, ...all]), ...path]);
+  const guard = createHeaderProtector([...identityHeadersOf([...listenerFilters, ...all]), ...path]);
   return mapBackends(mapRuleFilters(route, guard), (backend) => {
-    const { serviceChecks, backendRef, serviceChanges } = listsOfBackend(backend.filters);
+    const { serviceChecks, backendRef, serviceChanges } = filterListsOfBackend(backend.filters);
     // If the Service is in another namespace than the route, the route's authentication filter must not keep the
     // Service's filters from setting a header. So only the headers of the listener's and the Service's own
     // authentication filters are protected from them.
-    const isForeign = filtersForeignTo(route.origin.namespace, serviceChanges).length > 0;
-    const ofService = isForeign
-      ? headerProtector([...identityHeadersOf([...ofListener, ...serviceChecks]), ...path])
+    const isForeign = filtersOutsideNamespace(route.origin.namespace, serviceChanges).length > 0;
+    const protectInService = isForeign
+      ? createHeaderProtector([...identityHeadersOf([...listenerFilters, ...serviceChecks]), ...path])
       : guard;
-    return withLists(backend, {
+    return withBackendFilterLists(backend, {
       serviceChecks: guard(serviceChecks),
       backendRef: guard(backendRef),
-      serviceChanges: ofService(serviceChanges),
+      serviceChanges: protectInService(serviceChanges),
     });
   });
 }

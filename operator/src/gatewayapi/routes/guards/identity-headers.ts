@@ -10,13 +10,19 @@ import {
   routeBackendsOf,
   type VirtualHost,
 } from "../../../core/ir/index.ts";
-import { headerModifier, identityHeadersOf, isFilterOf, normalName, traitsOf } from "../../../filters/index.ts";
-import { writesOf } from "../added-headers.ts";
+import {
+  canonicalHeaderName,
+  headerModifier,
+  identityHeadersOf,
+  isFilterOf,
+  traitsOf,
+} from "../../../filters/index.ts";
+import { namedHeaderWrites } from "../added-headers.ts";
 
 /** Clients send their own credentials in these, so no backend takes them on trust. */
 const credentialHeaders = new Set(["authorization", "cookie"]);
 
-export const identitiesOf = (route: Route): readonly string[] =>
+export const routeIdentityHeaders = (route: Route): readonly string[] =>
   [
     ...new Set(
       filtersOfRoute(route)
@@ -26,25 +32,25 @@ export const identitiesOf = (route: Route): readonly string[] =>
     ),
   ].filter((name) => !credentialHeaders.has(name));
 
-const replacedBy = (change: HeaderChange | undefined): readonly string[] =>
-  change ? [...change.set.map(({ name }) => name), ...change.remove].map(normalName) : [];
+const headersReplacedBy = (change: HeaderChange | undefined): readonly string[] =>
+  change ? [...change.set.map(({ name }) => name), ...change.remove].map(canonicalHeaderName) : [];
 
 /** Whether no backend of a route gets the client's value of a header. */
 export const replacesHeader = (host: VirtualHost, route: Route, name: string): boolean =>
   routeBackendsOf(route).every(({ requestHeaders, filters }) =>
     [
-      ...[route.requestHeaders, requestHeaders].flatMap(replacedBy),
+      ...[route.requestHeaders, requestHeaders].flatMap(headersReplacedBy),
       ...filtersInOrder(filterPathOf(host, route, filters)).flatMap((filter) =>
-        isFilterOf(headerModifier, filter) ? replacedBy(filter.config) : writesOf(filter),
+        isFilterOf(headerModifier, filter) ? headersReplacedBy(filter.config) : namedHeaderWrites(filter),
       ),
-    ].includes(normalName(name)),
+    ].includes(canonicalHeaderName(name)),
   );
 
 /** A name with more words than this has too many spellings, so only those with one separator are removed. */
 const maxWords = 5;
 
 /** Many backends read `_` and `.` in a name as `-`. A route can remove headers only by their names. */
-function spellingsOf(name: string): readonly string[] {
+function headerSpellingsOf(name: string): readonly string[] {
   const [first = "", ...rest] = name.split(/[-_.]/);
   const separators = ["-", "_", "."];
   return rest.length < maxWords
@@ -53,23 +59,31 @@ function spellingsOf(name: string): readonly string[] {
 }
 
 /** If a rule removes a header that another rule's authentication sets, it removes each spelling, as that filter does. */
-export function withoutSpelledIdentities(host: VirtualHost): VirtualHost {
-  const removes = (route: Route) =>
+export function removeIdentitySpellings(host: VirtualHost): VirtualHost {
+  const removesHeaders = (route: Route) =>
     [route, ...routeBackendsOf(route)].some((each) => each.requestHeaders?.remove.length);
-  const identities = new Set(host.routes.some(removes) ? host.routes.flatMap(identitiesOf) : []);
-  if (identities.size === 0) return host;
-  function widened<T extends Pick<Route, "requestHeaders">>(owner: T, own: readonly string[]): T {
+  const identityHeaders = new Set(host.routes.some(removesHeaders) ? host.routes.flatMap(routeIdentityHeaders) : []);
+  if (identityHeaders.size === 0) return host;
+  function withAllSpellingsRemoved<T extends Pick<Route, "requestHeaders">>(
+    owner: T,
+    filterWrittenHeaders: readonly string[],
+  ): T {
     const { requestHeaders: change } = owner;
-    const names = change?.remove.filter((name) => identities.has(name) && !own.includes(normalName(name))) ?? [];
+    const names =
+      change?.remove.filter(
+        (name) => identityHeaders.has(name) && !filterWrittenHeaders.includes(canonicalHeaderName(name)),
+      ) ?? [];
     if (change === undefined || names.length === 0) return owner;
-    const remove = [...new Set([...change.remove, ...names.flatMap(spellingsOf)])];
+    const remove = [...new Set([...change.remove, ...names.flatMap(headerSpellingsOf)])];
     return { ...owner, requestHeaders: { ...change, remove } };
   }
   const routes = host.routes.map((route) => {
-    if (!removes(route)) return route;
+    if (!removesHeaders(route)) return route;
     // A filter of the rule has already removed the client's spellings of the headers that it writes.
-    const own = filtersOfRoute(route).flatMap(writesOf);
-    return mapBackends(widened(route, own), (backend) => widened(backend, own));
+    const filterWrittenHeaders = filtersOfRoute(route).flatMap(namedHeaderWrites);
+    return mapBackends(withAllSpellingsRemoved(route, filterWrittenHeaders), (backend) =>
+      withAllSpellingsRemoved(backend, filterWrittenHeaders),
+    );
   });
   return { ...host, routes };
 }

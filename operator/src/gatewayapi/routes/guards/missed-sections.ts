@@ -5,15 +5,15 @@ import { routeBackendsOf } from "../../../core/ir/index.ts";
 import type { Graph } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";
 import { formatBackendName } from "../../backend-objects.ts";
-import { asService, backendOfCluster } from "../../backends/index.ts";
-import { backendTargetsOf, isMeantToRestrict, missingTarget, parentTargetsOf } from "../../filters/index.ts";
+import { backendAsService, backendOfCluster } from "../../backends/index.ts";
+import { backendTargetsOf, isMeantToRestrict, missingTargetProblem, parentTargetsOf } from "../../filters/index.ts";
 import { parseParentKey } from "../../listener-parents.ts";
 import type { RuleView } from "../../views.ts";
 
-/** The key of such an HTTPFilter for this Gateway or ListenerSet, or for a backend of the rule. */
-export type MissedSection = (parent: string, rule?: RuleView) => string | undefined;
+/** Returns the key of such an HTTPFilter for this Gateway or ListenerSet, or for a backend of the rule. */
+export type MistargetedGuardLookup = (parent: string, rule?: RuleView) => string | undefined;
 
-export function createMissedSections(graph: Graph, store: Store): MissedSection {
+export function createMistargetedLookup(graph: Graph, store: Store): MistargetedGuardLookup {
   const unmatchedTargetsOf = (filter: HTTPFilter): readonly string[] => [
     ...parentTargetsOf(filter).flatMap(({ parent, listener }) => {
       const { kind, key } = parseParentKey(parent);
@@ -21,20 +21,22 @@ export function createMissedSections(graph: Graph, store: Store): MissedSection 
       return listeners?.every(({ name }) => name !== listener) ? parent : [];
     }),
     ...backendTargetsOf(filter).flatMap((target) =>
-      target.port !== undefined && missingTarget(target, asService(store, target.service)) ? target.service : [],
+      target.port !== undefined && missingTargetProblem(target, backendAsService(store, target.service))
+        ? target.service
+        : [],
     ),
   ];
-  const naming = graph.index("guardsOfSections", store.objects.HTTPFilter, ({ spec }, key) =>
+  const guardsWithSectionName = graph.index("guardsOfSections", store.objects.HTTPFilter, ({ spec }, key) =>
     spec.targetRefs?.some(({ sectionName }) => sectionName) && isMeantToRestrict(spec) ? [key] : [],
   );
-  const missed = graph.map("missedSections", {
-    from: naming,
+  const unmatchedTargets = graph.map("missedSections", {
+    from: guardsWithSectionName,
     compute: (_, key): readonly string[] | undefined => {
       const filter = store.objects.HTTPFilter.get(key);
       return filter && unmatchedTargetsOf(filter);
     },
   });
-  const byTarget = graph.index("guardsOfMissingSections", missed, (targets) => targets);
+  const byTarget = graph.index("guardsOfMissingSections", unmatchedTargets, (targets) => targets);
 
   return (parent, rule) => {
     const backends = (rule?.routes ?? [])

@@ -1,15 +1,15 @@
 // Enforces `requireGuards`: a rule fails closed unless it is declared public, or has a guard, which is a filter that
-// refuses unauthenticated clients. A closure is one such failing rule: docs/reference/require-guards.md
+// refuses unauthenticated clients. See docs/reference/require-guards.md
 import { type Cause, keyOfOrigin } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";
 import type { BackendVerdict } from "../../../access/index.ts";
-import { withProblems } from "../../conditions.ts";
+import { withRuleProblems } from "../../conditions.ts";
 import { formatList } from "../../messages.ts";
 import { describeProblems, type Problem, type RouteWarning } from "../../problem.ts";
 import { parseRouteKey, publicLabel } from "../../route-objects.ts";
 import type { GatewaySide, GuardRequirement, ParentView, RankedRoute, RulesView, RuleView } from "../../views.ts";
-import { createMissedSections } from "./missed-sections.ts";
+import { createMistargetedLookup } from "./missed-sections.ts";
 import {
   type AccessReader,
   type AccessSources,
@@ -18,10 +18,10 @@ import {
   publicRulesAnnotation,
   type RuleAccess,
 } from "./route-access.ts";
-import { closedStatus, closeRoute } from "../close.ts";
+import { failClosedRoute, failClosedStatus } from "../close.ts";
 
 /** A rule that fails closed at the listeners with these route tables. */
-export type GuardClosure = Problem & { readonly rule: number; readonly routeTables: readonly string[] };
+export type UnguardedRuleProblem = Problem & { readonly rule: number; readonly routeTables: readonly string[] };
 
 export type RequiredGuards = {
   /** Keyed by Gateway key. */
@@ -33,7 +33,7 @@ export type RequiredGuards = {
   /** Evaluates a route's access, whether or not its Gateway requires guards. */
   readonly accessAt: AccessReader;
   /** The rules of a route that fail closed at a parent. */
-  readonly closuresAt: (routeKey: string, parent: ParentView) => readonly GuardClosure[];
+  readonly closuresAt: (routeKey: string, parent: ParentView) => readonly UnguardedRuleProblem[];
   /** The warnings about a route at a parent. */
   readonly remarksAt?: (routeKey: string, parent: ParentView) => readonly RouteWarning[];
   /** The indexes of the rules of a route that fail closed at a host. */
@@ -55,20 +55,21 @@ export function createRequiredGuards(
   { guardRequirements: requirements, attachments, listenerGroups, ...sources }: RequiredGuardSources,
 ): RequiredGuards {
   const listenerGuards = createListenerGuards(graph, listenerGroups);
-  const missedSection = createMissedSections(graph, store);
+  const missedSection = createMistargetedLookup(graph, store);
   const accessAt = createAccessReader(store, { ...sources, listenerGuards, missedSection, requirements });
   // Without the setting, this reads nothing else, so that hosts and statuses depend on no more than they need.
-  const enforcedAt: AccessReader = (route, parent) => (requirements.get(parent.gateway) ? accessAt(route, parent) : []);
+  const enforcedAccessAt: AccessReader = (route, parent) =>
+    requirements.get(parent.gateway) ? accessAt(route, parent) : [];
 
-  function closuresOf(
+  function unguardedProblemsOf(
     route: string,
     { parent, gateway }: ParentView,
-    all: readonly RuleAccess[],
-  ): readonly GuardClosure[] {
-    const unguarded = all.filter((each) => each.kind === "unguarded");
-    return [...Map.groupBy(unguarded, ({ rule }) => rule)].map(([rule, own]) => {
-      const where = `listener${own.length > 1 ? "s" : ""} ${formatList(own.map(({ listener }) => listener))}`;
-      const warnings = formatList([...new Set(own.flatMap((each) => each.remarks))], "; ", 3);
+    accesses: readonly RuleAccess[],
+  ): readonly UnguardedRuleProblem[] {
+    const unguarded = accesses.filter((each) => each.kind === "unguarded");
+    return [...Map.groupBy(unguarded, ({ rule }) => rule)].map(([rule, ruleAccesses]) => {
+      const where = `listener${ruleAccesses.length > 1 ? "s" : ""} ${formatList(ruleAccesses.map(({ listener }) => listener))}`;
+      const warnings = formatList([...new Set(ruleAccesses.flatMap((each) => each.remarks))], "; ", 3);
       const { className } = requirements.get(gateway) ?? {};
       const owner = className === undefined ? `Gateway ${gateway}` : `GatewayClass ${className}`;
       const view = sources.rules.get(route);
@@ -80,12 +81,18 @@ export function createRequiredGuards(
           : `add a guard, or give the route the label ${publicLabel}: "true"`;
       const message =
         `no guard refuses unauthenticated clients at ${where}${warnings && ` (${warnings})`}, and ${owner} has requireGuards, ` +
-        `so ${effectOn(route)}; ${remedy}`;
-      return { reason, field: `spec.rules[${rule}]`, message, rule, routeTables: own.map((each) => each.routeTable) };
+        `so ${describeFailClosed(route)}; ${remedy}`;
+      return {
+        reason,
+        field: `spec.rules[${rule}]`,
+        message,
+        rule,
+        routeTables: ruleAccesses.map((each) => each.routeTable),
+      };
     });
   }
 
-  const isOnlyTargeted = ({ passed }: BackendVerdict): boolean =>
+  const hasOnlyAttachedGuards = ({ passed }: BackendVerdict): boolean =>
     passed.every(({ effect, filter }) => {
       if (effect !== "guards" || filter === undefined) return true;
       const { targetRefs, targetSelectors } = store.objects.HTTPFilter.get(keyOfOrigin(filter.origin))?.spec ?? {};
@@ -96,12 +103,13 @@ export function createRequiredGuards(
    * A rule that lists its guard returns 500 if the guard is deleted. A rule that a guard only targets would become
    * public.
    */
-  function warningsOf(route: string, all: readonly RuleAccess[]): readonly RouteWarning[] {
-    if (!all.some(({ kind }) => kind === "declared")) return [];
+  function publicLabelWarnings(route: string, accesses: readonly RuleAccess[]): readonly RouteWarning[] {
+    if (!accesses.some(({ kind }) => kind === "declared")) return [];
     if (sources.routeObjects.get(route)?.object.metadata.labels?.[publicLabel] !== "true") return [];
-    const publicRules = new Set(all.flatMap(({ kind, rule }) => (kind === "declared" ? rule : [])));
-    const atRisk = all.filter(
-      ({ kind, rule, passages = [] }) => kind === "guarded" && !publicRules.has(rule) && passages.some(isOnlyTargeted),
+    const publicRules = new Set(accesses.flatMap(({ kind, rule }) => (kind === "declared" ? rule : [])));
+    const atRisk = accesses.filter(
+      ({ kind, rule, passages = [] }) =>
+        kind === "guarded" && !publicRules.has(rule) && passages.some(hasOnlyAttachedGuards),
     );
     const message = `the label ${publicLabel} also makes this rule public if its guard is deleted or no longer targets it; replace the label with the annotation ${publicRulesAnnotation}, which lists the public rules by name`;
     return [...new Set(atRisk.map(({ rule }) => `spec.rules[${rule}]`))].map((field) => ({
@@ -115,9 +123,9 @@ export function createRequiredGuards(
     requirements,
     listeners: listenerGuards,
     extensions: sources.declaredGuards,
-    remarksAt: (route, parent) => warningsOf(route, enforcedAt(route, parent)),
+    remarksAt: (route, parent) => publicLabelWarnings(route, enforcedAccessAt(route, parent)),
     accessAt,
-    closuresAt: (route, parent) => closuresOf(route, parent, enforcedAt(route, parent)),
+    closuresAt: (route, parent) => unguardedProblemsOf(route, parent, enforcedAccessAt(route, parent)),
     closedAt: (route, table, host) =>
       (attachments.get(route)?.parents ?? []).flatMap((parent) => {
         if (requirements.get(parent.gateway) === undefined) return [];
@@ -128,28 +136,34 @@ export function createRequiredGuards(
       }),
     causesAt: (route, table, index) =>
       (attachments.get(route)?.parents ?? [])
-        .flatMap((parent) => closuresOf(route, parent, enforcedAt(route, parent)))
+        .flatMap((parent) => unguardedProblemsOf(route, parent, enforcedAccessAt(route, parent)))
         .flatMap(({ rule, routeTables, ...cause }) => (rule === index && routeTables.includes(table) ? cause : [])),
-    withClosures: (route, parent, stated) => {
-      const all = enforcedAt(route, parent);
-      const warnings = warningsOf(route, all);
-      const view = warnings.length === 0 ? stated : { ...stated, remarks: [...(stated.remarks ?? []), ...warnings] };
-      const closures = closuresOf(route, parent, all);
-      if (closures.length === 0) return view;
-      const closed = withProblems(view, closures);
+    withClosures: (route, parent, inputView) => {
+      const accesses = enforcedAccessAt(route, parent);
+      const warnings = publicLabelWarnings(route, accesses);
+      const view =
+        warnings.length === 0 ? inputView : { ...inputView, remarks: [...(inputView.remarks ?? []), ...warnings] };
+      const unguardedProblems = unguardedProblemsOf(route, parent, accesses);
+      if (unguardedProblems.length === 0) return view;
+      const closed = withRuleProblems(view, unguardedProblems);
       const { accepted } = view;
       if (accepted.kind === "problem")
-        return { ...closed, accepted: { ...accepted, message: `${accepted.message}; ${describeProblems(closures)}` } };
-      const message = [describeProblems(closures), ...(accepted.kind === "ok" ? [] : [accepted.message])].join("; ");
-      const kind = all.every((each) => each.kind === "unguarded") ? "problem" : "partial";
+        return {
+          ...closed,
+          accepted: { ...accepted, message: `${accepted.message}; ${describeProblems(unguardedProblems)}` },
+        };
+      const message = [describeProblems(unguardedProblems), ...(accepted.kind === "ok" ? [] : [accepted.message])].join(
+        "; ",
+      );
+      const kind = accesses.every((each) => each.kind === "unguarded") ? "problem" : "partial";
       return { ...closed, accepted: { kind, reason, message } };
     },
   };
 }
 
-function effectOn(route: string): string {
+function describeFailClosed(route: string): string {
   const { kind } = parseRouteKey(route);
-  if (kind === "HTTPRoute" || kind === "GRPCRoute") return `its requests get ${closedStatus(kind)} there`;
+  if (kind === "HTTPRoute" || kind === "GRPCRoute") return `its requests get ${failClosedStatus(kind)} there`;
   return kind === "UDPRoute" ? "its datagrams are dropped there" : "its connections are closed there";
 }
 
@@ -157,7 +171,10 @@ function effectOn(route: string): string {
  * The routes of a rule that fails closed. It keeps its matches, even the invalid ones, so that no wider rule gets its
  * requests.
  */
-export const closedRoutes = ({ routes, reserves = [] }: RuleView, causes: readonly Cause[]): readonly RankedRoute[] =>
+export const failClosedRoutesOfRule = (
+  { routes, reserves = [] }: RuleView,
+  causes: readonly Cause[],
+): readonly RankedRoute[] =>
   [...routes, ...reserves].flatMap(({ route, rank }) =>
-    route.skips ? [] : { route: closeRoute(route, causes), rank },
+    route.skips ? [] : { route: failClosedRoute(route, causes), rank },
   );

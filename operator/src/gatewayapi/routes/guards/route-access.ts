@@ -11,7 +11,7 @@ import {
   routeBackendsOf,
   serviceChecksOf,
   type WeightedBackend,
-  withLists,
+  withBackendFilterLists,
 } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";
@@ -21,7 +21,7 @@ import {
   backendVerdictsOf,
   type ClientNetwork,
   clientNetworkOf,
-  declaredGuard,
+  declaredGuardJudgement,
   guardContextOf,
   guardLabel,
   judgeAddressList,
@@ -33,7 +33,7 @@ import {
 import { refuseAll, shortNameOf, traitsOf } from "../../../filters/index.ts";
 import { placeholderUid, publicLabel, type RouteObjects } from "../../route-objects.ts";
 import type { ListenerGroup, ListenerView, ParentView, RulesView, RuleView } from "../../views.ts";
-import type { MissedSection } from "./missed-sections.ts";
+import type { MistargetedGuardLookup } from "./missed-sections.ts";
 
 /** The annotation that declares single rules public. It lists their names, with commas between them. */
 export const publicRulesAnnotation = "gatewright.dev/public-rules";
@@ -75,7 +75,10 @@ export type ExtensionGuard = {
   readonly ports: readonly number[];
   readonly isForConnections: boolean;
   readonly ofService: string | undefined;
-  /** Set if it has exceptions. The analysis then uses this filter in its place. */
+  /**
+   * Set if it has exceptions: the filter that flags the requests which skip the extension. The analysis uses it in the
+   * extension's place.
+   */
   readonly gate?: RequestFilter;
 };
 
@@ -113,7 +116,7 @@ export type AccessSources = {
   readonly clientSettings: Table<ClientSettings>;
   /** The Gateways with `requireGuards`. */
   readonly requirements: Table<unknown>;
-  readonly missedSection: MissedSection;
+  readonly missedSection: MistargetedGuardLookup;
   /** Keyed by `Gateway namespace/name`. */
   readonly declaredGuards: Table<readonly ExtensionGuard[]>;
 };
@@ -121,19 +124,22 @@ export type AccessSources = {
 export function createAccessReader({ objects }: Store, sources: AccessSources): AccessReader {
   const contextOf = (
     listener: ListenerGuards | undefined,
-    code: readonly ExtensionGuard[],
+    extensionGuards: readonly ExtensionGuard[],
     network: ClientNetwork,
   ): VerdictContext => ({
-    filters: [...code.flatMap(({ ofService, gate }) => (ofService ? [] : (gate ?? []))), ...(listener?.filters ?? [])],
+    filters: [
+      ...extensionGuards.flatMap(({ ofService, gate }) => (ofService ? [] : (gate ?? []))),
+      ...(listener?.filters ?? []),
+    ],
     besides: (backend) => [
       ...(listener?.certificates ?? []),
-      ...code
+      ...extensionGuards
         .filter(({ ofService }) => ofService === undefined || backend?.serviceExtensions?.includes(ofService))
         .filter(({ gate }) => gate === undefined)
         .map(judgeExtension),
     ],
     circumstancesOf: ({ origin }) => {
-      const extension = code.find(({ gate }) => gate && gate.origin === origin);
+      const extension = extensionGuards.find(({ gate }) => gate && gate.origin === origin);
       if (extension) return { ...guardContextOf(undefined, network), isDeclared: extension.isDeclared };
       const object = origin?.kind === "HTTPFilter" ? objects.HTTPFilter.get(keyOfOrigin(origin)) : undefined;
       return object?.metadata.uid === placeholderUid ? undefined : guardContextOf(object, network);
@@ -146,33 +152,40 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
     const { labels = {}, annotations = {} } = sources.routeObjects.get(routeKey)?.object.metadata ?? {};
     const publicRules = annotations[publicRulesAnnotation]?.split(",").map((name) => name.trim()) ?? [];
     // If a guard's `sectionName` matches no rule of the route, the guard may have been meant for any rule.
-    const isWhole = view.missesGuard === undefined || sources.requirements.get(gateway) === undefined;
-    const isPublic = isWhole && labels[publicLabel] === "true";
+    const ruleSectionsMatch = view.missesGuard === undefined || sources.requirements.get(gateway) === undefined;
+    const isPublic = ruleSectionsMatch && labels[publicLabel] === "true";
     const isDeclared = (rule: RuleView) =>
       (rule.name !== undefined && publicRules.includes(rule.name)) ||
-      (labels[solverLabel] === "true" && forwardingOf(rule).every(solvesChallenge));
+      (labels[acmeSolverLabel] === "true" && forwardingRoutesOf(rule).every(isAcmeChallengeRoute));
     const declared = sources.declaredGuards.get(`Gateway ${gateway}`) ?? [];
     return listeners.flatMap(({ listener, routeTable, hosts }): readonly RuleAccess[] => {
       if (hosts.length === 0) return [];
       const own = sources.listenerGuards.get(parent)?.get(listener);
-      const code = declared.filter(({ ports }) => ports.includes(parseRouteTableKey(routeTable).port));
+      const extensionGuards = declared.filter(({ ports }) => ports.includes(parseRouteTableKey(routeTable).port));
       if (view.tcp ?? view.udp)
-        return [{ rule: 0, listener, routeTable, ...accessOf(connectionVerdicts(view, own, code, network), isPublic) }];
-      const context = contextOf(own, code, network);
-      return view.rules.map((stated, index) => {
-        const rule = withServiceGates(stated, code);
+        return [
+          {
+            rule: 0,
+            listener,
+            routeTable,
+            ...classifyAccess(connectionVerdicts(view, own, extensionGuards, network), isPublic),
+          },
+        ];
+      const context = contextOf(own, extensionGuards, network);
+      return view.rules.map((declaredRule, index) => {
+        const rule = withServiceGates(declaredRule, extensionGuards);
         const isRequired = sources.requirements.get(gateway) !== undefined;
-        const isIntact = !isRequired || sources.missedSection(parent, rule) === undefined;
-        const isOpen = (isPublic && isIntact) || isDeclared(rule);
+        const parentSectionsMatch = !isRequired || sources.missedSection(parent, rule) === undefined;
+        const isOpen = (isPublic && parentSectionsMatch) || isDeclared(rule);
         // The requests of an invalid match fall through to other rules, where only the listener's guards are certain to
         // apply.
         const fallThrough = isRequired
           ? rule.reserves?.flatMap(({ route }) => backendVerdictsOf(route, context))
           : undefined;
-        const mayBeExcepted = isWhole && isIntact;
+        const mayBeExcepted = ruleSectionsMatch && parentSectionsMatch;
         const access = fallThrough
-          ? accessOf(fallThrough, isOpen, mayBeExcepted)
-          : accessOfRule(rule, context, isOpen, mayBeExcepted);
+          ? classifyAccess(fallThrough, isOpen, mayBeExcepted)
+          : classifyRuleAccess(rule, context, isOpen, mayBeExcepted);
         return { rule: index, listener, routeTable, ...access };
       });
     });
@@ -180,11 +193,11 @@ export function createAccessReader({ objects }: Store, sources: AccessSources): 
 }
 
 /** Gives each backend the gates of its Service's extensions. */
-function withServiceGates(rule: RuleView, code: readonly ExtensionGuard[]): RuleView {
-  if (!code.some(({ ofService, gate }) => ofService && gate)) return rule;
+function withServiceGates(rule: RuleView, extensionGuards: readonly ExtensionGuard[]): RuleView {
+  if (!extensionGuards.some(({ ofService, gate }) => ofService && gate)) return rule;
   const withGates = (backend: WeightedBackend) => {
-    const own = code.filter(({ ofService = "" }) => backend.serviceExtensions?.includes(ofService));
-    return withLists(backend, {
+    const own = extensionGuards.filter(({ ofService = "" }) => backend.serviceExtensions?.includes(ofService));
+    return withBackendFilterLists(backend, {
       serviceChecks: [...serviceChecksOf(backend), ...own.flatMap(({ gate }) => gate ?? [])],
     });
   };
@@ -192,17 +205,17 @@ function withServiceGates(rule: RuleView, code: readonly ExtensionGuard[]): Rule
 }
 
 const judgeExtension = ({ isDeclared }: ExtensionGuard): Judgement =>
-  isDeclared ? declaredGuard : { effect: "unknown" };
+  isDeclared ? declaredGuardJudgement : { effect: "unknown" };
 
-const forwardingOf = ({ routes }: RuleView): readonly Route[] =>
+const forwardingRoutesOf = ({ routes }: RuleView): readonly Route[] =>
   routes.map(({ route }) => route).filter((route) => routeBackendsOf(route).length > 0);
 
 /**
  * A rule with a `directResponse` forwards only the requests that skip it, so the response blocks all other requests.
  */
-function accessOfRule(rule: RuleView, context: VerdictContext, isDeclared: boolean, mayBeExcepted: boolean) {
-  const passagesWith = (counts: (gate: RequestFilter) => boolean) =>
-    forwardingOf(rule).flatMap((route) => {
+function classifyRuleAccess(rule: RuleView, context: VerdictContext, isDeclared: boolean, mayBeExcepted: boolean) {
+  const verdictsWithGates = (counts: (gate: RequestFilter) => boolean) =>
+    forwardingRoutesOf(rule).flatMap((route) => {
       const gates = route.skips?.filter((gate) => gate.config === "answer" && counts(gate)) ?? [];
       const filters = [...(context.filters ?? []), ...gates.map((gate) => ({ ...gate, ...refuseAll }))];
       return backendVerdictsOf(route, { ...context, filters });
@@ -211,9 +224,9 @@ function accessOfRule(rule: RuleView, context: VerdictContext, isDeclared: boole
   const refuses = statuses.every((status) => status >= 400 && status < 500);
   // Any other direct response, such as a maintenance page, is not a guard: its path exceptions declare nothing public,
   // and removing it loses no protection.
-  const showsPage = !refuses && passagesWith(exceptsOnlyClients).every(({ access }) => access === "guarded");
-  return accessOf(
-    passagesWith(() => refuses),
+  const showsPage = !refuses && verdictsWithGates(exceptsOnlyClients).every(({ access }) => access === "guarded");
+  return classifyAccess(
+    verdictsWithGates(() => refuses),
     isDeclared || showsPage,
     mayBeExcepted,
   );
@@ -224,14 +237,14 @@ const exceptsOnlyClients = ({ except = [] }: RequestFilter): boolean => except.e
 function connectionVerdicts(
   { tcp, reencrypted, udp }: RulesView,
   listener: ListenerGuards | undefined,
-  code: readonly ExtensionGuard[],
+  extensionGuards: readonly ExtensionGuard[],
   network: ClientNetwork,
 ): readonly BackendVerdict[] {
   if (udp?.cluster === undefined && ![tcp, reencrypted].some((each) => each?.backends.length)) return [];
   const lists = [...(listener?.addressLists ?? []), ...((udp ?? tcp)?.addressLists ?? [])];
   const passed: readonly PassedCheck[] = [
     ...(listener?.certificates ?? []),
-    ...code.filter(({ isForConnections }) => isForConnections && udp === undefined).map(judgeExtension),
+    ...extensionGuards.filter(({ isForConnections }) => isForConnections && udp === undefined).map(judgeExtension),
     ...lists.map((list) => ({
       ...judgeAddressList(list, udp !== undefined, network),
       filter: { filter: "rbac", config: list, origin: list.origin },
@@ -240,19 +253,19 @@ function connectionVerdicts(
   return [{ ...accessVerdictOf(passed), passed, isExcepted: false }];
 }
 
-function accessOf(passages: readonly BackendVerdict[], isDeclared: boolean, mayBeExcepted = true) {
+function classifyAccess(passages: readonly BackendVerdict[], isDeclared: boolean, mayBeExcepted = true) {
   if (passages.length === 0) return { kind: "no-backend", passages } as const;
   const unguarded = passages.filter(({ access }) => access !== "guarded");
   if (unguarded.length === 0) return { kind: "guarded", passages } as const;
   if (isDeclared) return { kind: "declared", passages } as const;
   const open = unguarded.filter(({ isExcepted }) => !isExcepted || !mayBeExcepted);
   if (open.length === 0) return { kind: "excepted", passages } as const;
-  const remarks = [...new Set(open.flatMap(({ passed }) => passed.flatMap(whyNoGuard)))];
+  const remarks = [...new Set(open.flatMap(({ passed }) => passed.flatMap(notAGuardReasons)))];
   return { kind: "unguarded", passages, remarks } as const;
 }
 
 /** Tells a rule's author why a filter does not count as a guard. */
-function whyNoGuard({ filter, effect, premises }: PassedCheck): readonly string[] {
+function notAGuardReasons({ filter, effect, premises }: PassedCheck): readonly string[] {
   if (filter === undefined && effect === "unknown")
     return [`a TrafficExtension counts only if it fails closed, and has the label ${guardLabel}: "true"`];
   if (filter === undefined || effect === "changes") return [];
@@ -266,10 +279,10 @@ function whyNoGuard({ filter, effect, premises }: PassedCheck): readonly string[
 }
 
 /** cert-manager puts this label on the routes that it creates for HTTP-01 challenges. */
-const solverLabel = "acme.cert-manager.io/http01-solver";
+const acmeSolverLabel = "acme.cert-manager.io/http01-solver";
 
 /** The solver's label exempts only the ACME challenge path, so that it cannot be used to declare a route public. */
-function solvesChallenge(route: Route): boolean {
+function isAcmeChallengeRoute(route: Route): boolean {
   const { match, action } = route;
   return (
     match.path.kind !== "regex" &&

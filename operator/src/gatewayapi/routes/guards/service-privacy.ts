@@ -2,7 +2,7 @@
 // (`owned-headers.ts`) is not enough, this rejects the rule, or removes the mirrors and response headers that could
 // leak them. It also warns of changes that have no effect: docs/adr/0075.
 import {
-  listsOfBackend,
+  filterListsOfBackend,
   mapRuleFilters,
   type Mirror,
   type RequestFilter,
@@ -10,52 +10,58 @@ import {
   routeBackendsOf,
   serviceChecksOf,
   type WeightedBackend,
-  withLists,
+  withBackendFilterLists,
 } from "../../../core/ir/index.ts";
-import { headerUseOf, isEnvoyFilter, notesKey, traitsOf, withoutLateReads } from "../../../filters/index.ts";
+import {
+  headerUseOf,
+  isEnvoyFilter,
+  savedHeadersKeyPrefix,
+  traitsOf,
+  withoutLateReads,
+} from "../../../filters/index.ts";
 import {
   type AddedHeaders,
   addedHeadersOf,
   describeFilter,
-  filtersForeignTo,
-  filtersOfAuthor,
+  filtersHiddenFrom,
   filtersOfService,
-  hiddenFrom,
+  filtersOutsideNamespace,
+  headerWriterOf,
   modifiedHeaderNames,
-  writerOf,
-  writesOf,
+  namedHeaderWrites,
+  routeAuthorFilters,
 } from "../added-headers.ts";
-import { undoneForwardingChanges } from "./forwarding-headers.ts";
+import { forwardingHeaderWarnings } from "./forwarding-headers.ts";
 import type { References } from "../references.ts";
 import type { RuleReport } from "../report.ts";
-import { clientHeaders, takesOver } from "./skipped-logins.ts";
+import { clientHeaders, mayTakeOverHeaders } from "./skipped-logins.ts";
 
 type RuleBehaviour = Pick<Route, "action" | "filters" | "extensions" | "requestHeaders">;
 
 type PrivacyContext = { readonly namespace: string; readonly references: References; readonly report: RuleReport };
 
-export function withPrivateServices<T extends RuleBehaviour>(rule: T, context: PrivacyContext): T {
+export function hideServiceHeaders<T extends RuleBehaviour>(rule: T, context: PrivacyContext): T {
   const { namespace, report } = context;
   const { action } = rule;
-  for (const message of undoneForwardingChanges(rule, namespace)) report.warn("", message);
+  for (const message of forwardingHeaderWarnings(rule, namespace)) report.warn("", message);
   if (action.kind !== "forward" || action.backends.every((backend) => filtersOfService(backend).length === 0))
     return rule;
-  const refusals = action.backends.flatMap((backend) => refusalOf(rule, backend, namespace) ?? []);
+  const refusals = action.backends.flatMap((backend) => privacyViolationOf(rule, backend, namespace) ?? []);
   for (const message of new Set(refusals)) report.refuse("", message, "IncompatibleFilters");
   const warnings = action.backends.flatMap((backend) => [
-    ...undoneChanges(rule, backend, addedHeadersOf(serviceChecksOf(backend)).named, namespace),
-    ...overtakenChanges(rule, backend),
-    ...hiddenReads(rule, backend, addedHeadersOf(filtersForeignTo(namespace, serviceChecksOf(backend)))),
+    ...undoneChangeWarnings(rule, backend, addedHeadersOf(serviceChecksOf(backend)).named, namespace),
+    ...overwrittenChangeWarnings(rule, backend),
+    ...hiddenReadWarnings(rule, backend, addedHeadersOf(filtersOutsideNamespace(namespace, serviceChecksOf(backend)))),
   ]);
   const withoutLeaks = <F extends RequestFilter>(filter: F, backends: readonly WeightedBackend[]): F => {
     const own = withoutPrivateReads(filter, backends, namespace);
-    if (own !== filter) warnings.push(lostResponseHeaders(filter));
+    if (own !== filter) warnings.push(blockedHeaderCopyWarning(filter));
     return own;
   };
   const safeRule = mapRuleFilters(rule, (list) => list.map((filter) => withoutLeaks(filter, action.backends)));
   const backends = action.backends.map((backend) =>
-    withLists(backend, {
-      backendRef: listsOfBackend(backend.filters).backendRef.map((each) => withoutLeaks(each, [backend])),
+    withBackendFilterLists(backend, {
+      backendRef: filterListsOfBackend(backend.filters).backendRef.map((each) => withoutLeaks(each, [backend])),
     }),
   );
   for (const message of new Set(warnings)) report.warn("", message);
@@ -72,16 +78,20 @@ export function withoutPrivateReads<F extends RequestFilter>(
   backends: readonly WeightedBackend[],
   namespace: string,
 ): F {
-  const additions = addedHeadersOf(hiddenFrom(namespace, backends.flatMap(filtersOfService)));
-  return withoutLateReads(filter, (header) => writerOf(additions, header) !== undefined);
+  const additions = addedHeadersOf(filtersHiddenFrom(namespace, backends.flatMap(filtersOfService)));
+  return withoutLateReads(filter, (header) => headerWriterOf(additions, header) !== undefined);
 }
 
-export const lostResponseHeaders = (filter: RequestFilter): string =>
+export const blockedHeaderCopyWarning = (filter: RequestFilter): string =>
   `${describeFilter(filter)} cannot copy to the response a request header that a filter of the Service may write`;
 
 /** Why a filter of `namespace` cannot run for this backend: it could read a header that the Service's filters add. */
-export function lateReadOf(filter: RequestFilter, backend: WeightedBackend, namespace: string): string | undefined {
-  const { named, unnamed } = addedHeadersOf(hiddenFrom(namespace, filtersOfService(backend)));
+export function privateHeaderReadError(
+  filter: RequestFilter,
+  backend: WeightedBackend,
+  namespace: string,
+): string | undefined {
+  const { named, unnamed } = addedHeadersOf(filtersHiddenFrom(namespace, filtersOfService(backend)));
   const writer = unnamed ?? [...named.values()][0];
   return writer && (traitsOf(filter).readsLate ?? readsSavedHeaders(filter))
     ? `${describeFilter(filter)} could read what ${describeFilter(writer)} adds to requests for its Service`
@@ -93,18 +103,18 @@ export function lateReadOf(filter: RequestFilter, backend: WeightedBackend, name
  * that state's key.
  */
 const readsSavedHeaders = (filter: RequestFilter): boolean =>
-  isEnvoyFilter(filter) && Buffer.from(filter.config.value).includes(notesKey);
+  isEnvoyFilter(filter) && Buffer.from(filter.config.value).includes(savedHeadersKeyPrefix);
 
-function refusalOf(rule: RuleBehaviour, backend: WeightedBackend, namespace: string): string | undefined {
-  const own = filtersOfAuthor(rule, backend);
-  const { unnamed } = addedHeadersOf(filtersForeignTo(namespace, serviceChecksOf(backend)));
+function privacyViolationOf(rule: RuleBehaviour, backend: WeightedBackend, namespace: string): string | undefined {
+  const own = routeAuthorFilters(rule, backend);
+  const { unnamed } = addedHeadersOf(filtersOutsideNamespace(namespace, serviceChecksOf(backend)));
   if (unnamed && own.length + modifiedHeaderNames(rule.requestHeaders, backend.requestHeaders).length > 0)
     return `the rule's filters could read or change what ${describeFilter(unnamed)} adds to requests for its Service`;
-  return own.flatMap((filter) => lateReadOf(filter, backend, namespace) ?? [])[0];
+  return own.flatMap((filter) => privateHeaderReadError(filter, backend, namespace) ?? [])[0];
 }
 
 /** Describes a route's changes of headers that have no effect, because they are undone. */
-export function undoneChanges(
+export function undoneChangeWarnings(
   rule: RuleBehaviour,
   backend: WeightedBackend,
   owned: AddedHeaders["named"],
@@ -115,26 +125,27 @@ export function undoneChanges(
     ...modifiedHeaderNames(rule.requestHeaders, backend.requestHeaders).map(
       (name) => [name, "RequestHeaderModifier"] as const,
     ),
-    ...filtersOfAuthor(rule, backend).flatMap((filter) =>
-      writesOf(filter)
+    ...routeAuthorFilters(rule, backend).flatMap((filter) =>
+      namedHeaderWrites(filter)
         .filter(
           (name) =>
-            clientHeaders.includes(name) || !takesOver(owned.get(name) ?? filter, filter, { ...rule, namespace }),
+            clientHeaders.includes(name) ||
+            !mayTakeOverHeaders(owned.get(name) ?? filter, filter, { ...rule, namespace }),
         )
         .map((name) => [name, describeFilter(filter)] as const),
     ),
   ];
   return changes.flatMap(([name, title]) => {
     const owner = owned.get(name);
-    const isAgain = owner?.origin !== undefined && describeFilter(owner) === title;
-    return owner === undefined || isAgain
+    const isSameFilter = owner?.origin !== undefined && describeFilter(owner) === title;
+    return owner === undefined || isSameFilter
       ? []
       : `${title} has no effect on ${name}, which ${describeFilter(owner)} controls`;
   });
 }
 
-function overtakenChanges(rule: RuleBehaviour, backend: WeightedBackend): readonly string[] {
-  const { named } = addedHeadersOf(listsOfBackend(backend.filters).serviceChanges);
+function overwrittenChangeWarnings(rule: RuleBehaviour, backend: WeightedBackend): readonly string[] {
+  const { named } = addedHeadersOf(filterListsOfBackend(backend.filters).serviceChanges);
   return modifiedHeaderNames(rule.requestHeaders, backend.requestHeaders).flatMap((name) => {
     const owner = named.get(name);
     return owner ? `${describeFilter(owner)} changes ${name} for its Service after RequestHeaderModifier` : [];
@@ -145,12 +156,16 @@ function overtakenChanges(rule: RuleBehaviour, backend: WeightedBackend): readon
  * Describes a route's attempts to read hidden headers. Filters with a server are not reported: a server gets whichever
  * headers there are, so we cannot tell that it misses one.
  */
-const hiddenReads = (rule: RuleBehaviour, backend: WeightedBackend, { named }: AddedHeaders): readonly string[] =>
-  filtersOfAuthor(rule, backend)
+const hiddenReadWarnings = (
+  rule: RuleBehaviour,
+  backend: WeightedBackend,
+  { named }: AddedHeaders,
+): readonly string[] =>
+  routeAuthorFilters(rule, backend)
     .filter((filter) => !traitsOf(filter).authenticates)
     .flatMap((filter) =>
       [...named]
-        .filter(([name]) => headerUseOf(filter)?.reads(name) && !writesOf(filter).includes(name))
+        .filter(([name]) => headerUseOf(filter)?.reads(name) && !namedHeaderWrites(filter).includes(name))
         .map(
           ([name, owner]) =>
             `${describeFilter(filter)} cannot read ${name}, which ${describeFilter(owner)} sets for its Service`,
@@ -168,7 +183,7 @@ function mayMirror(
   { references, report }: PrivacyContext,
 ): boolean {
   const receiver = references.cluster(cluster)?.origin;
-  const { unnamed } = addedHeadersOf(filtersForeignTo(receiver?.namespace, backends.flatMap(filtersOfService)));
+  const { unnamed } = addedHeadersOf(filtersOutsideNamespace(receiver?.namespace, backends.flatMap(filtersOfService)));
   if (unnamed === undefined) return true;
   const mirror = `the mirror to ${receiver?.kind} ${receiver?.namespace}/${receiver?.name}`;
   report.warn(
@@ -179,10 +194,15 @@ function mayMirror(
 }
 
 /**
- * Says which of the filters `ofSet` could read the headers of the route's Services. They belong to a ListenerSet in
- * another namespace than its Gateway.
+ * Says which of the filters `listenerSetFilters` could read the headers of the route's Services. They belong to a
+ * ListenerSet in another namespace than its Gateway.
  */
-export const lateReadsOf = (ofSet: readonly RequestFilter[], route: Pick<Route, "action">): readonly string[] =>
+export const privateHeaderReadErrors = (
+  listenerSetFilters: readonly RequestFilter[],
+  route: Pick<Route, "action">,
+): readonly string[] =>
   routeBackendsOf(route).flatMap((backend) =>
-    ofSet.flatMap((filter) => lateReadOf(filter, backend, filter.origin?.namespace ?? "") ?? []),
+    listenerSetFilters.flatMap(
+      (filter) => privateHeaderReadError(filter, backend, filter.origin?.namespace ?? "") ?? [],
+    ),
   );

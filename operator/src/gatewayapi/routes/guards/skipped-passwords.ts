@@ -15,32 +15,32 @@ import {
   type RequestFilter,
   type Route,
   type VirtualHost,
-  withLists,
+  withBackendFilterLists,
 } from "../../../core/ir/index.ts";
 import { memoize } from "../../../core/lib/index.ts";
 import {
+  callsAuthServer,
   digestsOfUsers,
   headerUseOf,
   isEnvoyFilter,
-  isLoginServer,
   passwordRemoval,
   shortNameOf,
 } from "../../../filters/index.ts";
-import { writesOf } from "../added-headers.ts";
+import { namedHeaderWrites } from "../added-headers.ts";
 
-const mayLeavePassword = (filter: RequestFilter): boolean =>
+const isSkippableBasicAuth = (filter: RequestFilter): boolean =>
   filter.except !== undefined && isEnvoyFilter(filter) && filter.config.consumes !== undefined;
 
-const ownsHeader = (filter: RequestFilter): boolean =>
+const ownsAuthorizationHeader = (filter: RequestFilter): boolean =>
   shortNameOf(filter.filter) === "basicAuth" ||
-  (isLoginServer(filter) && headerUseOf(filter)?.writesUnnamed === true) ||
-  writesOf(filter).includes("authorization");
+  (callsAuthServer(filter) && headerUseOf(filter)?.writesUnnamed === true) ||
+  namedHeaderWrites(filter).includes("authorization");
 
 /**
  * The filters that run for some request to a host, and to the rules of each namespace. A browser can have a password
  * only for these.
  */
-const loginsOnHost = memoize((host: VirtualHost) => {
+const activeFilterKeysOf = memoize((host: VirtualHost) => {
   const keysOf = (filters: FilterList, ...namespaces: readonly string[]) =>
     filters.flatMap((each) =>
       isSkippedOnRule(each) ? [] : namespaces.map((namespace) => filterKeyIn(each, namespace)),
@@ -56,26 +56,29 @@ const loginsOnHost = memoize((host: VirtualHost) => {
 const filterKeyIn = ({ origin }: RequestFilter, namespace = ""): string => `${keyOfOrigin(origin)} ${namespace}`;
 
 export function withoutSkippedPasswords(route: Route, host: VirtualHost): Route {
-  if (!host.filters?.some(mayLeavePassword) && !filtersOfRoute(route).some(mayLeavePassword)) return route;
+  if (!host.filters?.some(isSkippableBasicAuth) && !filtersOfRoute(route).some(isSkippableBasicAuth)) return route;
   const isSkipped = (filter: RequestFilter) =>
-    mayLeavePassword(filter) &&
+    isSkippableBasicAuth(filter) &&
     filter.except?.some(({ path, hostnames, ...rest }) => {
       const isWholeHost = hostnames && path === undefined && Object.keys(rest).length === 0;
       return !isWholeHost && (host.ignoresCase ?? pathsOverlap(path, route.match.path));
     }) &&
-    loginsOnHost(host).has(filterKeyIn(filter));
+    activeFilterKeysOf(host).has(filterKeyIn(filter));
   return mapBackends(route, (backend) => {
     const all = filtersToBackend(host, route, backend);
     const at = all.findLastIndex(isSkipped);
-    if (at === -1 || all.slice(at + 1).some((each) => each.except === undefined && ownsHeader(each))) return backend;
+    if (at === -1 || all.slice(at + 1).some((each) => each.except === undefined && ownsAuthorizationHeader(each)))
+      return backend;
     // If only other teams' routes ask for the password, that must not remove the passwords of the backend's own users.
-    const logins = all.filter(isSkipped).filter(isEnvoyFilter);
-    const isShared = logins.some((each) => loginsOnHost(host).has(filterKeyIn(each, route.origin.namespace)));
+    const skippedBasicAuths = all.filter(isSkipped).filter(isEnvoyFilter);
+    const isShared = skippedBasicAuths.some((each) =>
+      activeFilterKeysOf(host).has(filterKeyIn(each, route.origin.namespace)),
+    );
     const removal = {
       filter: passwordRemoval.name,
-      config: isShared ? {} : { users: logins.flatMap(({ config }) => digestsOfUsers(config)) },
+      config: isShared ? {} : { users: skippedBasicAuths.flatMap(({ config }) => digestsOfUsers(config)) },
     };
-    return withLists(backend, {
+    return withBackendFilterLists(backend, {
       serviceChanges: [...filterPathOf(host, route, backend.filters).serviceChanges, removal],
     });
   });

@@ -9,12 +9,12 @@ import {
   type RequestFilter,
   type Route,
 } from "../../../core/ir/index.ts";
-import { gateOf, maxExceptedSettings, skipMarkOfFilter, traitsOf } from "../../../filters/index.ts";
+import { createExceptionGate, maxExceptedSettings, skipFlagOfFilter, traitsOf } from "../../../filters/index.ts";
 
 /** Each combination of settings that a request may skip, with the larger ones first. */
-export const combinationsOf = (gates: FilterList): readonly FilterList[] =>
+export const gateCombinationsOf = (gates: FilterList): readonly FilterList[] =>
   gates
-    .reduce<readonly FilterList[]>((all, gate) => [...all, ...all.map((some) => [...some, gate])], [[]])
+    .reduce<readonly FilterList[]>((all, gate) => [...all, ...all.map((subset) => [...subset, gate])], [[]])
     .slice(1)
     .toSorted((left, right) => right.length - left.length);
 
@@ -23,10 +23,10 @@ export const combinationsOf = (gates: FilterList): readonly FilterList[] =>
  * rule's `directResponse`, the gate marks such requests, and this copy matches the mark and forwards them. The copy
  * must come before the original.
  */
-export const copyForSkipped = (skips: FilterList, route: Route): Route => ({
+export const routeCopyForSkips = (skips: FilterList, route: Route): Route => ({
   ...route,
   name: `${route.name} without ${skips.map(({ origin }) => origin?.name).join(" and ")}`,
-  match: { ...route.match, marks: [...(route.match.marks ?? []), ...skips.map(skipMarkOfFilter)] },
+  match: { ...route.match, marks: [...(route.match.marks ?? []), ...skips.map(skipFlagOfFilter)] },
   skips: [...(route.skips ?? []), ...skips],
 });
 
@@ -34,15 +34,15 @@ export const copyForSkipped = (skips: FilterList, route: Route): Route => ({
  * Gives the listener's idle timeout to a route copy that skips the rule's timeout. This is needed because its requests
  * first match the original route, which has the rule's timeout.
  */
-export function withListenerIdleTimeout(route: Route, ofListener: () => number | undefined): Route {
+export function withListenerIdleTimeout(route: Route, listenerIdleMs: () => number | undefined): Route {
   const { action, skips } = route;
   if (action.kind !== "forward" || !skips?.some(({ config }) => config === "idleTimeout")) return route;
-  return { ...route, action: { ...action, listenerIdleTimeoutMs: ofListener() ?? defaultIdleMs } };
+  return { ...route, action: { ...action, listenerIdleTimeoutMs: listenerIdleMs() ?? defaultIdleMs } };
 }
 
 const gateOfCors = (filter: RequestFilter): RequestFilter | undefined => {
   const { origin, except } = filter;
-  return origin && except && traitsOf(filter).isCors && gateOf({ origin, except }, "cors");
+  return origin && except && traitsOf(filter).isCors && createExceptionGate({ origin, except }, "cors");
 };
 
 /**
@@ -51,10 +51,10 @@ const gateOfCors = (filter: RequestFilter): RequestFilter | undefined => {
  */
 export function withCorsCopies(route: Route): readonly Route[] {
   const all = filtersOfRoute(route).flatMap((filter) => gateOfCors(filter) ?? []);
-  const gates = [...new Map(all.map((gate) => [skipMarkOfFilter(gate), gate])).values()];
+  const gates = [...new Map(all.map((gate) => [skipFlagOfFilter(gate), gate])).values()];
   if (gates.length === 0 || gates.length > maxExceptedSettings) return [route];
   return [
-    ...combinationsOf(gates).map((skips) => copyForSkipped(skips, withoutCors(skips, route))),
+    ...gateCombinationsOf(gates).map((skips) => routeCopyForSkips(skips, withoutCors(skips, route))),
     withoutCors([], route),
   ];
 }
@@ -70,7 +70,7 @@ function withoutCors(skips: FilterList, route: Route): Route {
       if (gate === undefined) return [filter];
       const copy: F & { except?: unknown } = { ...filter };
       delete copy.except;
-      return skips.some((each) => skipMarkOfFilter(each) === skipMarkOfFilter(gate)) ? [] : [copy];
+      return skips.some((each) => skipFlagOfFilter(each) === skipFlagOfFilter(gate)) ? [] : [copy];
     });
   return mapRouteFilters(route, kept);
 }

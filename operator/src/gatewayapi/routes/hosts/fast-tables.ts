@@ -4,18 +4,18 @@
 import {
   type ChainLimit,
   gatewayOf,
-  isFastTable,
+  isFastPathTableName,
   parseRouteTableKey,
   type RequestFilter,
   type RouteTable,
   routeTableName,
 } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
-import { inChainForm } from "../../../filters/index.ts";
+import { listenerLevelLimitConfig } from "../../../filters/index.ts";
 import { anyHost, type HostShares, isWildcard } from "../../attach/index.ts";
 import { parentKey } from "../../listener-parents.ts";
 import type { GatewaySide } from "../../views.ts";
-import { type ChainSources, secondChainOf } from "./split-tables.ts";
+import { type ChainSources, multipleChainsReason } from "./split-tables.ts";
 
 type FastTableSources = ChainSources &
   Pick<GatewaySide, "listenerGroups"> & { readonly routeTables: Table<RouteTable>; readonly shares: HostShares };
@@ -32,7 +32,7 @@ export function createFastTables(
     listenerGroups.get(parentKey("Gateway", gatewayAt(table)))?.listeners.filter((each) => each.routeTable === table) ??
     [];
   /** Whether another team's wildcard listener could give the table a second chain, for a host that has an owner. */
-  const mayGetCopy = (table: string) =>
+  const mayGetSecondChain = (table: string) =>
     parseRouteTableKey(table).httpsListener !== undefined &&
     shares.hasOwners(gatewayAt(table)) &&
     ownListenersOf(table).some(({ hostname = anyHost }) => isWildcard(hostname));
@@ -51,18 +51,18 @@ export function createFastTables(
   const chainLimits = graph.map("chainLimits", {
     from: routeTables,
     compute: ({ name }, key): ChainLimit | undefined => {
-      if (!isFastTable(name)) return undefined;
+      if (!isFastPathTableName(name)) return undefined;
       const lists = ownListenersOf(key).map(({ filters = [] }) => filters);
       // HTTP listeners share a chain. If their own limits competed for it, a new one would refill another.
-      const isOfChain = ({ counter = "" }: RequestFilter) =>
+      const belongsInChain = ({ counter = "" }: RequestFilter) =>
         parseRouteTableKey(key).httpsListener !== undefined ||
         counter.endsWith(` for ${parentKey("Gateway", gatewayAt(key))}`);
       // The chain also holds a limit that hosts cannot use, so that most edits that move one change only the hosts.
-      const filter = lists.flat().find((each) => isOfChain(each) && inChainForm(each));
+      const filter = lists.flat().find((each) => belongsInChain(each) && listenerLevelLimitConfig(each));
       if (filter === undefined) return undefined;
       const isFirst = lists.every((list) => list.findLastIndex(({ counter }) => counter === filter.counter) <= 0);
       // Each chain has an instance of its own, so two chains would allow twice the rate.
-      const hasOneChain = !mayGetCopy(key) && secondChainOf(key, sources) === undefined;
+      const hasOneChain = !mayGetSecondChain(key) && multipleChainsReason(key, sources) === undefined;
       return { filter, isUsed: isFirst && !filter.except && hasOneChain };
     },
   });

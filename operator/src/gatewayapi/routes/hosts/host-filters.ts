@@ -7,7 +7,7 @@ import { parseParentKey } from "../../listener-parents.ts";
 import { withRepeatedChecks } from "../../order/index.ts";
 import type { GatewaySide, ListenerView } from "../../views.ts";
 import { filtersWithCertificate } from "../guards/client-certificate.ts";
-import { keepingGatewayHeaders } from "../guards/owned-headers.ts";
+import { protectGatewayHeaders } from "../guards/owned-headers.ts";
 
 /** Returns the listener filters that run before route selection for a host of a route table; undefined if there are none. */
 export type HostFilters = (routeTable: string, host: string) => readonly RequestFilter[] | undefined;
@@ -15,19 +15,22 @@ export type HostFilters = (routeTable: string, host: string) => readonly Request
 export function createHostFilters(
   graph: Graph,
   { listenerGroups, clientCertificates }: Pick<GatewaySide, "listenerGroups" | "clientCertificates">,
-  forwarders: Table<true>,
+  xfccGateways: Table<true>,
 ): HostFilters {
-  const filtering = graph.index("filteringListeners", listenerGroups, ({ listeners }) =>
+  const parentsWithFilters = graph.index("filteringListeners", listenerGroups, ({ listeners }) =>
     listeners.flatMap((listener) => (listener.filters === undefined ? [] : (hostKeyOf(listener)?.routeTable ?? []))),
   );
   // The route tables that have a listener with filters. An entry changes only when the table's first listener gets
   // filters, or its last one loses them.
-  const filtered = graph.join<true>("filteredRouteTables", { keysOf: [filtering], compute: () => true });
-  const stating = graph.index("listenersAtHost", listenerGroups, ({ listeners }) =>
+  const tablesWithFilters = graph.join<true>("filteredRouteTables", {
+    keysOf: [parentsWithFilters],
+    compute: () => true,
+  });
+  const parentsByHost = graph.index("listenersAtHost", listenerGroups, ({ listeners }) =>
     listeners.flatMap((listener) => hostKeyOf(listener)?.key ?? []),
   );
   const filtersAt = graph.map("filtersAtHost", {
-    from: stating,
+    from: parentsByHost,
     compute: (parents, key): readonly RequestFilter[] => {
       for (const parent of parents) {
         const group = listenerGroups.get(parent);
@@ -36,16 +39,16 @@ export function createHostFilters(
         const [namespace = ""] = group.gateway.split("/");
         const isOfTenant = !parseParentKey(parent).key.startsWith(`${namespace}/`);
         const own = isOfTenant
-          ? keepingGatewayHeaders(filters, namespace, forwarders.get(group.gateway) === true)
+          ? protectGatewayHeaders(filters, namespace, xfccGateways.get(group.gateway) === true)
           : filters;
         return withRepeatedChecks(filtersWithCertificate(own, clientCertificates.get(group.gateway)), []);
       }
-      return nothing;
+      return noFilters;
     },
   });
 
   return (routeTable, host) => {
-    if (filtered.get(routeTable) === undefined) return undefined;
+    if (tablesWithFilters.get(routeTable) === undefined) return undefined;
     for (const hostname of [host, ...widerHostnames(host)]) {
       const filters = filtersAt.get(virtualHostKey(routeTable, hostname));
       if (filters !== undefined) return filters.length === 0 ? undefined : filters;
@@ -54,7 +57,7 @@ export function createHostFilters(
   };
 }
 
-const nothing: readonly RequestFilter[] = [];
+const noFilters: readonly RequestFilter[] = [];
 
 function hostKeyOf({ programmable, protocol, hostname = anyHost, routeTable }: ListenerView) {
   if (!programmable || !isHttp(protocol) || routeTable === undefined) return undefined;

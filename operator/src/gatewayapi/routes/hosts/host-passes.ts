@@ -1,27 +1,27 @@
 // Finishes a virtual host by a fixed sequence of passes, such as applying defaults and ordering filters. Only here are
 // the filters of listener, rules and Services known together.
-import { withAskedRewrites } from "../../../access/index.ts";
+import { withForwardAuthRewrites } from "../../../access/index.ts";
 import type { Route, RouteDefaults, VirtualHost } from "../../../core/ir/index.ts";
 import type { Table } from "../../../core/lib/index.ts";
 import { withLimitsAfterRouting } from "../../order/index.ts";
 import type { ClassFilters } from "../../views.ts";
-import { distrustingTenant, withoutTenantCertificate } from "../guards/certificate-header.ts";
+import { withoutTenantXfcc, withTenantCaDistrusted } from "../guards/certificate-header.ts";
 import { routeWithCertificate } from "../guards/client-certificate.ts";
 import { withRouteDefaults } from "../forwarding/defaults.ts";
 import { withGates, withHostExceptions } from "../guards/exceptions.ts";
 import { withFilterSettings } from "../rule-filters/filter-settings.ts";
 import { withGuardedHeaders } from "../guards/guarded-headers.ts";
-import { withoutSpelledIdentities } from "../guards/identity-headers.ts";
-import { type ListenerFacts, resolveRedirectPort } from "../rule-filters/redirect.ts";
-import { inRunningOrder } from "../running-order.ts";
+import { removeIdentitySpellings } from "../guards/identity-headers.ts";
+import { type RedirectListener, resolveRedirectPort } from "../rule-filters/redirect.ts";
+import { withFiltersInRunOrder } from "../running-order.ts";
 import { withCookieAttributes } from "../forwarding/session-cookie.ts";
 import { withoutSkippedPasswords } from "../guards/skipped-passwords.ts";
 import { withListenerIdleTimeout } from "../guards/skipped-settings.ts";
-import { withoutOvertaking } from "../written-order.ts";
+import { failClosedIfReordered } from "../written-order.ts";
 
 /** What the passes read. They call the functions only if the host needs the value, so that an edit recomputes few hosts. */
 export type HostContext = {
-  readonly listener: ListenerFacts;
+  readonly listener: RedirectListener;
   /** The client certificate that the Gateway presents to backends. */
   readonly certificate: string | undefined;
   readonly cookies: Parameters<typeof withCookieAttributes>[2];
@@ -62,11 +62,11 @@ const passes: readonly { readonly apply: HostPass; readonly reason: string }[] =
     reason: "it renames clusters, and no later pass adds one",
   },
   {
-    apply: (host, { tenantWithAuthority }) => distrustingTenant(host, tenantWithAuthority),
+    apply: (host, { tenantWithAuthority }) => withTenantCaDistrusted(host, tenantWithAuthority),
     reason: "the next pass may repeat a policy",
   },
   {
-    apply: forEachRoute((route, { settings }, { filters = [] }) => inRunningOrder(route, filters, settings)),
+    apply: forEachRoute((route, { settings }, { filters = [] }) => withFiltersInRunOrder(route, filters, settings)),
     reason: "later passes rely on the order of filters, and must adapt the exceptions of repeated guards too",
   },
 
@@ -74,8 +74,8 @@ const passes: readonly { readonly apply: HostPass; readonly reason: string }[] =
     apply: (host) => withHostExceptions(host),
     reason: "it must see only the users' filters, before we add our own",
   },
-  { apply: withoutSpelledIdentities, reason: "the pass for guarded headers may turn modifiers into filters" },
-  { apply: withAskedRewrites, reason: "it must know on which rules an exception holds" },
+  { apply: removeIdentitySpellings, reason: "the pass for guarded headers may turn modifiers into filters" },
+  { apply: withForwardAuthRewrites, reason: "it must know on which rules an exception holds" },
   {
     apply: (host, { forwardsCertificates }) => withGuardedHeaders(host, forwardsCertificates),
     reason: "it wraps the users' filters, which are now final",
@@ -94,12 +94,12 @@ const passes: readonly { readonly apply: HostPass; readonly reason: string }[] =
     reason: "extensions and gates decide whether a request can change its route",
   },
   {
-    apply: (host, { settings }) => withoutOvertaking(host, settings),
+    apply: (host, { settings }) => failClosedIfReordered(host, settings),
     reason: "it checks the authentication filters that run early",
   },
   {
     apply: forEachRoute((route, { forwardsCertificates, tenantWithAuthority }) =>
-      forwardsCertificates ? withoutTenantCertificate(route, tenantWithAuthority()) : route,
+      forwardsCertificates ? withoutTenantXfcc(route, tenantWithAuthority()) : route,
     ),
     reason:
       "the header's removal must run before the filters that save and restore it, and must not count as a Service's check",

@@ -1,6 +1,7 @@
-// Finds the local rate limits that span several hosts, and says whether their route table can still be split. Each part
-// would have its own bucket, so the limit's backstop, a second counter in the filter chain, must be able to count
-// alone: docs/adr/0129-split-route-tables.md
+// Finds the local rate limits that span several hosts, and says whether their route table can still be split by
+// hostname. Envoy keeps a limit's token bucket in the route table, so each part would allow the whole rate. The limit's
+// backstop, a second counter in the filter chain that all parts share, must therefore be able to enforce it alone:
+// docs/adr/0129-split-route-tables.md
 import {
   filtersOfHost,
   filtersOfRoute,
@@ -11,7 +12,7 @@ import {
   type VirtualHost,
 } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
-import { countingOf, differenceFromBackstop, isEnvoyFilter, traitsOf } from "../../../filters/index.ts";
+import { backstopMismatchReason, isEnvoyFilter, parseLocalLimit, traitsOf } from "../../../filters/index.ts";
 
 /** A limit that counts the requests of several parts. */
 export type SharedLimit = {
@@ -23,7 +24,7 @@ export type SharedLimit = {
 };
 
 /** Where a limit can be in a host, each with its obstacle. `splitAtBackstops` in `xds` says where the backstops run. */
-const positions = {
+const obstacleByPosition = {
   anonymous: undefined,
   authenticated: undefined,
   rule: "it is not on a listener or Gateway",
@@ -31,30 +32,34 @@ const positions = {
   overtaken: "it runs between authentication and other filters, on a listener with exceptions",
 } as const;
 
-type LimitPosition = keyof typeof positions;
+type LimitPosition = keyof typeof obstacleByPosition;
 
 const isLimit = ({ counter }: RequestFilter): boolean => counter !== undefined;
 
 /** Returns a function that says on which side of authentication the filter at an index runs. */
-export function sidesIn(filters: readonly RequestFilter[]): (index: number) => "anonymous" | "authenticated" {
-  const login = filters.findIndex((filter) => traitsOf(filter).authenticates && !isAlwaysSkipped(filter));
-  return (index) => (login === -1 || index < login ? "anonymous" : "authenticated");
+export function createAuthSideLookup(
+  filters: readonly RequestFilter[],
+): (index: number) => "anonymous" | "authenticated" {
+  const firstAuthIndex = filters.findIndex((filter) => traitsOf(filter).authenticates && !isAlwaysSkipped(filter));
+  return (index) => (firstAuthIndex === -1 || index < firstAuthIndex ? "anonymous" : "authenticated");
 }
 
 /** Whether other filters of a listener run between the limit at this index and its backstop, because of exceptions. */
-export const isOvertaken = (filters: readonly RequestFilter[], index: number): boolean =>
-  sidesIn(filters)(index) === "authenticated" && index < filters.length - 1 && filters.some(({ except }) => except);
+export const isSeparatedFromBackstop = (filters: readonly RequestFilter[], index: number): boolean =>
+  createAuthSideLookup(filters)(index) === "authenticated" &&
+  index < filters.length - 1 &&
+  filters.some(({ except }) => except);
 
 function positionAt(filters: readonly RequestFilter[], index: number): LimitPosition {
-  const sideAt = sidesIn(filters);
+  const sideAt = createAuthSideLookup(filters);
   const side = sideAt(index);
   if (filters.some((filter, at) => at !== index && isLimit(filter) && sideAt(at) === side)) return "crowded";
-  return isOvertaken(filters, index) ? "overtaken" : side;
+  return isSeparatedFromBackstop(filters, index) ? "overtaken" : side;
 }
 
 const limitKey = (table: string, position: string, counter = ""): string => `${table} ${position} ${counter}`;
 
-const keysOf = ({ routeTable, filters = [], routes }: VirtualHost): readonly string[] => [
+const limitKeysOfHost = ({ routeTable, filters = [], routes }: VirtualHost): readonly string[] => [
   ...filters.flatMap((filter, index) =>
     isLimit(filter) && !isAlwaysSkipped(filter) ? limitKey(routeTable, positionAt(filters, index), filter.counter) : [],
   ),
@@ -64,8 +69,8 @@ const keysOf = ({ routeTable, filters = [], routes }: VirtualHost): readonly str
     .map(({ counter }) => limitKey(routeTable, "rule", counter)),
 ];
 
-const differenceOf = (limit: RequestFilter): string | undefined =>
-  differenceFromBackstop(isEnvoyFilter(limit) ? countingOf({ name: "", typedConfig: limit.config }) : undefined);
+const backstopMismatchOf = (limit: RequestFilter): string | undefined =>
+  backstopMismatchReason(isEnvoyFilter(limit) ? parseLocalLimit({ name: "", typedConfig: limit.config }) : undefined);
 
 /** Returns a function that gives the shared limits of a table, in an order that does not depend on that of edits. */
 export function createSharedLimits(
@@ -73,23 +78,23 @@ export function createSharedLimits(
   virtualHosts: Table<VirtualHost>,
   maySplit: (table: string) => boolean,
 ): (table: string) => readonly SharedLimit[] {
-  const hostsOfLimits = graph.index("hostsOfLimits", virtualHosts, keysOf);
+  const hostsOfLimits = graph.index("hostsOfLimits", virtualHosts, limitKeysOfHost);
   const sharedLimits = graph.map("sharedLimits", {
     from: hostsOfLimits,
     compute: ([first = ""], key): SharedLimit | undefined => {
-      const [table = "", ownPlace = ""] = key.split(" ", 2);
-      const counter = key.slice(limitKey(table, ownPlace).length);
+      const [table = "", ownPosition = ""] = key.split(" ", 2);
+      const counter = key.slice(limitKey(table, ownPosition).length);
       const host = maySplit(table) ? virtualHosts.get(first) : undefined;
       const limit = host && filtersOfHost(host).find((filter) => filter.counter === counter);
       if (host === undefined || limit === undefined) return undefined;
-      const uses = Object.entries(positions).flatMap(([position, obstacle]) => {
+      const uses = Object.entries(obstacleByPosition).flatMap(([position, obstacle]) => {
         const hosts = hostsOfLimits.get(limitKey(table, position, counter));
         return hosts ? { hosts, obstacle } : [];
       });
       if (!isInEveryPart(host.host) && uses.every(({ hosts }) => hosts.size === 1 && hosts.has(first)))
         return undefined;
       const obstacle =
-        differenceOf(limit) ??
+        backstopMismatchOf(limit) ??
         uses.find((use) => use.obstacle)?.obstacle ??
         (uses.length > 1 ? "it runs after authentication for only some requests" : undefined);
       return { table, counter, name: limit.origin ? formatOrigin(limit.origin) : "a limit", obstacle };

@@ -11,9 +11,9 @@ import {
   type VirtualHost,
 } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
-import { countingIn, differenceFromBackstop, fillTimeOf, traitsOf } from "../../../filters/index.ts";
-import { isOvertaken, sidesIn } from "./shared-limits.ts";
-import { type ChainSources, secondChainOf } from "./split-tables.ts";
+import { backstopMismatchReason, fillTimeOf, localLimitParametersOf, traitsOf } from "../../../filters/index.ts";
+import { createAuthSideLookup, isSeparatedFromBackstop } from "./shared-limits.ts";
+import { type ChainSources, multipleChainsReason } from "./split-tables.ts";
 
 /** A local limit in one list of filters. */
 export type LimitUse = {
@@ -26,55 +26,56 @@ export type LimitUse = {
   readonly isFollowed: boolean;
 };
 
-const isLimit = (filter: RequestFilter): boolean => traitsOf(filter).limit === "local";
+const isLocalRateLimit = (filter: RequestFilter): boolean => traitsOf(filter).limit === "local";
 
 export const limitUsesOf = ({ filters = [], routes }: VirtualHost): readonly LimitUse[] => [
-  ...usesIn(filters),
+  ...limitUsesIn(filters),
   ...routes
-    .filter((route) => filtersOfRoute(route).some(isLimit))
-    .flatMap((route) => filterPathsOf({}, route).flatMap((path) => usesIn(filtersInOrder(path), route, filters))),
+    .filter((route) => filtersOfRoute(route).some(isLocalRateLimit))
+    .flatMap((route) => filterPathsOf({}, route).flatMap((path) => limitUsesIn(filtersInOrder(path), route, filters))),
 ];
 
 /** A backstop has room for four buckets of limits in mode `AUDIT`, and a limit takes up to two. */
-const maxAudited = 2;
+const maxAuditLimits = 2;
 
-function usesIn(filters: readonly RequestFilter[], route?: Route, ofListener: readonly RequestFilter[] = []) {
-  const sideAt = sidesIn(filters);
-  // A route leaves out a login that its listener has run, which moves its limits to the other side.
-  const repeatsLogin = filters.some(
+function limitUsesIn(filters: readonly RequestFilter[], route?: Route, listenerFilters: readonly RequestFilter[] = []) {
+  const sideAt = createAuthSideLookup(filters);
+  // A route leaves out an authentication filter that its listener has run, which moves its limits to the other side.
+  const repeatsListenerAuth = filters.some(
     (filter) =>
       traitsOf(filter).authenticates &&
-      ofListener.some(({ origin }) => keyOfOrigin(origin) === keyOfOrigin(filter.origin)),
+      listenerFilters.some(({ origin }) => keyOfOrigin(origin) === keyOfOrigin(filter.origin)),
   );
   return filters.flatMap((filter, index): LimitUse | [] => {
-    if (!isLimit(filter)) return [];
-    const ofSide = filters.filter((each, at) => sideAt(at) === sideAt(index) && countingIn(each));
+    if (!isLocalRateLimit(filter)) return [];
+    const limitsOnSameSide = filters.filter((each, at) => sideAt(at) === sideAt(index) && localLimitParametersOf(each));
     const isFollowed =
-      ofSide.at(-1) === filter &&
-      (countingIn(filter)?.mode === "enforce" || ofSide.length <= maxAudited) &&
+      limitsOnSameSide.at(-1) === filter &&
+      (localLimitParametersOf(filter)?.mode === "enforce" || limitsOnSameSide.length <= maxAuditLimits) &&
       !filter.isEarly &&
-      !(route ? repeatsLogin : isOvertaken(filters, index));
+      !(route ? repeatsListenerAuth : isSeparatedFromBackstop(filters, index));
     return { filter, route, backstop: `${route ? "route" : "listener"} ${sideAt(index)}`, isFollowed };
   });
 }
 
 /**
- * A pool forgets a client once others have pushed it out, which matters only if they come within one fill time. Within
- * a day, the ordinary traffic of another namespace can do that, so limits with longer fill times keep their tables.
+ * A small table forgets a client once others have pushed it out, which matters only if they come within one fill time.
+ * Within a day, the ordinary traffic of another namespace can do that, so limits with longer fill times keep their
+ * tables.
  */
 const maxFillSeconds = 3600;
 
 /** The limits that get a small table. A key is that of the route table, a blank, and the limit's `counter`. */
-export function createSmallTables(
+export function createSmallBucketTables(
   graph: Graph,
   sources: ChainSources & { readonly virtualHosts: Table<VirtualHost> },
 ): Table<true> {
   const uses = graph.index("hostsOfLimitTables", sources.virtualHosts, (host) =>
     limitUsesOf(host).flatMap(({ filter, backstop, isFollowed }) => {
-      const counting = countingIn(filter);
+      const counting = localLimitParametersOf(filter);
       if (!counting?.hasUsualTable) return [];
       const isExact =
-        isFollowed && differenceFromBackstop(counting) === undefined && fillTimeOf(counting) <= maxFillSeconds;
+        isFollowed && backstopMismatchReason(counting) === undefined && fillTimeOf(counting) <= maxFillSeconds;
       return `${host.routeTable} ${filter.counter}\n${isExact ? backstop : ""}`;
     }),
   );
@@ -84,7 +85,7 @@ export function createSmallTables(
     from: backstops,
     compute: ([only = "", ...others], key): true | undefined => {
       const [table = ""] = key.split(" ", 1);
-      return others.length === 0 && !only.endsWith("\n") && !secondChainOf(table, sources) ? true : undefined;
+      return others.length === 0 && !only.endsWith("\n") && !multipleChainsReason(table, sources) ? true : undefined;
     },
   });
 }

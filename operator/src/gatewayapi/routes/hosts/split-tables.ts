@@ -4,9 +4,9 @@ import { HTTPSProtocolType } from "@gatewright/crd-types/gateway/v1";
 import {
   gatewayOf,
   isInEveryPart,
-  ownFolders,
   parseRouteTableKey,
   type Proxy,
+  reservedProxyFolders,
   type RouteTable,
   type VirtualHost,
 } from "../../../core/ir/index.ts";
@@ -59,7 +59,7 @@ export function createHttpsTables(graph: Graph, listenerGroups: GatewaySide["lis
 }
 
 /** Why several filter chains may serve a table. Each would count rate limits on its own. */
-export function secondChainOf(table: string, { proxies, http3, httpsTables }: ChainSources): string | undefined {
+export function multipleChainsReason(table: string, { proxies, http3, httpsTables }: ChainSources): string | undefined {
   if (http3.get(table)) return "its listener has HTTP/3 enabled";
   if (httpsTables?.hasCopy(table)) return "its listener keeps an owned host from another namespace's wildcard listener";
   const proxy = proxies.get(gatewayOf(parseRouteTableKey(table).proxy));
@@ -72,7 +72,7 @@ const defaultMinHosts = 100;
 /** Envoy holds each route of a wildcard host 256 times. */
 const maxWildcardRoutes = 100;
 
-const whole = (message: string): SplitView => ({
+const unsplitView = (message: string): SplitView => ({
   kind: "whole",
   problem: { reason: "Unsupported", message: `the route table is not split, because ${message}`, isWarning: true },
 });
@@ -81,10 +81,10 @@ const whole = (message: string): SplitView => ({
 export function createSplitTables(
   graph: Graph,
   sources: SplitTableSources,
-  { keyModuleFolder = ownFolders.config }: TranslationSettings,
+  { keyModuleFolder = reservedProxyFolders.config }: TranslationSettings,
 ): { readonly splitViews: Table<SplitView>; readonly routeTables: Table<RouteTable> } {
   const { proxies, httpsTables, routeTables, virtualHostsOf, virtualHosts } = sources;
-  const extended = graph.index("extendedHosts", virtualHosts, ({ routeTable, rerouting, modules }) =>
+  const tablesWithExtensions = graph.index("extendedHosts", virtualHosts, ({ routeTable, rerouting, modules }) =>
     (rerouting ?? modules) ? [routeTable] : [],
   );
   const wildcards = graph.index("wildcardHosts", virtualHosts, ({ routeTable, host }) =>
@@ -97,8 +97,8 @@ export function createSplitTables(
   });
   /** Undefined if the table can never be split. This decides the filter chain, so it must not depend on routes. */
   function minHostsOf(table: string): number | undefined {
-    const least = minHosts.get(gatewayOf(parseRouteTableKey(table).proxy));
-    return least !== undefined && least > 1 && httpsTables.isOfOneHost(table) ? undefined : least;
+    const threshold = minHosts.get(gatewayOf(parseRouteTableKey(table).proxy));
+    return threshold !== undefined && threshold > 1 && httpsTables.isOfOneHost(table) ? undefined : threshold;
   }
   const sharedLimitsOf = createSharedLimits(graph, virtualHosts, (table) => minHostsOf(table) !== undefined);
 
@@ -115,22 +115,25 @@ export function createSplitTables(
     from: routeTables,
     compute: (_, table) => {
       if (minHostsOf(table) === undefined) return undefined;
-      if (extended.get(table)) return whole("a TrafficExtension can move its requests to other hosts");
-      for (const { name, obstacle = secondChainOf(table, sources) } of sharedLimitsOf(table))
+      if (tablesWithExtensions.get(table))
+        return unsplitView("a TrafficExtension can move its requests to other hosts");
+      for (const { name, obstacle = multipleChainsReason(table, sources) } of sharedLimitsOf(table))
         if (obstacle !== undefined)
-          return whole(
+          return unsplitView(
             `${name} counts the requests of several hostnames, and the parts cannot share its count: ${obstacle}`,
           );
       return hasLargeWildcards(table)
-        ? whole(`its wildcard hostnames have more than ${maxWildcardRoutes} matches, which each part would repeat`)
+        ? unsplitView(
+            `its wildcard hostnames have more than ${maxWildcardRoutes} matches, which each part would repeat`,
+          )
         : undefined;
     },
   });
   const splitViews = graph.map("splitViews", {
     from: routeTables,
     compute: (_, table): SplitView | undefined => {
-      const least = minHostsOf(table);
-      if (least === undefined || (virtualHostsOf.get(table)?.size ?? 0) < least) return undefined;
+      const threshold = minHostsOf(table);
+      if (threshold === undefined || (virtualHostsOf.get(table)?.size ?? 0) < threshold) return undefined;
       return blockers.get(table) ?? { kind: "split" };
     },
   });

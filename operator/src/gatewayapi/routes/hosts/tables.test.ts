@@ -11,7 +11,7 @@ import {
   httpService,
   webTable,
 } from "../../../../../test/support/route-side.ts";
-import { useKey, virtualHostKey } from "../../../core/ir/index.ts";
+import { resourceUseKey, virtualHostKey } from "../../../core/ir/index.ts";
 
 const extension = (name: string): HTTPRouteRule["filters"] => [filterRef(name)];
 
@@ -92,11 +92,11 @@ describe("route tables", () => {
     put(httpRoute("r", [to("app", [mirror])], { hostnames: ["a.example.com"] }));
     graph.settle();
     const user = new Set([virtualHostKey(webTable, "a.example.com")]);
-    assert.deepEqual(clusterUses.get(useKey(gatewayKey, "team-a/app|80")), user);
-    assert.deepEqual(clusterUses.get(useKey(gatewayKey, "team-a/other|80")), user);
+    assert.deepEqual(clusterUses.get(resourceUseKey(gatewayKey, "team-a/app|80")), user);
+    assert.deepEqual(clusterUses.get(resourceUseKey(gatewayKey, "team-a/other|80")), user);
     put(httpRoute("r", [to("app")], { hostnames: ["a.example.com"] }));
     graph.settle();
-    assert.equal(clusterUses.get(useKey(gatewayKey, "team-a/other|80")), undefined);
+    assert.equal(clusterUses.get(resourceUseKey(gatewayKey, "team-a/other|80")), undefined);
   });
 });
 

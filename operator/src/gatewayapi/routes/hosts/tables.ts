@@ -4,15 +4,15 @@ import {
   filtersOfHost,
   gatewayOf,
   parseRouteTableKey,
+  resourceUseKey,
   type RouteTable,
   routeTableName,
-  useKey,
   type VirtualHost,
 } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import { isHttp } from "../../attach/index.ts";
 import type { ClassView, GatewaySide, ListenerGroup } from "../../views.ts";
-import { clusterNamesOf, keyServersOf, serversCalledBy } from "../forwarding/clusters-of.ts";
+import { clusterNamesOf, clustersCalledBy, jwksFallbackClusters } from "../forwarding/clusters-of.ts";
 
 /**
  * A route table with at least this many hosts uses VHDS, unless the class sets another threshold. To Envoy, a table
@@ -21,18 +21,18 @@ import { clusterNamesOf, keyServersOf, serversCalledBy } from "../forwarding/clu
 const defaultVhdsThreshold = 0;
 
 /** The keys of the route tables that are served. Adding a listener to such a route table does not change the result. */
-export function createLiveTables(
+export function createServedRouteTables(
   graph: Graph,
   groups: Table<ListenerGroup>,
   /** Tables whose keys are those of further route tables. */
-  others: readonly Table<unknown>[] = [],
+  extraTables: readonly Table<unknown>[] = [],
 ): Table<true> {
   const users = graph.index("routeTableUsers", groups, ({ listeners }) =>
     listeners.flatMap(({ programmable, protocol, routeTable }) =>
       programmable && isHttp(protocol) ? (routeTable ?? []) : [],
     ),
   );
-  return graph.join<true>("liveRouteTables", { keysOf: [users, ...others], compute: () => true });
+  return graph.join<true>("liveRouteTables", { keysOf: [users, ...extraTables], compute: () => true });
 }
 
 export type TranslatedRouteTables = {
@@ -45,7 +45,7 @@ export type TranslatedRouteTables = {
 export function createRouteTables(
   graph: Graph,
   { classes, gateways }: Pick<GatewaySide, "classes" | "gateways">,
-  live: Table<true>,
+  servedTables: Table<true>,
   virtualHosts: Table<VirtualHost>,
 ): TranslatedRouteTables {
   const settingsOf = (routeTable: string): ClassView["mesh"] => {
@@ -58,13 +58,13 @@ export function createRouteTables(
   const clusterUses = graph.index("hostClusterUses", virtualHosts, (host) =>
     [
       ...host.routes.flatMap(clusterNamesOf),
-      ...serversCalledBy(host.filters ?? []),
-      ...keyServersOf(filtersOfHost(host)),
-    ].map((cluster) => useKey(host.proxy, cluster)),
+      ...clustersCalledBy(host.filters ?? []),
+      ...jwksFallbackClusters(filtersOfHost(host)),
+    ].map((cluster) => resourceUseKey(host.proxy, cluster)),
   );
 
   const routeTables = graph.join<RouteTable>("routeTables", {
-    keysOf: [live],
+    keysOf: [servedTables],
     compute: (key) => {
       const threshold = settingsOf(key)?.spec?.virtualHostDiscovery?.threshold ?? defaultVhdsThreshold;
       const hosts = virtualHostsOf.get(key)?.size ?? 0;

@@ -4,17 +4,17 @@
 // would try every rule in turn. With a filter that selects another host, it would route each request twice.
 import { matchesAllRequests } from "../../../access/index.ts";
 import {
-  bareRoute,
   type ConfigurationKey,
   configurationTraits,
   gatewayOf,
-  isReceivedTable,
+  isReceiverRouteTable,
   parseConfigurationKey,
   parseRouteTableKey,
   parseVirtualHostKey,
   type RequestFilter,
   type Route,
   type RouteDefaults,
+  routeWithOnlyAction,
   type VirtualHost,
   virtualHostKey,
 } from "../../../core/ir/index.ts";
@@ -26,29 +26,29 @@ import {
   coversHostname,
   type HostBorders,
   includesPath,
-  isNothing,
+  isEmptyShare,
+  routesWithinShare,
   widerHostnames,
-  withinShare,
 } from "../../attach/index.ts";
 import type { ServiceFilters } from "../../filters/index.ts";
 import { parseRouteKey, routeKey as keyOfRoute } from "../../route-objects.ts";
 import type { AttachmentView, GatewaySide, RankedRoute, RulesView, RuleView } from "../../views.ts";
 import { dependsOnClass, routeForClass } from "./allowance.ts";
-import { createCertificateForwarders, createTenantAuthorities } from "../guards/certificate-header.ts";
+import { createTenantCaLookup, createXfccGateways } from "../guards/certificate-header.ts";
 import { createHostFilters } from "./host-filters.ts";
-import { everyRequest } from "../matches/match.ts";
+import { catchAllMatch } from "../matches/match.ts";
 import { withFilterPaths } from "./own-paths.ts";
 import { parentFiltersOf, withParentFilters } from "../rule-filters/parent-filters.ts";
-import { type ContendingRoute, type PrecedenceKey, sortByPrecedence } from "../matches/precedence.ts";
+import { type CandidateRoute, type PrecedenceKey, sortByPrecedence } from "../matches/precedence.ts";
 import type { ReceivedRule } from "./received-rule.ts";
-import { plainListener } from "../rule-filters/redirect.ts";
-import { closedRoutes, type RequiredGuards } from "../guards/required-guards.ts";
+import { httpListenerAsSeen } from "../rule-filters/redirect.ts";
+import { failClosedRoutesOfRule, type RequiredGuards } from "../guards/required-guards.ts";
 import { applyHostPasses } from "./host-passes.ts";
 import type { HttpRouteKind } from "../close.ts";
 
 /**
- * The routes of each host in each route table, from all objects and in order of precedence, by `virtualHostKey`. `live`
- * has the keys of the route tables that are served.
+ * The routes of each host in each route table, from all objects and in order of precedence, by `virtualHostKey`.
+ * `servedTables` has the keys of the route tables that are served.
  */
 export function createVirtualHosts(
   graph: Graph,
@@ -73,18 +73,18 @@ export function createVirtualHosts(
     /** The routes that replace a route that does not fit into its namespace's budget. */
     readonly standInsAt?: (routeKey: string, gateway: string, isCopy: boolean) => readonly RankedRoute[] | undefined;
   },
-  live: Table<unknown>,
+  servedTables: Table<unknown>,
   rules: Table<RulesView>,
   extend: (host: VirtualHost) => VirtualHost,
   filterCreatedAt: (key: string) => string = () => "",
 ): Table<VirtualHost> {
   const { classFilters, attachments, clientCertificates, reservedHosts, misdirectedHosts } = gatewaySide;
-  const forwarders = createCertificateForwarders(graph, gatewaySide.clientSettings);
-  const tenantAt = createTenantAuthorities(graph, gatewaySide.listenerGroups);
-  const filtersOf = createHostFilters(graph, gatewaySide, forwarders);
+  const xfccGateways = createXfccGateways(graph, gatewaySide.clientSettings);
+  const tenantAt = createTenantCaLookup(graph, gatewaySide.listenerGroups);
+  const filtersOf = createHostFilters(graph, gatewaySide, xfccGateways);
   const routesOf = gatewaySide.routesOfHost ?? indexRoutesOfHost(graph, attachments);
   const { receivedRules, borders } = gatewaySide;
-  const receiving =
+  const inboundHosts =
     receivedRules && graph.index("receivingHosts", receivedRules, (_, table) => [virtualHostKey(table, anyHost)]);
   // A table of this one setting, so that edits of other client settings do not recompute all hosts.
   const sessionCookies = graph.map("sessionCookies", {
@@ -100,48 +100,48 @@ export function createVirtualHosts(
     compute: (clients) => clients.ignoresPathCase,
   });
 
-  function contendersOf(
+  function candidatesOfRoute(
     routeKey: string,
     routeTable: string,
     host: string,
     isCopy: boolean,
-  ): readonly ContendingRoute[] {
+  ): readonly CandidateRoute[] {
     const view = rules.get(routeKey);
     const attachment = attachments.get(routeKey);
     if (view === undefined || attachment === undefined) return [];
-    const statedHost = mostSpecific(attachment, routeTable, host);
+    const statedHost = mostSpecificHostname(attachment, routeTable, host);
     const { createdAt } = view;
     const { kind, key } = parseRouteKey(routeKey);
-    const standIns = gatewaySide.standInsAt?.(routeKey, gatewayOf(parseRouteTableKey(routeTable).proxy), isCopy);
-    if (standIns) return standIns.map((ranked) => ({ ...ranked, statedHost, createdAt, key }));
+    const stubRoutes = gatewaySide.standInsAt?.(routeKey, gatewayOf(parseRouteTableKey(routeTable).proxy), isCopy);
+    if (stubRoutes) return stubRoutes.map((ranked) => ({ ...ranked, statedHost, createdAt, key }));
     const httpKind = kind === "GRPCRoute" ? kind : "HTTPRoute";
-    const owners = parentFiltersOf(routeTable, gatewaySide.serviceFilters);
+    const parentFilters = parentFiltersOf(routeTable, gatewaySide.serviceFilters);
     const closed = gatewaySide.guards?.closedAt(routeKey, routeTable, host);
     return view.rules.flatMap((stated, index) => {
-      const rule = withParentFilters(withReserves(stated, routeTable, host), owners);
+      const rule = withParentFilters(withInvalidMatchRoutes(stated, routeTable, host), parentFilters);
       const location = { statedHost, createdAt, key };
       if (closed?.includes(index)) {
         const causes = gatewaySide.guards?.causesAt?.(routeKey, routeTable, index) ?? [];
-        return closedRoutes(stated, causes).map((ranked) => ({ ...ranked, ...location }));
+        return failClosedRoutesOfRule(stated, causes).map((ranked) => ({ ...ranked, ...location }));
       }
       // The class is read only if the rule needs it, so that an edit of the class does not recompute all hosts.
       if (!dependsOnClass(rule)) return rule.routes.map((ranked) => ({ ...ranked, ...location }));
-      return contendersIn(rule, parseRouteTableKey(routeTable).proxy, httpKind, location);
+      return candidatesOfRule(rule, parseRouteTableKey(routeTable).proxy, httpKind, location);
     });
   }
 
   /** The requests of an invalid match must not fall through to a route that is exempt from the listener's guard. */
-  const withReserves = (rule: RuleView, routeTable: string, host: string): RuleView =>
+  const withInvalidMatchRoutes = (rule: RuleView, routeTable: string, host: string): RuleView =>
     rule.reserves && filtersOf(routeTable, host)?.some(exceptsRoutes)
       ? { ...rule, routes: [...rule.routes, ...rule.reserves] }
       : rule;
 
-  function contendersIn(
+  function candidatesOfRule(
     rule: RuleView,
     proxy: ConfigurationKey,
     kind: HttpRouteKind,
     location: Omit<PrecedenceKey, "rank">,
-  ): readonly ContendingRoute[] {
+  ): readonly CandidateRoute[] {
     const filters = classFilters.get(gatewayOf(proxy));
     return rule.routes.map(({ route, rank }) => ({
       route: routeForClass(filters, rule, route, kind),
@@ -151,60 +151,68 @@ export function createVirtualHosts(
   }
 
   /** Unmatched requests fall back to the routes of wider hosts, up to the listener's hostname. */
-  function contendersAt(routeTable: string, host: string): readonly ContendingRoute[] {
-    const contenders = new Map<string, readonly ContendingRoute[]>();
+  function candidatesOfHost(routeTable: string, host: string): readonly CandidateRoute[] {
+    const candidates = new Map<string, readonly CandidateRoute[]>();
     for (const stated of [host, ...widerHostnames(host)]) {
       const key = virtualHostKey(routeTable, stated);
       for (const routeKey of routesOf.get(key) ?? []) {
-        if (contenders.has(routeKey)) continue;
+        if (candidates.has(routeKey)) continue;
         const share = borders?.shareOf(routeKey, routeTable, host) ?? "all";
-        if (!isNothing(share))
-          contenders.set(routeKey, withinShare(share, contendersOf(routeKey, routeTable, stated, stated !== host)));
+        if (!isEmptyShare(share))
+          candidates.set(
+            routeKey,
+            routesWithinShare(share, candidatesOfRoute(routeKey, routeTable, stated, stated !== host)),
+          );
       }
       // Stop at the listener's hostname, or at a route that matches every request. The host then does not depend on
       // wider hosts, so most edits of a wildcard route recompute only the wildcard host.
       if (
         reservedHosts.get(key) !== undefined ||
-        [...contenders.values()].some((routes) =>
+        [...candidates.values()].some((routes) =>
           routes.some(({ route, statedHost }) => matchesAllRequests(route.match) && coversHostname(stated, statedHost)),
         )
       )
         break;
     }
-    return [...contenders.values()].flat();
+    return [...candidates.values()].flat();
   }
 
   return graph.join<VirtualHost>("virtualHosts", {
-    keysOf: [routesOf, reservedHosts, misdirectedHosts, ...[receiving ?? [], borders?.hosts ?? []].flat()],
+    keysOf: [routesOf, reservedHosts, misdirectedHosts, ...[inboundHosts ?? [], borders?.hosts ?? []].flat()],
     compute: (key) => {
       const { routeTable, host } = parseVirtualHostKey(key);
-      if (live.get(routeTable) === undefined) return undefined;
+      if (servedTables.get(routeTable) === undefined) return undefined;
       const { proxy, port, httpsListener } = parseRouteTableKey(routeTable);
       const location = { proxy, routeTable, host };
       if (misdirectedHosts.get(key) !== undefined) return { ...location, routes: [misdirectedRoute(proxy)] };
       const gateway = gatewayOf(proxy);
       const filters = filtersOf(routeTable, host);
-      const received = isReceivedTable(routeTable) ? receivedRules?.get(routeTable) : undefined;
-      const contenders = received
-        ? contendersIn(received, proxy, "HTTPRoute", { statedHost: anyHost, createdAt: "", key: "" })
-        : contendersAt(routeTable, host);
+      const inboundRule = isReceiverRouteTable(routeTable) ? receivedRules?.get(routeTable) : undefined;
+      const candidates = inboundRule
+        ? candidatesOfRule(inboundRule, proxy, "HTTPRoute", { statedHost: anyHost, createdAt: "", key: "" })
+        : candidatesOfHost(routeTable, host);
       const mayClaim = ({ origin: { namespace, name } }: Route, path: string) =>
         includesPath(
           borders?.shareOf(keyOfRoute("HTTPRoute", `${namespace}/${name}`), routeTable, host) ?? "all",
           path,
         );
-      const routes = sortByPrecedence(withFilterPaths(contenders, filterCreatedAt, mayClaim));
-      const own = { ...location, routes, ...(filters && { filters }), ...(received && { callers: received.callers }) };
-      return applyHostPasses(ignoringCase.get(gateway) ? { ...own, ignoresCase: true } : own, {
+      const routes = sortByPrecedence(withFilterPaths(candidates, filterCreatedAt, mayClaim));
+      const baseHost = {
+        ...location,
+        routes,
+        ...(filters && { filters }),
+        ...(inboundRule && { callers: inboundRule.callers }),
+      };
+      return applyHostPasses(ignoringCase.get(gateway) ? { ...baseHost, ignoresCase: true } : baseHost, {
         listener: configurationTraits(proxy).hasForwardingClients
           ? { port, scheme: "http", hasForwardingClients: true }
           : httpsListener === undefined
-            ? plainListener(port, behindBalancers.get(gateway))
+            ? httpListenerAsSeen(port, behindBalancers.get(gateway))
             : { port, scheme: "https" },
         certificate: clientCertificates.get(gateway),
         cookies: sessionCookies.get(gateway),
         defaults: gatewaySide.routeDefaults?.get(gateway),
-        forwardsCertificates: forwarders.get(gateway) === true,
+        forwardsCertificates: xfccGateways.get(gateway) === true,
         tenantWithAuthority: () => tenantAt(routeTable),
         idleMs: () => gatewaySide.clientSettings.get(gateway)?.streamIdleTimeoutMs,
         settings: () => classFilters.get(gateway),
@@ -228,7 +236,7 @@ export function* hostKeysOf({ parents }: AttachmentView): Generator<string> {
 }
 
 /** The most specific hostname that attaches a route to a virtual host. Runs for every route, so it allocates no lists. */
-function mostSpecific({ parents }: AttachmentView, routeTable: string, host: string): string {
+function mostSpecificHostname({ parents }: AttachmentView, routeTable: string, host: string): string {
   let found: string | undefined;
   for (const { listeners } of parents)
     for (const listener of listeners) {
@@ -241,6 +249,6 @@ function mostSpecific({ parents }: AttachmentView, routeTable: string, host: str
 
 /** The route that returns 421 for a request that came on a connection for another listener of the port. */
 export function misdirectedRoute(proxy: ConfigurationKey): Route {
-  const location = { name: `${proxy}/misdirected`, origin: parseConfigurationKey(proxy), match: everyRequest };
-  return bareRoute(location, { kind: "respond", status: 421 });
+  const location = { name: `${proxy}/misdirected`, origin: parseConfigurationKey(proxy), match: catchAllMatch };
+  return routeWithOnlyAction(location, { kind: "respond", status: 421 });
 }

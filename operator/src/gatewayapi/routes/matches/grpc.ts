@@ -15,19 +15,19 @@ import type { RuleReport } from "../report.ts";
 export type RequestMatch = HTTPRouteMatch & { readonly grpcMethod?: GRPCMethodMatch };
 
 /** Converts the rules of a GRPCRoute to those of an HTTPRoute. `translateGrpcMethod` translates their method matches. */
-export const httpRulesOf = ({ spec }: GRPCRoute): readonly HTTPRouteRule[] | undefined => spec.rules?.map(httpRule);
+export const httpRulesOf = ({ spec }: GRPCRoute): readonly HTTPRouteRule[] | undefined => spec.rules?.map(toHttpRule);
 
-const httpRule = ({ matches, ...rest }: GRPCRouteRule): HTTPRouteRule => ({
+const toHttpRule = ({ matches, ...rest }: GRPCRouteRule): HTTPRouteRule => ({
   ...rest,
-  ...(matches !== undefined && { matches: matches.map(httpMatch) }),
+  ...(matches !== undefined && { matches: matches.map(toHttpMatch) }),
 });
 
-const httpMatch = ({ method, headers }: GRPCRouteMatch): RequestMatch => ({
+const toHttpMatch = ({ method, headers }: GRPCRouteMatch): RequestMatch => ({
   ...(method !== undefined && { grpcMethod: method }),
   ...(headers !== undefined && { headers }),
 });
 
-const anyName = "[^/]+";
+const anySegmentPattern = "[^/]+";
 
 /**
  * The path of a method, `/package.Service/Method`. Undefined: `report` says why there is none.
@@ -57,13 +57,13 @@ export function translateGrpcMethod(
 
 function exactPath(service: string, method: string): PathMatch {
   if (service !== "" && method !== "") return { kind: "exact", value: `/${service}/${method}` };
-  if (method !== "") return { kind: "regex", value: `/${anyName}/${method}` };
+  if (method !== "") return { kind: "regex", value: `/${anySegmentPattern}/${method}` };
   return { kind: "prefix", value: `/${service}` };
 }
 
 export const regexPath = (service: string, method: string): PathMatch => ({
   kind: "regex",
-  value: `/${[service, method].map((text) => (text === "" ? anyName : embedRegex(text))).join("/")}`,
+  value: `/${[service, method].map((text) => (text === "" ? anySegmentPattern : embedRegex(text))).join("/")}`,
 });
 
 const expressionProblem = (text: string): string | undefined => regexProblem(text, maxRegexProgramSize);
@@ -75,7 +75,7 @@ function nameProblem(text: string, kind: string): string | undefined {
 }
 
 /** The factor for the rank of a match that names a service. It exceeds the length of any method name. */
-const serviceUnit = 2048;
+const serviceRankFactor = 2048;
 
 /**
  * Ranks a gRPC match. A match that names a service outranks one that names only a method. An exact match of both needs
@@ -84,6 +84,6 @@ const serviceUnit = 2048;
 export function grpcRank(path: PathMatch): Partial<Pick<MatchRank, "path" | "pathLength" | "takesAnyCall">> {
   if (path.kind === "exact") return {};
   if (path.value === "/") return { takesAnyCall: true };
-  const namesService = !path.value.startsWith(`/${anyName}/`);
-  return { path: "prefix", pathLength: path.value.length * (namesService ? serviceUnit : 1) };
+  const namesService = !path.value.startsWith(`/${anySegmentPattern}/`);
+  return { path: "prefix", pathLength: path.value.length * (namesService ? serviceRankFactor : 1) };
 }

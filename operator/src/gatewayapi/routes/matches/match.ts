@@ -15,15 +15,15 @@ export function translateMatch(match: RequestMatch, field: string, report: RuleR
     grpcMethod === undefined
       ? translatePath(match.path ?? {}, `${field}.path`, report)
       : translateGrpcMethod(grpcMethod, `${field}.method`, report);
-  const headers = translateValues("header", match.headers ?? [], `${field}.headers`, report);
-  const queryParams = translateValues("parameter", match.queryParams ?? [], `${field}.queryParams`, report);
+  const headers = translateValueMatches("header", match.headers ?? [], `${field}.headers`, report);
+  const queryParams = translateValueMatches("parameter", match.queryParams ?? [], `${field}.queryParams`, report);
   const isKnown = method === undefined || methods.has(method);
   if (!isKnown) report.refuse(`${field}.method`, `${JSON.stringify(method)} is not supported`);
   if (path === undefined || headers === undefined || queryParams === undefined || !isKnown) return undefined;
   return { path, headers, queryParams, ...(method !== undefined && { method }) };
 }
 
-export const everyRequest: RouteMatch = { path: { kind: "prefix", value: "/" }, headers: [], queryParams: [] };
+export const catchAllMatch: RouteMatch = { path: { kind: "prefix", value: "/" }, headers: [], queryParams: [] };
 
 export const methods: ReadonlySet<string> = new Set([
   "GET",
@@ -92,7 +92,7 @@ function pathProblem(value: string): string | undefined {
  * Translates the matches of headers or of query parameters. The API specifies that the first of equivalent names wins
  * and the others are ignored. Undefined if one is invalid: without it the match would be too broad.
  */
-function translateValues(
+function translateValueMatches(
   kind: "header" | "parameter",
   matches: readonly (HTTPHeaderMatch | HTTPQueryParamMatch)[],
   field: string,
@@ -104,14 +104,14 @@ function translateValues(
     if (byName.has(name)) continue;
     const isName = isToken(name);
     if (!isName) report.refuse(`${field}[${index}].name`, `${JSON.stringify(match.name)} is not a valid ${kind} name`);
-    const value = translateValue(match, name, `${field}[${index}]`, report);
+    const value = translateValueMatch(match, name, `${field}[${index}]`, report);
     byName.set(name, isName ? value : undefined);
   }
   const all = [...byName.values()];
   return all.every((each) => each !== undefined) ? all : undefined;
 }
 
-function translateValue(
+function translateValueMatch(
   { type = "Exact", value }: HTTPHeaderMatch | HTTPQueryParamMatch,
   name: string,
   field: string,

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { comparePrecedence, type ContendingRoute, sortByPrecedence } from "./precedence.ts";
+import { type CandidateRoute, comparePrecedence, sortByPrecedence } from "./precedence.ts";
 
-const base: ContendingRoute = {
+const base: CandidateRoute = {
   route: {
     name: "",
     origin: { kind: "HTTPRoute", namespace: "n", name: "r" },
@@ -16,17 +16,17 @@ const base: ContendingRoute = {
   key: "n/r",
 };
 
-const contender = (rank: Partial<ContendingRoute["rank"]>, rest: Partial<ContendingRoute> = {}): ContendingRoute => ({
+const contender = (rank: Partial<CandidateRoute["rank"]>, rest: Partial<CandidateRoute> = {}): CandidateRoute => ({
   ...base,
   ...rest,
   rank: { ...base.rank, ...rank },
 });
 
 /** The API's precedence rules, one by one. The first criterion that differs decides. */
-const criteria: readonly ((left: ContendingRoute, right: ContendingRoute) => boolean | undefined)[] = [
+const criteria: readonly ((left: CandidateRoute, right: CandidateRoute) => boolean | undefined)[] = [
   (left, right) => {
-    const isExact = (each: ContendingRoute) => !each.statedHost.startsWith("*");
-    const exact = (each: ContendingRoute) => (isExact(each) ? each.statedHost.length : 0);
+    const isExact = (each: CandidateRoute) => !each.statedHost.startsWith("*");
+    const exact = (each: CandidateRoute) => (isExact(each) ? each.statedHost.length : 0);
     return larger(exact(left), exact(right)) ?? larger(left.statedHost.length, right.statedHost.length);
   },
   (left, right) => holds(left.rank.path === "exact", right.rank.path === "exact"),
@@ -44,7 +44,7 @@ const criteria: readonly ((left: ContendingRoute, right: ContendingRoute) => boo
 const larger = (left: number, right: number) => (left === right ? undefined : left > right);
 const holds = (left: boolean, right: boolean) => larger(Number(left), Number(right));
 
-function precedes(left: ContendingRoute, right: ContendingRoute): boolean | undefined {
+function precedes(left: CandidateRoute, right: CandidateRoute): boolean | undefined {
   for (const criterion of criteria) {
     const verdict = criterion(left, right);
     if (verdict !== undefined) return verdict;
@@ -53,7 +53,7 @@ function precedes(left: ContendingRoute, right: ContendingRoute): boolean | unde
 }
 
 /** Few values of each, so that ties are common. Those that meet in one virtual host state its host or wildcards over it. */
-const contenders: fc.Arbitrary<readonly ContendingRoute[]> = fc.uniqueArray(
+const contenders: fc.Arbitrary<readonly CandidateRoute[]> = fc.uniqueArray(
   fc
     .record({
       path: fc.constantFrom("exact", "regex", "prefix"),
@@ -103,7 +103,7 @@ describe("comparePrecedence()", () => {
 });
 
 describe("inOrder()", () => {
-  const named = (name: string, each: ContendingRoute): ContendingRoute => ({ ...each, route: { ...each.route, name } });
+  const named = (name: string, each: CandidateRoute): CandidateRoute => ({ ...each, route: { ...each.route, name } });
   it("puts the examples of the API in order", () => {
     const names = sortByPrecedence([
       named("catch all", contender({})),

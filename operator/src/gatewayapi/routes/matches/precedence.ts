@@ -4,7 +4,7 @@ import { compareSpecificity } from "../../attach/index.ts";
 import type { MatchRank, RankedRoute } from "../../views.ts";
 
 /** A route that competes with those of other objects in one virtual host. */
-export type ContendingRoute = RankedRoute & {
+export type CandidateRoute = RankedRoute & {
   /** The hostname as the route's object states it. */
   readonly statedHost: string;
   /** The creation time of the route's object. Empty counts as oldest. */
@@ -33,7 +33,7 @@ const criteria = [
 ] as const satisfies readonly (readonly [string, (left: PrecedenceKey, right: PrecedenceKey) => number])[];
 
 /** All the values that precedence depends on. */
-export type PrecedenceKey = Omit<ContendingRoute, "route">;
+export type PrecedenceKey = Omit<CandidateRoute, "route">;
 
 export function comparePrecedence(left: PrecedenceKey, right: PrecedenceKey): number {
   for (const criterion of criteria) {
@@ -51,8 +51,8 @@ export const decidingCriterion = (left: PrecedenceKey, right: PrecedenceKey): (t
  * Sorts routes by precedence. A GRPCRoute that matches all methods would also match plain HTTP requests. So if an
  * HTTPRoute for the same hostname follows it, it is restricted to gRPC calls.
  */
-export function sortByPrecedence(contenders: readonly ContendingRoute[]): readonly Route[] {
-  const sorted = contenders.toSorted(
+export function sortByPrecedence(candidates: readonly CandidateRoute[]): readonly Route[] {
+  const sorted = candidates.toSorted(
     (left, right) => comparePrecedence(left, right) || compareText(left.route.origin.kind, right.route.origin.kind),
   );
   if (!sorted.some(({ rank }) => rank.takesAnyCall)) return sorted.map(({ route }) => route);
@@ -60,14 +60,14 @@ export function sortByPrecedence(contenders: readonly ContendingRoute[]): readon
     sorted.flatMap(({ route, statedHost }, index) => (route.origin.kind === "HTTPRoute" ? [[statedHost, index]] : [])),
   );
   return sorted.map(({ route, rank, statedHost }, index) =>
-    rank.takesAnyCall && index < (lastHttp.get(statedHost) ?? 0) ? onlyForCalls(route) : route,
+    rank.takesAnyCall && index < (lastHttp.get(statedHost) ?? 0) ? restrictToGrpc(route) : route,
   );
 }
 
 /** Matches the content type of gRPC calls: https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md#requests */
-const isCall = { name: "content-type", kind: "regex", value: "application/grpc(?:[+;].*)?" } as const;
+const grpcContentTypeMatch = { name: "content-type", kind: "regex", value: "application/grpc(?:[+;].*)?" } as const;
 
-const onlyForCalls = (route: Route): Route => ({
+const restrictToGrpc = (route: Route): Route => ({
   ...route,
-  match: { ...route.match, headers: [...route.match.headers, isCall] },
+  match: { ...route.match, headers: [...route.match.headers, grpcContentTypeMatch] },
 });

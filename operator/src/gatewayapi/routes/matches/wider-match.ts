@@ -16,23 +16,24 @@ export function samePrefixPattern(expression: string): string {
 }
 
 /** A match with only the `isUsable` parts of the original, and the rank that the original would have had. */
-export function widerMatch(stated: RequestMatch, isUsable: (match: RouteMatch) => boolean = () => true) {
-  const { method, headers = [], queryParams = [], ...ofPath } = stated;
-  const usable = (part: RequestMatch) => [translateMatch(part, "", createRuleReport(0)) ?? []].flat().find(isUsable);
-  const { path: { value = "/" } = {}, grpcMethod } = ofPath;
-  const start: PathMatch = {
+export function widenInvalidMatch(original: RequestMatch, isUsable: (match: RouteMatch) => boolean = () => true) {
+  const { method, headers = [], queryParams = [], ...pathParts } = original;
+  const translateIfUsable = (part: RequestMatch) =>
+    [translateMatch(part, "", createRuleReport(0)) ?? []].flat().find(isUsable);
+  const { path: { value = "/" } = {}, grpcMethod } = pathParts;
+  const prefixFallback: PathMatch = {
     kind: "regex",
     value: grpcMethod ? `/${samePrefixPattern(grpcMethod.service ?? "")}` : samePrefixPattern(value),
   };
-  const ofService = grpcMethod && usable({ grpcMethod: { ...grpcMethod, method: "" } });
-  const path = (usable(ofPath) ?? ofService)?.path ?? start;
+  const serviceOnlyMatch = grpcMethod && translateIfUsable({ grpcMethod: { ...grpcMethod, method: "" } });
+  const path = (translateIfUsable(pathParts) ?? serviceOnlyMatch)?.path ?? prefixFallback;
   const match: RouteMatch = {
     isWidened: true,
     path,
-    headers: headers.flatMap((each) => usable({ headers: [each] })?.headers ?? []),
-    queryParams: queryParams.flatMap((each) => usable({ queryParams: [each] })?.queryParams ?? []),
-    ...(method !== undefined && usable({ method }) && { method }),
+    headers: headers.flatMap((each) => translateIfUsable({ headers: [each] })?.headers ?? []),
+    queryParams: queryParams.flatMap((each) => translateIfUsable({ queryParams: [each] })?.queryParams ?? []),
+    ...(method !== undefined && translateIfUsable({ method }) && { method }),
   };
   const counts = { hasMethod: method !== undefined, headerCount: headers.length, queryParamCount: queryParams.length };
-  return { match, rank: { ...rankOf(match), ...counts, ...(path === start && { pathLength: value.length }) } };
+  return { match, rank: { ...rankOf(match), ...counts, ...(path === prefixFallback && { pathLength: value.length }) } };
 }

@@ -2,22 +2,22 @@
 // authentication) is invalid or not allowed, the backend's requests fail.
 import {
   type BackendFilters,
+  filterListsOfBackend,
   filtersOfBackend,
   type ForwardAction,
   keyOfOrigin,
-  listsOfBackend,
   mapBackendFilters,
   type RequestFilter,
   type SessionPersistence,
   type WeightedBackend,
-  withLists,
+  withBackendFilterLists,
 } from "../../../core/ir/index.ts";
 import { isFilterOf, restrictsAccess, sessionPersistence, traitsOf } from "../../../filters/index.ts";
 import type { ServiceFilter } from "../../filters/index.ts";
-import { type Problem, unusableFilter } from "../../problem.ts";
+import { type Problem, unusableFilterProblem } from "../../problem.ts";
 import type { RuleNeed } from "../../views.ts";
 import type { TranslatedFilters } from "./filters.ts";
-import { type ClosedAction, closedShare } from "../close.ts";
+import { type FailClosedAction, failingTrafficShare } from "../close.ts";
 import { sumOf } from "../../../core/lib/index.ts";
 
 export type TranslatedBackendFilters = {
@@ -25,26 +25,26 @@ export type TranslatedBackendFilters = {
   readonly needs: readonly RuleNeed[];
 };
 
-/** `field` is the path of the backendRef, and `owners` are the Service's filters. */
+/** `field` is the path of the backendRef, and `serviceFilters` are the Service's filters. */
 export function translateBackendFilters(
   { extensions, needs }: Pick<TranslatedFilters, "needs"> & { readonly extensions: readonly RequestFilter[] },
-  owners: readonly ServiceFilter[],
+  serviceFilters: readonly ServiceFilter[],
   field: string,
   session?: SessionPersistence,
   picker?: RequestFilter,
 ): TranslatedBackendFilters {
-  const ofService = owners.flatMap(({ extension }) => extension ?? []);
+  const serviceExtensions = serviceFilters.flatMap(({ extension }) => extension ?? []);
   const isChange = (filter: RequestFilter) => traitsOf(filter).changesMessages;
   const lists = {
-    serviceChecks: ofService.filter((filter) => !isChange(filter)),
+    serviceChecks: serviceExtensions.filter((filter) => !isChange(filter)),
     backendRef: [...extensions, ...(session ? [{ filter: sessionPersistence.name, config: session }] : [])],
-    serviceChanges: [...ofService.filter(isChange), ...(picker ? [picker] : [])],
+    serviceChanges: [...serviceExtensions.filter(isChange), ...(picker ? [picker] : [])],
   };
   return {
-    ...withLists({}, lists),
+    ...withBackendFilterLists({}, lists),
     needs: [
       ...needs.map((need) => ({ ...need, costs: "backend" as const })),
-      ...owners.flatMap(({ need, isGuard, standIn }) =>
+      ...serviceFilters.flatMap(({ need, isGuard, standIn }) =>
         need === undefined
           ? []
           : [
@@ -64,22 +64,24 @@ export const sessionOf = ({ filters }: WeightedBackend): SessionPersistence | un
   filtersOfBackend(filters).find((filter) => isFilterOf(sessionPersistence, filter))?.config;
 
 /** Why a Service cannot be served: a filter that guards it is invalid. */
-export function brokenGuard(owners: readonly ServiceFilter[]): Problem | undefined {
-  const broken = owners.find(({ isGuard, extension }) => isGuard && extension === undefined);
+export function invalidGuardProblem(serviceFilters: readonly ServiceFilter[]): Problem | undefined {
+  const broken = serviceFilters.find(({ isGuard, extension }) => isGuard && extension === undefined);
   if (broken === undefined) return undefined;
   const { key, isCredential } = broken;
-  return unusableFilter(
+  return unusableFilterProblem(
     key,
     `HTTPFilter ${key}, ${isCredential ? "the credential of the backend" : "which guards the Service"}, is invalid`,
   );
 }
 
 /** Why these filters of a rule and its backendRef cannot run after the guards of the Service. */
-export function bypassOfGuard(
+export function guardBypassReason(
   filters: readonly RequestFilter[],
-  ofBackend: BackendFilters | undefined,
+  backendFilters: BackendFilters | undefined,
 ): string | undefined {
-  const guard = listsOfBackend(ofBackend).serviceChecks.find((filter) => restrictsAccess(traitsOf(filter)))?.origin;
+  const guard = filterListsOfBackend(backendFilters).serviceChecks.find((filter) =>
+    restrictsAccess(traitsOf(filter)),
+  )?.origin;
   const rewrite = guard && filters.find((filter) => traitsOf(filter).rewritesPath)?.origin;
   return (
     rewrite &&
@@ -88,8 +90,8 @@ export function bypassOfGuard(
 }
 
 /** What runs for a filter if the class does not meet these needs: the filter itself, its fallback, or nothing. */
-export function allowedFormOf<F extends RequestFilter>(filter: F, missing: readonly RuleNeed[]): readonly F[] {
-  const need = missing.find(({ key }) => key === keyOfOrigin(filter.origin));
+export function allowedVariantOf<F extends RequestFilter>(filter: F, unmetNeeds: readonly RuleNeed[]): readonly F[] {
+  const need = unmetNeeds.find(({ key }) => key === keyOfOrigin(filter.origin));
   if (need === undefined) return [filter];
   return need.standIn ? [{ ...filter, ...need.standIn }] : [];
 }
@@ -98,14 +100,14 @@ export function allowedFormOf<F extends RequestFilter>(filter: F, missing: reado
  * Removes from an action the backend filters that the Gateway's class does not allow. Where such a filter must not be
  * skipped, as with a guard, the whole backend is removed, and its share of the requests fails.
  */
-export function withoutFilters(
+export function withoutDisallowedFilters(
   action: ForwardAction,
-  missing: readonly RuleNeed[],
-  closed: ClosedAction,
-): ForwardAction | ClosedAction {
+  unmetNeeds: readonly RuleNeed[],
+  closed: FailClosedAction,
+): ForwardAction | FailClosedAction {
   const isDisallowed = (filter: RequestFilter, costs: RuleNeed["costs"]): boolean =>
     filter.origin?.kind === "HTTPFilter" &&
-    missing.some((need) => need.costs === costs && need.key === keyOfOrigin(filter.origin));
+    unmetNeeds.some((need) => need.costs === costs && need.key === keyOfOrigin(filter.origin));
   const served = action.backends.filter(
     ({ filters }) => !filtersOfBackend(filters).some((filter) => isDisallowed(filter, "backend")),
   );
@@ -125,9 +127,9 @@ export function withoutFilters(
       ...backend,
       ...(filters &&
         mapBackendFilters(filters, (list) =>
-          list.flatMap((filter) => (isDisallowed(filter, "filter") ? allowedFormOf(filter, missing) : [filter])),
+          list.flatMap((filter) => (isDisallowed(filter, "filter") ? allowedVariantOf(filter, unmetNeeds) : [filter])),
         )),
     })),
-    ...closedShare(closed, weight, total, order),
+    ...failingTrafficShare(closed, weight, total, order),
   };
 }

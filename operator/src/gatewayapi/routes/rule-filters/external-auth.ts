@@ -1,12 +1,13 @@
+// Translates the Gateway API's `ExternalAuth` filter into the configuration of Envoy's ext_authz filter.
 import type { HTTPExternalAuthFilter } from "@gatewright/crd-types/gateway/v1";
 import type { RequestFilter } from "../../../core/ir/index.ts";
 import { controlHeaders, isToken } from "../../../core/lib/index.ts";
 import { externalAuth, type ExternalAuth } from "../../../filters/index.ts";
 import { serverAt } from "../../filters/index.ts";
-import { type References, transportOfAuth, type Unresolved } from "../references.ts";
+import { type References, transportOfAuth, type UnresolvedBackendRef } from "../references.ts";
 
 /** `field` is relative to the filter. */
-export type RefusedAuth = {
+export type InvalidExternalAuth = {
   readonly kind: "refused";
   readonly field: string;
   readonly message: string;
@@ -14,7 +15,7 @@ export type RefusedAuth = {
   readonly isUnknown?: true;
 };
 
-const refused = (field: string, message: string): RefusedAuth => ({ kind: "refused", field, message });
+const invalidField = (field: string, message: string): InvalidExternalAuth => ({ kind: "refused", field, message });
 
 /** The API's syntax for match paths, with the leading slash optional. */
 const pathSyntax = /^(?:[-A-Za-z0-9/._~!$&'()*+,;=:@]|%[0-9a-fA-F]{2})+$/;
@@ -27,19 +28,19 @@ export function translateExternalAuth(
   auth: HTTPExternalAuthFilter,
   references: References,
   purpose: "ruleAuthorization" | "listenerAuthorization",
-): { readonly kind: "filter"; readonly filter: RequestFilter } | RefusedAuth | Unresolved {
+): { readonly kind: "filter"; readonly filter: RequestFilter } | InvalidExternalAuth | UnresolvedBackendRef {
   const { protocol, backendRef, forwardBody, http = {}, grpc = {} } = auth;
   if (protocol !== "HTTP" && protocol !== "GRPC")
-    return { ...refused("protocol", `${JSON.stringify(protocol)} is not supported`), isUnknown: true };
+    return { ...invalidField("protocol", `${JSON.stringify(protocol)} is not supported`), isUnknown: true };
   const transport = transportOfAuth(auth);
-  const stated: NonNullable<HTTPExternalAuthFilter["http"]> = transport === "http" ? http : grpc;
-  const { path = "", allowedHeaders = [], allowedResponseHeaders = [] } = stated;
+  const protocolConfig: NonNullable<HTTPExternalAuthFilter["http"]> = transport === "http" ? http : grpc;
+  const { path = "", allowedHeaders = [], allowedResponseHeaders = [] } = protocolConfig;
   if (path !== "" && !pathSyntax.test(path))
-    return refused("http.path", `${JSON.stringify(path)} is not a path prefix`);
-  const wrongName = validateNames(transport, allowedHeaders, allowedResponseHeaders);
+    return invalidField("http.path", `${JSON.stringify(path)} is not a path prefix`);
+  const wrongName = validateHeaderNames(transport, allowedHeaders, allowedResponseHeaders);
   if (wrongName !== undefined) return wrongName;
   const maxBodyBytes = forwardBody?.maxSize ?? 0;
-  if (maxBodyBytes < 0) return refused("forwardBody.maxSize", `${maxBodyBytes} is less than 0`);
+  if (maxBodyBytes < 0) return invalidField("forwardBody.maxSize", `${maxBodyBytes} is less than 0`);
 
   const target = references.backend(backendRef, purpose, transport);
   if (target.kind === "unresolved") return target;
@@ -57,7 +58,7 @@ export function translateExternalAuth(
  * `*` is valid in a header name, but users mean it as a wildcard. Returns the fields of such names, with the warning
  * for each.
  */
-export function starredHeaders(auth: HTTPExternalAuthFilter): readonly { field: string; message: string }[] {
+export function wildcardHeaderWarnings(auth: HTTPExternalAuthFilter): readonly { field: string; message: string }[] {
   const transport = transportOfAuth(auth);
   const { allowedHeaders = [], allowedResponseHeaders = [] }: HTTPExternalAuthFilter["http"] = auth[transport] ?? {};
   const message =
@@ -67,21 +68,21 @@ export function starredHeaders(auth: HTTPExternalAuthFilter): readonly { field: 
   );
 }
 
-function validateNames(
+function validateHeaderNames(
   at: string,
   allowedHeaders: readonly string[],
   allowedResponseHeaders: readonly string[],
-): RefusedAuth | undefined {
+): InvalidExternalAuth | undefined {
   for (const [index, name] of allowedResponseHeaders.entries())
     if (controlHeaders.includes(name.toLowerCase()))
-      return refused(
+      return invalidField(
         `${at}.allowedResponseHeaders[${index}]`,
         `${name} is a control header, and copying it would allow request smuggling`,
       );
   for (const [list, names] of Object.entries({ allowedHeaders, allowedResponseHeaders })) {
     const index = names.findIndex((name) => !isToken(name));
     if (index !== -1)
-      return refused(`${at}.${list}[${index}]`, `${JSON.stringify(names[index])} is not a valid header name`);
+      return invalidField(`${at}.${list}[${index}]`, `${JSON.stringify(names[index])} is not a valid header name`);
   }
   return undefined;
 }

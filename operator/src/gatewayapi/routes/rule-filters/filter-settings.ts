@@ -6,7 +6,7 @@ import {
   type VirtualHost,
 } from "../../../core/ir/index.ts";
 import type { Table } from "../../../core/lib/index.ts";
-import { filterSettingsIn, hasSettings, withClassSettings } from "../../../filters/index.ts";
+import { filterSettingsIn, hasClassSettings, withClassSettings } from "../../../filters/index.ts";
 import type { ClassFilters } from "../../views.ts";
 
 /**
@@ -14,18 +14,18 @@ import type { ClassFilters } from "../../views.ts";
  * that editing them does not change the host.
  */
 export function withFilterSettings(host: VirtualHost, classFilters: Table<ClassFilters>): VirtualHost {
-  const filters = filtersOfHost(host).filter(hasSettings);
+  const filters = filtersOfHost(host).filter(hasClassSettings);
   if (filters.length === 0) return host;
   const settings = classFilters.get(gatewayOf(host.proxy))?.settings ?? filterSettingsIn().settings;
   const used = filters.flatMap(({ filter }) =>
     settings[filter] === undefined ? [] : [[filter, settings[filter]] as const],
   );
   if (used.length === 0) return host;
-  const settle: FilterListMap = (list) => list.map((filter) => withClassSettings(filter, settings));
+  const applyClassSettings: FilterListMap = (list) => list.map((filter) => withClassSettings(filter, settings));
   return {
     ...host,
-    ...(host.filters && { filters: settle(host.filters) }),
-    routes: host.routes.map((route) => mapRouteFilters(route, settle)),
+    ...(host.filters && { filters: applyClassSettings(host.filters) }),
+    routes: host.routes.map((route) => mapRouteFilters(route, applyClassSettings)),
     filterSettings: Object.fromEntries(used),
   };
 }

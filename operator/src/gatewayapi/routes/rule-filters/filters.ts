@@ -10,30 +10,36 @@ import {
   extensionName,
   type ModuleOverride,
 } from "../../../core/ir/index.ts";
-import { type FilterTraits, maxExceptedSettings, needs, needsOwnRoute, traitsOf } from "../../../filters/index.ts";
-import { withCounterOf } from "../../filters/index.ts";
-import { writtenAs } from "../../order/index.ts";
+import {
+  type FilterTraits,
+  hasOrderNeed,
+  maxExceptedSettings,
+  reroutesByRequestData,
+  traitsOf,
+} from "../../../filters/index.ts";
+import { withRateLimitCounter } from "../../filters/index.ts";
+import { toWrittenFilter } from "../../order/index.ts";
 import type { Problem } from "../../problem.ts";
 import type { RuleNeed, TargetingFilter, WrittenFilter } from "../../views.ts";
 import { modifiedHeaderNames } from "../added-headers.ts";
 import { translateCors, translateMirror } from "./mirror.ts";
-import { starredHeaders, translateExternalAuth } from "./external-auth.ts";
+import { translateExternalAuth, wildcardHeaderWarnings } from "./external-auth.ts";
 import { translateHeaderChange } from "./header-change.ts";
 import { isPreciseHostname } from "../../../core/lib/index.ts";
 import { translatePathChange } from "./path-change.ts";
 import { translateRedirect } from "./redirect.ts";
-import type { FoundFilter, FoundSetting, References, Unresolved } from "../references.ts";
+import type { References, ResolvedFilterRef, ResolvedRuleSetting, UnresolvedBackendRef } from "../references.ts";
 import type { RuleReport } from "../report.ts";
-import { mostSpecificOf } from "./specific-settings.ts";
+import { keepMostSpecificSettings } from "./specific-settings.ts";
 
-type FoundResponse = FoundSetting & { readonly form: "answer" };
+type DirectResponseSetting = ResolvedRuleSetting & { readonly form: "answer" };
 
 export type TranslatedFilters = {
   readonly requestHeaders?: HeaderChange;
   readonly responseHeaders?: HeaderChange;
   readonly cors?: CorsPolicy;
   readonly redirect?: RedirectAction;
-  readonly answer?: FoundResponse;
+  readonly answer?: DirectResponseSetting;
   /** The new host, from URLRewrite or from setting the `Host` request header. */
   readonly host?: string;
   readonly path?: PathChange;
@@ -53,7 +59,7 @@ export type TranslatedFilters = {
 type FilterType = HTTPRouteFilter["type"];
 type Payload = Exclude<keyof HTTPRouteFilter, "type">;
 
-type TypeRow = {
+type FilterTypeInfo = {
   readonly payload: Payload;
   readonly isRepeatable?: true;
   /** Set if Envoy can apply this type of filter to a single backend too. */
@@ -62,7 +68,7 @@ type TypeRow = {
   readonly isForwarding?: true;
 };
 
-const types: Readonly<Record<FilterType, TypeRow>> = {
+const filterTypeInfo: Readonly<Record<FilterType, FilterTypeInfo>> = {
   RequestHeaderModifier: { payload: "requestHeaderModifier", isForBackends: true, isForwarding: true },
   ResponseHeaderModifier: { payload: "responseHeaderModifier", isForBackends: true },
   RequestMirror: { payload: "requestMirror", isRepeatable: true, isForwarding: true },
@@ -73,7 +79,8 @@ const types: Readonly<Record<FilterType, TypeRow>> = {
   ExtensionRef: { payload: "extensionRef", isRepeatable: true, isForBackends: true },
 };
 
-const isForwarding = (type: FilterType): boolean => Object.hasOwn(types, type) && types[type].isForwarding === true;
+const isForwarding = (type: FilterType): boolean =>
+  Object.hasOwn(filterTypeInfo, type) && filterTypeInfo[type].isForwarding === true;
 
 export type FilterContext = {
   readonly level: "rule" | "backend";
@@ -108,19 +115,19 @@ export function translateFilters(
   const collected: CollectedFilters = { mirrors: [], requests: [], needs: [], blockers: [] };
   const seen = new Set<FilterType>();
   const entries: WrittenFilter[] = [];
-  const { kept, gates } = mostSpecificOf(context.targeting ?? [], filters, context.references, context.skips);
+  const { kept, gates } = keepMostSpecificSettings(context.targeting ?? [], filters, context.references, context.skips);
   for (const gate of gates) addGate(collected, gate, "", report);
-  for (const each of kept) attach(each, collected, context);
+  for (const each of kept) addTargetingFilter(each, collected, context);
   const targeting = [...collected.requests];
   for (const [index, filter] of filters.entries()) {
     const at = `${field}[${index}]`;
     if (!isWellFormed(filter, at, report)) continue;
-    if (seen.has(filter.type) && types[filter.type].isRepeatable !== true)
+    if (seen.has(filter.type) && filterTypeInfo[filter.type].isRepeatable !== true)
       report.refuse(at, `${filter.type} cannot be repeated`, "IncompatibleFilters");
     seen.add(filter.type);
     const before = { ...collected, requests: [...collected.requests] };
-    applyOrRefuse(filter, at, collected, context);
-    if (filters.length > 1) entries.push(...entriesOf(filter, report.fieldPath(at), before, collected));
+    applyFilterIfSupported(filter, at, collected, context);
+    if (filters.length > 1) entries.push(...writtenEntriesOf(filter, report.fieldPath(at), before, collected));
   }
   if (entries.length > 1 && collected.requests.length > targeting.length)
     report.list({ place: level, targeting, entries });
@@ -139,7 +146,7 @@ export function translateFilters(
           `${field}[${index}]`,
           `${type} has no effect together with RequestRedirect: no request is forwarded`,
         );
-  checkBesideResponse(filters, field, collected, report);
+  checkDirectResponseUse(filters, field, collected, report);
   return withRedirectPath(collected, field, report);
 }
 
@@ -147,14 +154,14 @@ export function translateFilters(
  * The entries that one filter has added to the collected filters. Mirrors and response changes do not depend on their
  * position in the list.
  */
-function entriesOf(
+function writtenEntriesOf(
   { type, extensionRef }: HTTPRouteFilter,
   field: string,
   before: CollectedFilters,
   collected: CollectedFilters,
 ): readonly WrittenFilter[] {
   const filter = collected.requests[before.requests.length];
-  if (filter !== undefined) return [writtenAs(filter, field)];
+  if (filter !== undefined) return [toWrittenFilter(filter, field)];
   const entry = { title: extensionRef ? `HTTPFilter ${extensionRef.name}` : type, field };
   const adds = (part: keyof CollectedFilters) => collected[part] !== before[part];
   if (adds("cors")) return [{ ...entry, does: "cors" }];
@@ -169,18 +176,18 @@ function entriesOf(
   ];
 }
 
-function checkBesideResponse(
+function checkDirectResponseUse(
   filters: readonly HTTPRouteFilter[],
   field: string,
   collected: CollectedFilters,
   report: RuleReport,
 ): void {
-  const { answer, redirect, path } = collected;
-  if (answer === undefined) return;
+  const { answer: directResponse, redirect, path } = collected;
+  if (directResponse === undefined) return;
   if (redirect !== undefined)
-    report.refuse(field, `RequestRedirect and ${answer.filter} cannot be combined`, "IncompatibleFilters");
+    report.refuse(field, `RequestRedirect and ${directResponse.filter} cannot be combined`, "IncompatibleFilters");
   const warn = (at: string, what: string) =>
-    report.warn(at, `${what} has no effect together with ${answer.filter}: no request is forwarded`);
+    report.warn(at, `${what} has no effect together with ${directResponse.filter}: no request is forwarded`);
   for (const [index, { type }] of filters.entries())
     if (isForwarding(type) || type === "URLRewrite") warn(`${field}[${index}]`, type);
   if (path?.kind === "regex") warn(field, "pathRewrite");
@@ -189,12 +196,12 @@ function checkBesideResponse(
 /** Whether a filter sets the field for its type and no other. Reports it if not. */
 function isWellFormed(filter: HTTPRouteFilter, at: string, report: RuleReport): boolean {
   const { type } = filter;
-  if (!Object.hasOwn(types, type)) {
+  if (!Object.hasOwn(filterTypeInfo, type)) {
     report.refuse(`${at}.type`, `${JSON.stringify(type)} is not supported`);
     return false;
   }
-  const { payload } = types[type];
-  const otherFields = Object.values(types).flatMap((row) =>
+  const { payload } = filterTypeInfo[type];
+  const otherFields = Object.values(filterTypeInfo).flatMap((row) =>
     row.payload !== payload && filter[row.payload] !== undefined ? [row.payload] : [],
   );
   if (otherFields.length > 0) report.refuse(at, `${type} does not support ${otherFields.join(", ")}`);
@@ -202,15 +209,20 @@ function isWellFormed(filter: HTTPRouteFilter, at: string, report: RuleReport): 
   return otherFields.length === 0 && filter[payload] !== undefined;
 }
 
-function applyOrRefuse(filter: HTTPRouteFilter, at: string, collected: CollectedFilters, context: FilterContext): void {
+function applyFilterIfSupported(
+  filter: HTTPRouteFilter,
+  at: string,
+  collected: CollectedFilters,
+  context: FilterContext,
+): void {
   const { report, level } = context;
-  const mistakes = report.invalid.length;
-  if (level === "rule" || types[filter.type].isForBackends) apply(filter, at, collected, context);
+  const errorCountBefore = report.invalid.length;
+  if (level === "rule" || filterTypeInfo[filter.type].isForBackends) applyFilter(filter, at, collected, context);
   else report.refuse(at, `${filter.type} is supported on rules, not on backends`);
-  if (mayBeGuard(filter)) collected.blockers.push(...report.invalid.slice(mistakes));
+  if (mayBeGuard(filter)) collected.blockers.push(...report.invalid.slice(errorCountBefore));
 }
 
-function apply(filter: HTTPRouteFilter, at: string, collected: CollectedFilters, context: FilterContext): void {
+function applyFilter(filter: HTTPRouteFilter, at: string, collected: CollectedFilters, context: FilterContext): void {
   const { report, references, matches } = context;
   const { requestRedirect, requestMirror, cors, externalAuth, extensionRef } = filter;
   if (requestRedirect !== undefined)
@@ -222,21 +234,26 @@ function apply(filter: HTTPRouteFilter, at: string, collected: CollectedFilters,
   }
   if (externalAuth !== undefined) {
     const auth = translateExternalAuth(externalAuth, references, "ruleAuthorization");
-    for (const { field, message } of starredHeaders(externalAuth))
+    for (const { field, message } of wildcardHeaderWarnings(externalAuth))
       report.warn(`${at}.externalAuth.${field}`, message, "star-header");
     if (auth.kind === "filter") collected.requests.push(auth.filter);
     else if (auth.kind === "refused") report.refuse(`${at}.externalAuth.${auth.field}`, auth.message);
-    else block(collected, auth, `${at}.externalAuth.backendRef`, report);
+    else addBlockingProblem(collected, auth, `${at}.externalAuth.backendRef`, report);
   }
   if (extensionRef !== undefined) {
     const target = references.filter(extensionRef);
-    if (target.kind === "unresolved") block(collected, target, `${at}.extensionRef`, report);
-    else add(target, `${at}.extensionRef`, `${context.rule} ${at}`, collected, context);
+    if (target.kind === "unresolved") addBlockingProblem(collected, target, `${at}.extensionRef`, report);
+    else addResolvedFilter(target, `${at}.extensionRef`, `${context.rule} ${at}`, collected, context);
   }
-  rewrite(filter, at, collected, context);
+  applyHeaderAndUrlChanges(filter, at, collected, context);
 }
 
-function block(collected: CollectedFilters, problem: Unresolved, field: string, report: RuleReport): void {
+function addBlockingProblem(
+  collected: CollectedFilters,
+  problem: UnresolvedBackendRef,
+  field: string,
+  report: RuleReport,
+): void {
   collected.blockers.push(report.unresolve(field, problem));
 }
 
@@ -244,7 +261,7 @@ function block(collected: CollectedFilters, problem: Unresolved, field: string, 
  * Adds a filter that targets the rule. An unusable guard makes the rule fail closed; any other unusable filter is left
  * out.
  */
-function attach(
+function addTargetingFilter(
   { filter, isGuard, standIn, target }: TargetingFilter & { readonly target: string },
   collected: CollectedFilters,
   context: FilterContext,
@@ -253,7 +270,7 @@ function attach(
   if (found.kind === "setting") return applySetting(found, "", collected, context);
   if (found.kind === "extension") {
     const extension = { ...found.extension, isTargeting: true } as const;
-    return add(
+    return addResolvedFilter(
       { ...found, extension },
       "",
       target,
@@ -266,14 +283,14 @@ function attach(
   // The filter's own status says that the route is served without it.
   if (!isGuard) return;
   const message = `HTTPFilter ${filter}, which guards the rule, cannot be used; requests get 500`;
-  block(collected, { ...found, message }, "", context.report);
+  addBlockingProblem(collected, { ...found, message }, "", context.report);
 }
 
-/** `counted` identifies the requests that share a rate limit counter. */
-function add(
-  target: FoundFilter,
+/** `counterScope` identifies the requests that share a rate limit counter. */
+function addResolvedFilter(
+  target: ResolvedFilterRef,
   field: string,
-  counted: string,
+  counterScope: string,
   collected: CollectedFilters,
   context: FilterContext,
   ifDisallowed?: Pick<RuleNeed, "costs" | "standIn">,
@@ -282,30 +299,30 @@ function add(
   const { report, level } = context;
   const { extension, need } = target;
   const traits = traitsOf(extension);
-  if (level === "backend" && (needsOwnRoute(traits) || traits.replacesResponses))
+  if (level === "backend" && (reroutesByRequestData(traits) || traits.replacesResponses))
     report.refuse(field, `${extension.filter} is supported on rules, not on backends`);
   if (need !== undefined) collected.needs.push({ ...need, at: report.fieldPath(field), ...ifDisallowed });
-  const twin = collected.requests.findLast(({ filter }) => filter === extension.filter);
-  const isFallback = traits.isCors && extension.except && twin?.isTargeting;
-  const why = twin && !isFallback ? whyOnlyOne(traits) : undefined;
+  const sameKindFilter = collected.requests.findLast(({ filter }) => filter === extension.filter);
+  const isFallback = traits.isCors && extension.except && sameKindFilter?.isTargeting;
+  const why = sameKindFilter && !isFallback ? singleInstanceReason(traits) : undefined;
   if (why !== undefined)
     report.refuse(
       field,
-      `HTTPFilters ${twin?.origin?.name} and ${extension.origin.name} both configure ${extension.filter}, which ${level === "rule" ? "a rule" : "a backend"} can configure only once: ${why}`,
+      `HTTPFilters ${sameKindFilter?.origin?.name} and ${extension.origin.name} both configure ${extension.filter}, which ${level === "rule" ? "a rule" : "a backend"} can configure only once: ${why}`,
       "IncompatibleFilters",
     );
-  collected.requests.push(withCounterOf(counted, extension));
+  collected.requests.push(withRateLimitCounter(counterScope, extension));
 }
 
 /** Why a list cannot have two filters of a kind. Each filter of the other kinds gets an instance of its own in Envoy. */
-function whyOnlyOne(traits: FilterTraits): string | undefined {
+function singleInstanceReason(traits: FilterTraits): string | undefined {
   if (traits.isCors) return "Envoy has one CORS policy for a request";
   if (traits.storesResponses) return "a request uses one cache";
-  return needs(traits, "wholeBody") ? "each of them would need to be the first to get the body" : undefined;
+  return hasOrderNeed(traits, "wholeBody") ? "each of them would need to be the first to get the body" : undefined;
 }
 
 function applySetting(
-  target: FoundSetting,
+  target: ResolvedRuleSetting,
   at: string,
   collected: CollectedFilters,
   { report, level, skips }: FilterContext,
@@ -317,7 +334,7 @@ function applySetting(
   if (level === "backend") report.refuse(at, `${name} is supported on rules, not on backends`);
   else if (target.form === "pathRewrite") setPath(collected, target.path, at, report);
   else if (target.form === "moduleOverride") addOverride(collected, target, at, report);
-  else if (target.form === "answer") setResponse(collected, target, at, report);
+  else if (target.form === "answer") setDirectResponse(collected, target, at, report);
   else if (collected.idleTimeoutMs === undefined) collected.idleTimeoutMs = target.timeoutMs;
   else report.refuse(at, "idleTimeout cannot be repeated", "IncompatibleFilters");
 }
@@ -328,14 +345,20 @@ function addGate(collected: CollectedFilters, gate: RequestFilter, at: string, r
     report.refuse(at, `at most ${maxExceptedSettings} settings of a rule can have exceptions`, "IncompatibleFilters");
 }
 
-function setResponse(collected: CollectedFilters, answer: FoundResponse, at: string, report: RuleReport): void {
-  if (collected.answer !== undefined) report.refuse(at, `${answer.filter} cannot be repeated`, "IncompatibleFilters");
-  collected.answer = answer;
+function setDirectResponse(
+  collected: CollectedFilters,
+  directResponse: DirectResponseSetting,
+  at: string,
+  report: RuleReport,
+): void {
+  if (collected.answer !== undefined)
+    report.refuse(at, `${directResponse.filter} cannot be repeated`, "IncompatibleFilters");
+  collected.answer = directResponse;
 }
 
 function addOverride(
   collected: CollectedFilters,
-  target: FoundSetting & { form: "moduleOverride" },
+  target: ResolvedRuleSetting & { form: "moduleOverride" },
   at: string,
   report: RuleReport,
 ): void {
@@ -363,7 +386,7 @@ function withRedirectPath(collected: CollectedFilters, field: string, report: Ru
 }
 
 /** Translates header modifiers and URLRewrite, which work both on a rule and on a backendRef. */
-function rewrite(
+function applyHeaderAndUrlChanges(
   filter: HTTPRouteFilter,
   at: string,
   collected: CollectedFilters,

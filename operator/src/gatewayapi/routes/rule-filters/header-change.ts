@@ -28,36 +28,37 @@ export function translateHeaderChange(
   report: RuleReport,
   direction: "request" | "response",
 ): TranslatedChange {
-  const owners = new Map<string, "set" | "add" | "remove">();
+  const listByHeader = new Map<string, "set" | "add" | "remove">();
   let host: string | undefined;
 
-  /** Whether the header `stated` may be changed by `list`, and is not changed already. */
-  function claim(stated: string, list: "set" | "add" | "remove", at: string): boolean {
-    const warning = ignoredHeaderWarning(stated, list, direction);
+  /** Whether the header `writtenName` may be changed by `list`, and is not changed already. */
+  function claimHeader(writtenName: string, list: "set" | "add" | "remove", at: string): boolean {
+    const warning = ignoredHeaderWarning(writtenName, list, direction);
     if (warning !== undefined) {
       report.warn(at, warning);
       return false;
     }
-    const name = stated.toLowerCase();
-    const owner = owners.get(name);
+    const name = writtenName.toLowerCase();
+    const owner = listByHeader.get(name);
     // If a name occurs twice in one list, compared case-insensitively, the first entry counts. In two lists, the
     // actions contradict.
     if (owner === list) return false;
-    if (owner !== undefined) report.refuse(at, `${stated} is already in ${owner}: a header can have only one action`);
-    else if (!isToken(name)) report.refuse(at, `${JSON.stringify(stated)} is not a valid header name`);
+    if (owner !== undefined)
+      report.refuse(at, `${writtenName} is already in ${owner}: a header can have only one action`);
+    else if (!isToken(name)) report.refuse(at, `${JSON.stringify(writtenName)} is not a valid header name`);
     else if (isFramingHeader(name))
-      report.refuse(at, `${stated} is a connection header and cannot be changed; delete the entry`);
+      report.refuse(at, `${writtenName} is a connection header and cannot be changed; delete the entry`);
     else if (name === "host" && (direction === "response" || list !== "set"))
       report.refuse(at, "host cannot be changed here: use urlRewrite.hostname");
-    owners.set(name, list);
+    listByHeader.set(name, list);
     return owner === undefined;
   }
 
-  function headers(list: "set" | "add", entries: readonly HTTPHeader[] = []): readonly Header[] {
+  function translateEntries(list: "set" | "add", entries: readonly HTTPHeader[] = []): readonly Header[] {
     return entries.flatMap(({ name, value }, index) => {
       const at = `${field}.${list}[${index}]`;
       const lower = name.toLowerCase();
-      if (!claim(name, list, `${at}.name`)) return [];
+      if (!claimHeader(name, list, `${at}.name`)) return [];
       if (value === "" || !isHeaderValue(value)) {
         report.refuse(`${at}.value`, value === "" ? "is empty" : "has control characters or is too long");
         return [];
@@ -75,10 +76,10 @@ export function translateHeaderChange(
   }
 
   const change: HeaderChange = {
-    set: headers("set", filter.set),
-    add: headers("add", filter.add),
+    set: translateEntries("set", filter.set),
+    add: translateEntries("add", filter.add),
     remove: (filter.remove ?? [])
-      .filter((name, index) => claim(name, "remove", `${field}.remove[${index}]`))
+      .filter((name, index) => claimHeader(name, "remove", `${field}.remove[${index}]`))
       .map((name) => name.toLowerCase()),
   };
   const isEmpty = change.set.length === 0 && change.add.length === 0 && change.remove.length === 0;

@@ -1,10 +1,16 @@
 // In the mesh, applies the HTTPFilters of a route's parent Service to all backends of that route.
-import { listsOfBackend, producerPortOf, type Route, type WeightedBackend, withLists } from "../../../core/ir/index.ts";
+import {
+  filterListsOfBackend,
+  producerPortOf,
+  type Route,
+  type WeightedBackend,
+  withBackendFilterLists,
+} from "../../../core/ir/index.ts";
 import { deepEqual, type Table } from "../../../core/lib/index.ts";
 import { filtersAtPort, type ServiceFilter, type ServiceFilters } from "../../filters/index.ts";
 import type { RuleView } from "../../views.ts";
-import { brokenGuard, translateBackendFilters } from "./backend-filters.ts";
-import { causeAt, closedAction } from "../close.ts";
+import { invalidGuardProblem, translateBackendFilters } from "./backend-filters.ts";
+import { causeAtRule, failClosedAction } from "../close.ts";
 
 /**
  * Only route tables of the Service's own namespace (producer routes) get filters. Consumer routes choose their own
@@ -27,14 +33,16 @@ export function withParentFilters(rule: RuleView, parentFilters: readonly Servic
   const translate = (own: readonly ServiceFilter[]) =>
     translateBackendFilters({ extensions: [], needs: [] }, own, "spec.parentRefs");
   const { filters: all, needs } = translate(parentFilters);
-  const broken = brokenGuard(parentFilters);
+  const broken = invalidGuardProblem(parentFilters);
 
-  function filtered(backend: WeightedBackend): WeightedBackend {
-    const received = backend.receiver?.filters?.map(({ key }) => key);
-    const filters = received ? translate(parentFilters.filter(({ key }) => !received.includes(key))).filters : all;
+  function withFiltersAdded(backend: WeightedBackend): WeightedBackend {
+    const receiverFilterKeys = backend.receiver?.filters?.map(({ key }) => key);
+    const filters = receiverFilterKeys
+      ? translate(parentFilters.filter(({ key }) => !receiverFilterKeys.includes(key))).filters
+      : all;
     if (filters === undefined) return backend;
-    const [own, ofParent] = [listsOfBackend(backend.filters), listsOfBackend(filters)];
-    return withLists(backend, {
+    const [own, ofParent] = [filterListsOfBackend(backend.filters), filterListsOfBackend(filters)];
+    return withBackendFilterLists(backend, {
       serviceChecks: union(ofParent.serviceChecks, own.serviceChecks),
       serviceChanges: union(own.serviceChanges, ofParent.serviceChanges),
     });
@@ -44,8 +52,8 @@ export function withParentFilters(rule: RuleView, parentFilters: readonly Servic
     const { action } = route;
     if (action.kind !== "forward") return action;
     return broken
-      ? closedAction(route.origin.kind, [causeAt(route, broken)], action)
-      : { ...action, backends: action.backends.map(filtered) };
+      ? failClosedAction(route.origin.kind, [causeAtRule(route, broken)], action)
+      : { ...action, backends: action.backends.map(withFiltersAdded) };
   }
 
   return {

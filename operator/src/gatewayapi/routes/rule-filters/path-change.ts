@@ -15,7 +15,7 @@ export function translatePathChange(
     case "ReplaceFullPath": {
       if (replaceFullPath === undefined || replacePrefixMatch !== undefined)
         return report.refuse(field, "ReplaceFullPath needs replaceFullPath and no other field");
-      const value = absolute(replaceFullPath, `${field}.replaceFullPath`, report);
+      const value = parseAbsolutePath(replaceFullPath, `${field}.replaceFullPath`, report);
       return value === undefined ? undefined : { kind: "fullPath", value };
     }
     case "ReplacePrefixMatch": {
@@ -24,7 +24,7 @@ export function translatePathChange(
       const isPrefix = matches.length === 1 && (matches[0]?.path?.type ?? "PathPrefix") === "PathPrefix";
       if (!isPrefix)
         return report.refuse(field, "ReplacePrefixMatch needs exactly one match in its rule, of type PathPrefix");
-      const value = absolute(replacePrefixMatch, `${field}.replacePrefixMatch`, report);
+      const value = parseAbsolutePath(replacePrefixMatch, `${field}.replacePrefixMatch`, report);
       return value === undefined ? undefined : { kind: "prefix", value: value.replace(/(?<=.)\/+$/, "") };
     }
     default:
@@ -37,13 +37,13 @@ export const encodedForUrl = (text: string): string =>
   text.toWellFormed().replaceAll(/[ \u0080-\u{10ffff}]/gu, encodeURIComponent);
 
 /** Validates a path, and encodes it. An empty one means the root. */
-function absolute(text: string, field: string, report: RuleReport): string | undefined {
+function parseAbsolutePath(text: string, field: string, report: RuleReport): string | undefined {
   const path = text === "" ? "/" : encodedForUrl(text);
   if (isAbsolutePath(path)) return path;
-  return report.refuse(field, `${JSON.stringify(text)} is not an absolute path: ${faultOf(path)}`);
+  return report.refuse(field, `${JSON.stringify(text)} is not an absolute path: ${invalidPathReason(path)}`);
 }
 
-function faultOf(path: string): string {
+function invalidPathReason(path: string): string {
   if (!path.startsWith("/")) return "it must start with /";
   if (/[?#]/.test(path)) return "only a redirect can have a query or a fragment; write ? as %3F, and # as %23";
   return path.length > 1024 ? "it is longer than 1024 characters when it is encoded" : "it has a control character";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { HTTPRequestRedirectFilter } from "@gatewright/crd-types/gateway/v1";
 import type { RedirectAction, Route } from "../../../core/ir/index.ts";
-import { type ListenerFacts, resolveRedirectPort, translateRedirect } from "./redirect.ts";
+import { type RedirectListener, resolveRedirectPort, translateRedirect } from "./redirect.ts";
 import { createRuleReport } from "../report.ts";
 import { describeProblem } from "../../problem.ts";
 
@@ -59,7 +59,7 @@ describe("translateRedirect()", () => {
 });
 
 describe("resolveRedirectPort()", () => {
-  const settle = (action: Omit<RedirectAction, "kind" | "status">, listener: ListenerFacts) => {
+  const settle = (action: Omit<RedirectAction, "kind" | "status">, listener: RedirectListener) => {
     const route: Route = {
       name: "r",
       origin: { kind: "HTTPRoute", namespace: "n", name: "r" },
@@ -81,7 +81,7 @@ describe("resolveRedirectPort()", () => {
   // The table of the API's conformance tests, and what it leaves out.
   const cases: readonly (readonly [
     Omit<RedirectAction, "kind" | "status">,
-    ListenerFacts,
+    RedirectListener,
     Omit<RedirectAction, "kind" | "status">,
   ])[] = [
     [{ host }, http80, { host }],

@@ -21,7 +21,7 @@ export function translateRedirect(
   report: RuleReport,
 ): RedirectAction {
   const { scheme, hostname, port, statusCode = 302 } = filter;
-  const target = filter.path && translateTarget(filter.path, matches, `${field}.path`, report);
+  const target = filter.path && translateRedirectPath(filter.path, matches, `${field}.path`, report);
   const status = statuses.find((known) => known === statusCode);
   if (status === undefined) report.refuse(`${field}.statusCode`, `${statusCode} is not supported`);
   if (scheme !== undefined && !isScheme(scheme))
@@ -40,23 +40,23 @@ export function translateRedirect(
 }
 
 /** Translates the path of a redirect, which may end in a query and a fragment. */
-function translateTarget(
+function translateRedirectPath(
   modifier: HTTPPathModifier,
   matches: readonly HTTPRouteMatch[],
   field: string,
   report: RuleReport,
 ): Pick<RedirectAction, "path" | "query" | "fragment"> {
   const name = modifier.type === "ReplacePrefixMatch" ? "replacePrefixMatch" : "replaceFullPath";
-  const stated = modifier[name];
-  const [, own = "", query, fragment] = /^([^?#]*)(?:\?([^#]*))?(?:#(.*))?$/s.exec(stated ?? "") ?? [];
+  const written = modifier[name];
+  const [, pathOnly = "", query, fragment] = /^([^?#]*)(?:\?([^#]*))?(?:#(.*))?$/s.exec(written ?? "") ?? [];
   const path = translatePathChange(
-    stated === undefined ? modifier : { ...modifier, [name]: encodedForLocation(own) },
+    written === undefined ? modifier : { ...modifier, [name]: encodedForLocation(pathOnly) },
     matches,
     field,
     report,
   );
   if (!isHeaderValue(`${query}${fragment}`) || `${query}${fragment}`.includes("\t"))
-    report.refuse(`${field}.${name}`, `${JSON.stringify(stated)} has a control character`);
+    report.refuse(`${field}.${name}`, `${JSON.stringify(written)} has a control character`);
   return {
     ...(path && { path }),
     ...(query !== undefined && { query: encodedForLocation(query) }),
@@ -74,7 +74,7 @@ const encodedForLocation = (text: string): string =>
 const isPort = (port: number): boolean => Number.isInteger(port) && port >= 1 && port <= 65_535;
 
 /** The properties of a listener that a redirect depends on. */
-export type ListenerFacts = {
+export type RedirectListener = {
   readonly port: number;
   readonly scheme: Scheme;
   /**
@@ -85,7 +85,7 @@ export type ListenerFacts = {
 };
 
 /** A listener for plain HTTP as its clients see it, if a load balancer may terminate their TLS. */
-export function plainListener(port: number, { httpsPorts, proxyProtocol }: ClientSettings = {}): ListenerFacts {
+export function httpListenerAsSeen(port: number, { httpsPorts, proxyProtocol }: ClientSettings = {}): RedirectListener {
   if (httpsPorts?.includes(port)) return { port, scheme: "https" };
   // Each PROXY header may name another port. With the scheme's default port, a redirect keeps the scheme and port of
   // its request.
@@ -96,17 +96,17 @@ export function plainListener(port: number, { httpsPorts, proxyProtocol }: Clien
  * Resolves a redirect's port as Gateway API specifies: the explicit port, else the default of an explicit scheme, else
  * the listener's. Rules are independent of listeners, so this runs last, for each virtual host.
  */
-export function resolveRedirectPort(route: Route, listener: ListenerFacts): Route {
+export function resolveRedirectPort(route: Route, listener: RedirectListener): Route {
   if (route.action.kind !== "redirect") return route;
-  const { port: stated, ...action } = route.action;
+  const { port: written, ...action } = route.action;
   const scheme = action.scheme ?? listener.scheme;
-  const port = stated ?? (action.scheme === undefined ? listener.port : defaultPorts[scheme]);
-  const isOwn = port === defaultPorts[scheme];
+  const port = written ?? (action.scheme === undefined ? listener.port : defaultPorts[scheme]);
+  const isDefaultPort = port === defaultPorts[scheme];
   // Set if the redirect sets neither port nor scheme. On a default port it then names no port, so that a client that
   // reached the listener through port translation keeps the port that it used.
-  const isRequests = stated === undefined && action.scheme === undefined;
+  const keepsRequestPort = written === undefined && action.scheme === undefined;
   const resolved = listener.hasForwardingClients ? { ...action, scheme } : action;
-  return isOwn && (action.host !== undefined || isRequests)
+  return isDefaultPort && (action.host !== undefined || keepsRequestPort)
     ? { ...route, action: resolved }
     : { ...route, action: { ...resolved, port } };
 }

@@ -7,7 +7,7 @@ import { traitsOf } from "../../../filters/index.ts";
 import type { TargetingFilter } from "../../views.ts";
 import type { References } from "../references.ts";
 
-type SingleSetting = {
+type ExclusiveSetting = {
   readonly kind: "answer" | "idleTimeout" | "pathRewrite" | "cors" | "storedResponses";
   /** Set if requests that skip the setting get a copy of the rule. */
   readonly gate?: RequestFilter;
@@ -16,7 +16,7 @@ type SingleSetting = {
 };
 
 /** A `moduleOverride` or a `buffer` may refuse requests, so a more specific one never replaces it. */
-function settingOf(found: ReturnType<References["attached"]>): readonly SingleSetting[] {
+function exclusiveSettingsOf(found: ReturnType<References["attached"]>): readonly ExclusiveSetting[] {
   if (found.kind === "unresolved") return [];
   if (found.kind === "setting")
     return found.form === "moduleOverride" ? [] : [{ kind: found.form, ...(found.gate && { gate: found.gate }) }];
@@ -25,8 +25,8 @@ function settingOf(found: ReturnType<References["attached"]>): readonly SingleSe
   return storesResponses ? [{ kind: "storedResponses" }] : [];
 }
 
-const listedIn = (filter: HTTPRouteFilter, references: References): readonly SingleSetting[] => [
-  ...(filter.extensionRef ? settingOf(references.filter(filter.extensionRef)) : []),
+const settingsListedIn = (filter: HTTPRouteFilter, references: References): readonly ExclusiveSetting[] => [
+  ...(filter.extensionRef ? exclusiveSettingsOf(references.filter(filter.extensionRef)) : []),
   ...(filter.requestRedirect ? [{ kind: "answer" } as const] : []),
   ...((filter.urlRewrite ?? filter.requestRedirect)?.path ? [{ kind: "pathRewrite" } as const] : []),
   ...(filter.cors ? [{ kind: "cors" } as const] : []),
@@ -37,21 +37,21 @@ const listedIn = (filter: HTTPRouteFilter, references: References): readonly Sin
  * `skips` has the gates of the settings that are absent from this copy of the rule. `gates` are those of the settings
  * that are overridden here, but apply in another copy.
  */
-export function mostSpecificOf<T extends TargetingFilter>(
+export function keepMostSpecificSettings<T extends TargetingFilter>(
   targeting: readonly T[],
   listed: readonly HTTPRouteFilter[],
   references: References,
   skips: readonly RequestFilter[] = [],
 ): { readonly kept: readonly T[]; readonly gates: readonly RequestFilter[] } {
   if (targeting.length === 0) return { kept: targeting, gates: [] };
-  const isPresent = ({ gate }: SingleSetting) => !skips.some(({ origin }) => origin?.name === gate?.origin?.name);
-  const settingsOf = ({ filter }: T) => settingOf(references.attached(filter)).filter(isPresent);
-  const ofRule = listed.flatMap((filter) => listedIn(filter, references)).filter(isPresent);
-  const ofSection = targeting.filter(({ rule }) => rule !== undefined).flatMap(settingsOf);
+  const isPresent = ({ gate }: ExclusiveSetting) => !skips.some(({ origin }) => origin?.name === gate?.origin?.name);
+  const settingsOf = ({ filter }: T) => exclusiveSettingsOf(references.attached(filter)).filter(isPresent);
+  const listedSettings = listed.flatMap((filter) => settingsListedIn(filter, references)).filter(isPresent);
+  const ruleTargetedSettings = targeting.filter(({ rule }) => rule !== undefined).flatMap(settingsOf);
   const gates: RequestFilter[] = [];
   function isOverridden(each: T): boolean {
     const [own] = settingsOf(each);
-    const stronger = each.rule === undefined ? [...ofRule, ...ofSection] : ofRule;
+    const stronger = each.rule === undefined ? [...listedSettings, ...ruleTargetedSettings] : listedSettings;
     const competing = stronger.filter(({ kind }) => kind === own?.kind);
     if (competing.every(({ leavesGaps }) => leavesGaps)) return false;
     if (own?.gate && competing.every(({ gate }) => gate)) gates.push(own.gate);

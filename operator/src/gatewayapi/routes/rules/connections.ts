@@ -4,26 +4,26 @@ import type { Cluster, TcpProxy } from "../../../core/ir/index.ts";
 import type { Table } from "../../../core/lib/index.ts";
 import { weightedClusterName } from "../../backends/index.ts";
 import { createdAt } from "../../created-at.ts";
-import { guardConnections } from "../../filters/index.ts";
+import { connectionGuardOf } from "../../filters/index.ts";
 import { describeProblems } from "../../problem.ts";
 import type { RouteObject } from "../../route-objects.ts";
 import type { FilterView, RulesView, TargetingFilter } from "../../views.ts";
 import { clusterRefsOf } from "../forwarding/clusters-of.ts";
 import type { References } from "../references.ts";
-import { createRuleReport, lostAffinity, type RuleReport, weightOf } from "../report.ts";
+import { createRuleReport, ignoredAffinityWarning, type RuleReport, weightOf } from "../report.ts";
 import { conditionsOfRules } from "./rule-conditions.ts";
 import { hasTargetedRule, targetedBy, unknownRuleWarnings } from "./targeting.ts";
 import type { HttpRouteKind } from "../close.ts";
 import { unreadFieldsOf } from "../../../core/store/index.ts";
 
-export type ConnectionRoute = Exclude<RouteObject, { kind: HttpRouteKind }>;
+export type L4Route = Exclude<RouteObject, { kind: HttpRouteKind }>;
 
 /**
  * Translates a route for connections or datagrams, whose rules have no matches. The API allows one rule; if there are
  * several, the first gets all connections.
  */
-export function translateConnections(
-  { kind, object }: ConnectionRoute,
+export function translateL4Route(
+  { kind, object }: L4Route,
   references: References,
   /** Resolves the same backendRefs for listeners that terminate TLS, where a BackendTLSPolicy applies. */
   reencrypting?: References,
@@ -48,7 +48,7 @@ export function translateConnections(
 }
 
 function translateBackends(
-  { spec }: ConnectionRoute["object"],
+  { spec }: L4Route["object"],
   references: References,
   report: RuleReport,
 ): { readonly tcp: TcpProxy; readonly clusters: readonly Cluster[] } {
@@ -57,7 +57,8 @@ function translateBackends(
     const field = `backendRefs[${index}]`;
     const weight = weightOf(ref, field, report);
     const target = references.backend(ref, "connections");
-    if (target.kind === "cluster" && target.losesAffinity) report.warn(field, lostAffinity, "session-affinity");
+    if (target.kind === "cluster" && target.losesAffinity)
+      report.warn(field, ignoredAffinityWarning, "session-affinity");
     if (target.kind === "unresolved") report.unresolve(field, target);
     else if (target.lacksStandbys)
       report.warn(
@@ -80,7 +81,7 @@ function translateBackends(
  * cluster with weighted endpoints.
  */
 function translateUdp(
-  { metadata }: ConnectionRoute["object"],
+  { metadata }: L4Route["object"],
   { backends, failingWeight }: TcpProxy,
   clusters: readonly Cluster[],
 ): Pick<RulesView, "udp" | "weighted" | "clusters"> {
@@ -103,15 +104,15 @@ function translateUdp(
 }
 
 /** Adds the guards that target a route for connections. A guard that cannot be enforced admits nobody. */
-export function withConnectionGuards(
+export function withL4Guards(
   view: RulesView,
-  { object: { spec } }: ConnectionRoute,
+  { object: { spec } }: L4Route,
   targeting: readonly TargetingFilter[],
   filters: Table<FilterView>,
 ): RulesView {
   if (targeting.length === 0) return view;
   const keys = new Set(targeting.filter((each) => hasTargetedRule(each, spec.rules)).map(({ filter }) => filter));
-  const guards = [...keys].map((key) => guardConnections(key, filters.get(key)));
+  const guards = [...keys].map((key) => connectionGuardOf(key, filters.get(key)));
   const own = guards.length > 0 && { addressLists: guards.map(({ list }) => list) };
   const problems = guards.flatMap(({ problem }) => (problem ? { ...problem, field: "spec.rules[0]" } : []));
   const [first] = problems;
@@ -132,7 +133,7 @@ export function withConnectionGuards(
 }
 
 /** Translates a route that Envoy has rejected. It keeps its hosts, and connections to them are closed. */
-export const failConnections = ({ kind, object }: ConnectionRoute, rejection: string): RulesView => ({
+export const failClosedL4Route = ({ kind, object }: L4Route, rejection: string): RulesView => ({
   createdAt: createdAt(object),
   rules: [],
   clusters: [],

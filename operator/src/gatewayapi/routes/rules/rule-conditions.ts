@@ -9,14 +9,14 @@ export function conditionsOfRules(
   const problems = rules.flatMap(({ invalid, unresolved }) => [...invalid, ...unresolved]);
   const remarks = rules.flatMap((rule) => rule.remarks);
   return {
-    resolvedRefs: resolvedRefs(rules),
-    accepted: accepted(rules),
+    resolvedRefs: resolvedRefsOutcome(rules),
+    accepted: acceptedOutcome(rules),
     ...(problems.length > 0 && { problems }),
     ...(remarks.length > 0 && { remarks }),
   };
 }
 
-function resolvedRefs(rules: readonly TranslatedRule[]): RulesOutcome {
+function resolvedRefsOutcome(rules: readonly TranslatedRule[]): RulesOutcome {
   const problems = rules.flatMap(({ unresolved }) => unresolved);
   const [first] = problems;
   return first === undefined
@@ -24,7 +24,7 @@ function resolvedRefs(rules: readonly TranslatedRule[]): RulesOutcome {
     : { kind: "problem", reason: first.reason, message: describeProblems(problems) };
 }
 
-function accepted(rules: readonly TranslatedRule[]): RulesView["accepted"] {
+function acceptedOutcome(rules: readonly TranslatedRule[]): RulesView["accepted"] {
   const dropped = [...rules.entries()].filter(([, { invalid }]) => invalid.length > 0);
   const problems = dropped.flatMap(([, { invalid }]) => invalid);
   const [first] = problems;
@@ -38,9 +38,9 @@ function accepted(rules: readonly TranslatedRule[]): RulesView["accepted"] {
   const message = [describeProblems(problems), ...notes].join("; ");
   if (dropped.length === rules.length) return { kind: "problem", reason, message };
   // The API requires a PartiallyInvalid message to start with these words.
-  const which = `Dropped Rule${dropped.length > 1 ? "s" : ""} ${dropped.map(([index]) => index).join(", ")}`;
-  const instead = describeFallback(dropped.map(([, rule]) => rule));
-  return { kind: "partial", reason, message: `${which}, ${instead}: ${message}` };
+  const droppedPrefix = `Dropped Rule${dropped.length > 1 ? "s" : ""} ${dropped.map(([index]) => index).join(", ")}`;
+  const fallbackText = describeFallback(dropped.map(([, rule]) => rule));
+  return { kind: "partial", reason, message: `${droppedPrefix}, ${fallbackText}: ${message}` };
 }
 
 /**
@@ -48,8 +48,8 @@ function accepted(rules: readonly TranslatedRule[]): RulesView["accepted"] {
  * requests fall through to the remaining rules.
  */
 function describeFallback(dropped: readonly TranslatedRule[]): string {
-  const [answer] = dropped.flatMap(({ routes }) => routes.map(({ route }) => route.action));
-  if (answer?.kind !== "respond") return "so its requests go to other rules, unless they need a guard";
-  const responding = `answering ${answer.status} instead`;
+  const [firstAction] = dropped.flatMap(({ routes }) => routes.map(({ route }) => route.action));
+  if (firstAction?.kind !== "respond") return "so its requests go to other rules, unless they need a guard";
+  const responding = `answering ${firstAction.status} instead`;
   return dropped.some(({ hasLostMatch }) => hasLostMatch) ? `${responding} where a match is valid` : responding;
 }

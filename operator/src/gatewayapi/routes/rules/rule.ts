@@ -2,9 +2,9 @@
 // as authentication. A gate is a filter that marks the requests which are excepted from a setting.
 import type { HTTPRouteMatch, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import {
+  alwaysRespondsWithError,
   type Cause,
   filtersOfRoute,
-  isClosed,
   isSubstituteResponse,
   type Origin,
   type RequestFilter,
@@ -12,23 +12,23 @@ import {
   type RouteAction,
   type SessionPersistence,
 } from "../../../core/ir/index.ts";
-import { objectKey, trimmed } from "../../../core/lib/index.ts";
+import { objectKey, withoutSpareCapacity } from "../../../core/lib/index.ts";
 import { directResponseHeaders, restrictsAccess, sessionPersistence, traitsOf } from "../../../filters/index.ts";
 import { backendKeyOf } from "../../backends/index.ts";
 import type { RankedRoute, RuleView, TargetingFilter, WeightedCluster } from "../../views.ts";
 import { mayBeGuard, type TranslatedFilters, translateFilters } from "../rule-filters/filters.ts";
 import { translateForward } from "../forwarding/forward.ts";
 import { grpcRank, regexPath, type RequestMatch } from "../matches/grpc.ts";
-import { closedAction, type HttpRouteKind } from "../close.ts";
+import { failClosedAction, type HttpRouteKind } from "../close.ts";
 import { hasRegex, rankOf, translateMatch } from "../matches/match.ts";
 import { withRewritesAtPickers } from "../forwarding/pickers.ts";
 import type { References } from "../references.ts";
 import { createRuleReport, type RuleProblems, type RuleReport } from "../report.ts";
 import { withRuleFilters } from "../running-order.ts";
-import { withPrivateServices } from "../guards/service-privacy.ts";
-import { combinationsOf, copyForSkipped } from "../guards/skipped-settings.ts";
-import { expressionsOf, isCloseTo, withSmallExpressions } from "./stand-ins.ts";
-import { widerMatch } from "../matches/wider-match.ts";
+import { hideServiceHeaders } from "../guards/service-privacy.ts";
+import { gateCombinationsOf, routeCopyForSkips } from "../guards/skipped-settings.ts";
+import { isCloseApproximation, regexesOfMatch, withSimplifiedRegexes } from "./stand-ins.ts";
+import { widenInvalidMatch } from "../matches/wider-match.ts";
 import { writtenOrderOf } from "../written-order.ts";
 import { parseSession } from "../../policies/index.ts";
 import type { UnreadField } from "../../../core/store/index.ts";
@@ -62,31 +62,31 @@ export function translateRule(
   location: RuleLocation,
   references: References,
   unread: readonly UnreadField[] = [],
-  ofRoute: readonly TargetingFilter[] = [],
+  routeTargeting: readonly TargetingFilter[] = [],
 ): TranslatedRule {
   const translate = (skips: readonly RequestFilter[]) =>
-    translateWithout(skips, rule, location, references, unread, ofRoute);
-  const { gates, ...whole } = translate([]);
-  if (gates.length === 0) return whole;
-  const copies = combinationsOf(gates).map((skips) => ({ skips, ...translate(skips) }));
+    translateRuleVariant(skips, rule, location, references, unread, routeTargeting);
+  const { gates, ...fullRule } = translate([]);
+  if (gates.length === 0) return fullRule;
+  const copies = gateCombinationsOf(gates).map((skips) => ({ skips, ...translate(skips) }));
   const failing = copies.find(({ invalid }) => invalid.length > 0);
-  if (failing) return { ...whole, invalid: failing.invalid, routes: failing.routes };
+  if (failing) return { ...fullRule, invalid: failing.invalid, routes: failing.routes };
   // The copy that skips all settings uses all of the rule's other parts.
-  const { remarks, needs } = copies[0] ?? whole;
+  const { remarks, needs } = copies[0] ?? fullRule;
   const routes = copies.flatMap(({ skips, routes: own }) =>
-    own.map(({ route, rank }) => ({ route: copyForSkipped(skips, route), rank })),
+    own.map(({ route, rank }) => ({ route: routeCopyForSkips(skips, route), rank })),
   );
-  return { ...whole, remarks, routes: [...routes, ...whole.routes], ...(needs && { needs }) };
+  return { ...fullRule, remarks, routes: [...routes, ...fullRule.routes], ...(needs && { needs }) };
 }
 
 /** Translates a rule without the settings that have these gates. `gates` are those of its other settings. */
-function translateWithout(
+function translateRuleVariant(
   skips: readonly RequestFilter[],
   rule: HTTPRouteRule,
   location: RuleLocation,
   references: References,
   unread: readonly UnreadField[],
-  ofRoute: readonly TargetingFilter[],
+  routeTargeting: readonly TargetingFilter[],
 ): TranslatedRule & { readonly gates: readonly RequestFilter[] } {
   const report = createRuleReport(location.index, unread);
   const matches = matchesOf(rule);
@@ -105,36 +105,36 @@ function translateWithout(
     ...context,
     level: "rule",
     skips,
-    targeting: targetingOf(rule, location, ofRoute),
+    targeting: filtersTargetingRule(rule, location, routeTargeting),
   });
-  const ownAction = ownActionOf(rule, filters, report);
+  const nonForwardingAction = nonForwardingActionOf(rule, filters, report);
   // Translate the forwarding even if the rule redirects, so that mistakes in timeouts and retries are reported.
   const forward = translateForward(rule, filters, context);
   const translated = matches.map((match, index) => translateMatch(match, `matches[${index}]`, report));
 
-  const served = withPrivateServices(behaviourOf(filters, ownAction ?? forward.action, session), {
+  const served = hideServiceHeaders(behaviourOf(filters, nonForwardingAction ?? forward.action, session), {
     namespace: location.namespace,
     references,
     report,
   });
   const causes = [...report.invalid, ...filters.blockers];
   const fails = causes.length > 0;
-  const closed = () => closedBehaviour(rule, location, references, causes);
-  const behaviour = fails ? closed() : withBackendsOf(rule, location, references, served);
+  const closed = () => failClosedBehaviour(rule, location, references, causes);
+  const behaviour = fails ? closed() : withRecordedBackends(rule, location, references, served);
   const routes = translated.flatMap((match, index): readonly RankedRoute[] =>
     match === undefined ? [] : [rankedRoute(match, index, rule, location, behaviour)],
   );
   const { invalid, unresolved, remarks } = report;
   const order = fails ? undefined : writtenOrderOf(report.lists);
-  const needs = fails ? [] : [...filters.needs, ...(ownAction === undefined ? forward.needs : [])];
+  const needs = fails ? [] : [...filters.needs, ...(nonForwardingAction === undefined ? forward.needs : [])];
   return {
     invalid,
     unresolved,
     remarks,
     ...withInvalidMatches(
       routes,
-      matches.flatMap((stated, index) =>
-        translated[index] ? [] : closedRoute(widerMatch(stated), index, rule, location, closed()),
+      matches.flatMap((writtenMatch, index) =>
+        translated[index] ? [] : failClosedMatch(widenInvalidMatch(writtenMatch), index, rule, location, closed()),
       ),
       (route) => filters.blockers.length > 0 || forward.hidesGuard || refusesClients({ ...route, ...served }),
     ),
@@ -146,7 +146,7 @@ function translateWithout(
 }
 
 const refusesClients = (route: Route): boolean =>
-  (isClosed(route.action) && !isSubstituteResponse(route.action)) ||
+  (alwaysRespondsWithError(route.action) && !isSubstituteResponse(route.action)) ||
   filtersOfRoute(route).some((filter) => restrictsAccess(traitsOf(filter)));
 
 /**
@@ -158,29 +158,35 @@ function withInvalidMatches(
   wider: readonly RankedRoute[],
   isGuarded: (route: Route) => boolean,
 ): Pick<TranslatedRule, "routes" | "reserves" | "hasLostMatch" | "hasWiderMatch"> {
-  if (wider[0] === undefined) return { routes: trimmed(valid), hasLostMatch: false };
+  if (wider[0] === undefined) return { routes: withoutSpareCapacity(valid), hasLostMatch: false };
   return isGuarded(wider[0].route)
     ? { routes: [...valid, ...wider], hasLostMatch: false, hasWiderMatch: true }
     : { routes: valid, hasLostMatch: true, reserves: wider };
 }
 
-const closedRoute = (
-  { match, rank }: ReturnType<typeof widerMatch>,
+const failClosedMatch = (
+  { match, rank }: ReturnType<typeof widenInvalidMatch>,
   index: number,
   rule: HTTPRouteRule,
   location: RuleLocation,
   closed: RouteBehaviour,
 ): RankedRoute => rankedRoute(match, index, rule, location, closed, rank);
 
-const closedBehaviour = (
+const failClosedBehaviour = (
   rule: HTTPRouteRule,
   location: RuleLocation,
   references: References,
   causes: readonly Cause[],
-) => withBackendsOf(rule, location, references, withRuleFilters({ action: closedAction(location.kind, causes) }, []));
+) =>
+  withRecordedBackends(
+    rule,
+    location,
+    references,
+    withRuleFilters({ action: failClosedAction(location.kind, causes) }, []),
+  );
 
 /** Records the backends of a rule that responds itself. References that are not permitted are ignored. */
-function withBackendsOf(
+function withRecordedBackends(
   rule: HTTPRouteRule,
   location: RuleLocation,
   references: References,
@@ -200,7 +206,11 @@ function withBackendsOf(
  * The filters that target a rule or its route, each once. A filter that the rule also lists runs only where it is
  * listed.
  */
-function targetingOf(rule: HTTPRouteRule, { kind, namespace, route }: RuleLocation, all: readonly TargetingFilter[]) {
+function filtersTargetingRule(
+  rule: HTTPRouteRule,
+  { kind, namespace, route }: RuleLocation,
+  all: readonly TargetingFilter[],
+) {
   if (all.length === 0) return [];
   const listed = (rule.filters ?? []).flatMap(({ extensionRef: ref }) => (ref?.kind === "HTTPFilter" ? ref.name : []));
   const seen = new Set(listed.map((name) => objectKey(namespace, name)));
@@ -213,15 +223,15 @@ function targetingOf(rule: HTTPRouteRule, { kind, namespace, route }: RuleLocati
  * The action of a rule that redirects or responds itself. A direct response may have backendRefs beside it, so that
  * users can add one during maintenance without removing their backends.
  */
-function ownActionOf(
+function nonForwardingActionOf(
   { backendRefs = [] }: HTTPRouteRule,
-  { redirect, answer }: TranslatedFilters,
+  { redirect, answer: directResponse }: TranslatedFilters,
   report: RuleReport,
 ): RouteAction | undefined {
   if (backendRefs.length > 0 && redirect)
     report.refuse("filters", "RequestRedirect cannot be combined with backendRefs");
-  if (answer === undefined) return redirect;
-  const { filter, origin, status, body, encoding } = answer;
+  if (directResponse === undefined) return redirect;
+  const { filter, origin, status, body, encoding } = directResponse;
   if (backendRefs.length > 0)
     report.warn("backendRefs", `has no effect together with ${filter}: no request is forwarded`);
   return redirect ?? { kind: "respond", status, answer: { filter, origin, body, ...(encoding && { encoding }) } };
@@ -237,45 +247,46 @@ function translateSession(rule: HTTPRouteRule, owner: string, report: RuleReport
  * A rule of a route that Envoy rejected. Only Envoy can fully validate regular expressions, so matches that use them
  * are omitted: one of them may be the cause. If the rule may have a guard, wider matches take their place.
  */
-export function failRule(
+export function failClosedNackedRule(
   rule: HTTPRouteRule,
   location: RuleLocation,
   references: References,
   cause: Cause,
   targeting: readonly TargetingFilter[] = [],
 ): readonly RankedRoute[] {
-  const closed = closedBehaviour(rule, location, references, [cause]);
+  const closed = failClosedBehaviour(rule, location, references, [cause]);
   const mayHaveGuard =
-    targetingOf(rule, location, targeting).some(({ isGuard }) => isGuard) ||
+    filtersTargetingRule(rule, location, targeting).some(({ isGuard }) => isGuard) ||
     [rule, ...(rule.backendRefs ?? [])].some(({ filters }) => filters?.some(mayBeGuard));
   const report = createRuleReport(location.index);
-  return matchesOf(rule).flatMap((stated, index): readonly RankedRoute[] => {
-    const match = translateMatch(stated, `matches[${index}]`, report);
-    if (match && !hasRegex(match)) return [closedRoute({ match, rank: rankOf(match) }, index, rule, location, closed)];
-    const wider = widerMatch(stated, (part) => !hasRegex(part));
-    return mayHaveGuard ? [closedRoute(wider, index, rule, location, closed)] : [];
+  return matchesOf(rule).flatMap((writtenMatch, index): readonly RankedRoute[] => {
+    const match = translateMatch(writtenMatch, `matches[${index}]`, report);
+    if (match && !hasRegex(match))
+      return [failClosedMatch({ match, rank: rankOf(match) }, index, rule, location, closed)];
+    const wider = widenInvalidMatch(writtenMatch, (part) => !hasRegex(part));
+    return mayHaveGuard ? [failClosedMatch(wider, index, rule, location, closed)] : [];
   });
 }
 
 /** A rule of a route whose regexes are too large to compile. Its matches are widened, and keep their ranks. */
-export const failLargeRule = (
+export const failClosedOversizedRule = (
   rule: HTTPRouteRule,
   location: RuleLocation,
   references: References,
   cause: Cause,
 ): readonly RankedRoute[] =>
-  matchesOf(rule).map((stated: RequestMatch, index) => {
-    const [small, large] = [withSmallExpressions(stated), expressionsOf(stated)];
-    const isClose = expressionsOf(small).every((each, at) => isCloseTo(each, large[at]));
+  matchesOf(rule).map((writtenMatch: RequestMatch, index) => {
+    const [small, large] = [withSimplifiedRegexes(writtenMatch), regexesOfMatch(writtenMatch)];
+    const isClose = regexesOfMatch(small).every((each, at) => isCloseApproximation(each, large[at]));
     const match = isClose ? translateMatch(small, "", createRuleReport(0)) : undefined;
-    const { route, rank } = closedRoute(
-      match ? { match, rank: rankOf(match) } : widerMatch(small),
+    const { route, rank } = failClosedMatch(
+      match ? { match, rank: rankOf(match) } : widenInvalidMatch(small),
       index,
       rule,
       location,
-      closedBehaviour(rule, location, references, [cause]),
+      failClosedBehaviour(rule, location, references, [cause]),
     );
-    const { path, grpcMethod: { type, service = "", method = "" } = {} } = stated;
+    const { path, grpcMethod: { type, service = "", method = "" } = {} } = writtenMatch;
     const ofPath = path?.type === "RegularExpression" && { pathLength: path.value?.length ?? 1 };
     return {
       route,
@@ -289,7 +300,7 @@ type RouteBehaviour = Pick<
 >;
 
 const behaviourOf = (
-  { requestHeaders, responseHeaders, cors, requests, overrides, answer }: TranslatedFilters,
+  { requestHeaders, responseHeaders, cors, requests, overrides, answer: directResponse }: TranslatedFilters,
   action: RouteAction,
   session: SessionPersistence | undefined,
 ): RouteBehaviour => ({
@@ -297,7 +308,7 @@ const behaviourOf = (
   ...(overrides && { overrides }),
   ...(requestHeaders !== undefined && { requestHeaders }),
   ...(responseHeaders !== undefined && { responseHeaders }),
-  ...(answer && { responseHeaders: directResponseHeaders(answer, responseHeaders) }),
+  ...(directResponse && { responseHeaders: directResponseHeaders(directResponse, responseHeaders) }),
   ...(cors !== undefined && { cors }),
 });
 

@@ -1,17 +1,17 @@
 // Translates all rules of an HTTPRoute or GRPCRoute, or makes them fail closed if Envoy has NACKed the route.
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
-import { expressionsProblem, trimmed } from "../../../core/lib/index.ts";
+import { expressionsProblem, withoutSpareCapacity } from "../../../core/lib/index.ts";
 import { createdAt } from "../../created-at.ts";
-import { clusterVariant } from "../../backends/index.ts";
+import { deriveClusterVariant } from "../../backends/index.ts";
 import type { RulesView, RuleView, TargetingFilter } from "../../views.ts";
 import { clusterNamesOf } from "../forwarding/clusters-of.ts";
 import type { References } from "../references.ts";
 import type { RouteObject } from "../../route-objects.ts";
 import { httpRulesOf } from "../matches/grpc.ts";
 import { describeProblem, type Problem } from "../../problem.ts";
-import { expressionsOf } from "./stand-ins.ts";
-import { closedStatus, type HttpRouteKind } from "../close.ts";
-import { failLargeRule, failRule, translateRule } from "./rule.ts";
+import { regexesOfMatch } from "./stand-ins.ts";
+import { failClosedStatus, type HttpRouteKind } from "../close.ts";
+import { failClosedNackedRule, failClosedOversizedRule, translateRule } from "./rule.ts";
 import { targetedBy, unknownRuleWarnings } from "./targeting.ts";
 import { conditionsOfRules } from "./rule-conditions.ts";
 import { unreadFieldsOf } from "../../../core/store/index.ts";
@@ -36,11 +36,14 @@ export function translateRules(
   const { kind, object } = route;
   const { namespace = "", name = "" } = object.metadata;
   const rules = rulesOf(route);
-  const tooLarge = expressionsProblem(rules.flatMap(({ matches = [] }) => matches.flatMap(expressionsOf)));
+  const tooLarge = expressionsProblem(rules.flatMap(({ matches = [] }) => matches.flatMap(regexesOfMatch)));
   if (tooLarge !== undefined) {
-    const message = `all their requests get ${closedStatus(kind)}: ${tooLarge}`;
+    const message = `all their requests get ${failClosedStatus(kind)}: ${tooLarge}`;
     const problem = { reason: "TooLarge", field: "spec.rules", message };
-    return { ...closedRules(route, problem, references, targeting, failLargeRule), problems: [problem] };
+    return {
+      ...failClosedRulesView(route, problem, references, targeting, failClosedOversizedRule),
+      problems: [problem],
+    };
   }
   const translated = rules.map((rule, index) =>
     translateRule(
@@ -54,13 +57,15 @@ export function translateRules(
   const routes = translated.flatMap((rule) => rule.routes.map((ranked) => ranked.route));
   const clusterNames = new Set(routes.flatMap(clusterNamesOf));
   const weighted = translated.flatMap((rule) => rule.weighted ?? []);
-  const ownCluster = (of: string) => weighted.flatMap(({ cluster }) => clusterVariant(cluster, of) ?? []).at(0);
+  const ownCluster = (of: string) => weighted.flatMap(({ cluster }) => deriveClusterVariant(cluster, of) ?? []).at(0);
   const conditions = conditionsOfRules(translated);
   const remarks = [...(conditions.remarks ?? []), ...unknownRuleWarnings(rules, targeting)];
   return {
     createdAt: createdAt(object),
     rules: rules.map((rule, index) => ruleView(rule, translated[index] ?? { routes: [] })),
-    clusters: trimmed([...clusterNames].flatMap((cluster) => references.cluster(cluster) ?? ownCluster(cluster) ?? [])),
+    clusters: withoutSpareCapacity(
+      [...clusterNames].flatMap((cluster) => references.cluster(cluster) ?? ownCluster(cluster) ?? []),
+    ),
     ...(weighted.length > 0 && { weighted }),
     ...conditions,
     ...(remarks.length > 0 && { remarks }),
@@ -69,22 +74,22 @@ export function translateRules(
 }
 
 /** The rules of a route that Envoy rejected. It keeps its hosts, and every request that it matches gets a 500. */
-export function failRules(
+export function failClosedNackedRoute(
   route: HttpOrGrpcRoute,
   rejection: string,
   references: References,
   targeting: readonly TargetingFilter[] = [],
 ): RulesView {
   const message = `Envoy rejected the configuration: ${rejection}`;
-  return closedRules(route, { reason: "Rejected", message }, references, targeting, failRule);
+  return failClosedRulesView(route, { reason: "Rejected", message }, references, targeting, failClosedNackedRule);
 }
 
-function closedRules(
+function failClosedRulesView(
   route: HttpOrGrpcRoute,
   problem: Problem,
   references: References,
   targeting: readonly TargetingFilter[],
-  close: typeof failRule,
+  close: typeof failClosedNackedRule,
 ): RulesView {
   const { kind, object } = route;
   const { namespace = "", name = "" } = object.metadata;

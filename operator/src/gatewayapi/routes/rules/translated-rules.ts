@@ -7,9 +7,9 @@ import type { TranslationInputs } from "../../inputs.ts";
 import { type Grants, objectRejectionOf } from "../../refs/index.ts";
 import type { RouteObject, RouteObjects } from "../../route-objects.ts";
 import type { FilterView, RulesView, TargetingFilter } from "../../views.ts";
-import { failConnections, translateConnections, withConnectionGuards } from "./connections.ts";
+import { failClosedL4Route, translateL4Route, withL4Guards } from "./connections.ts";
 import { createReferences } from "../references.ts";
-import { failRules, isHttpOrGrpc, translateRules } from "./rules.ts";
+import { failClosedNackedRoute, isHttpOrGrpc, translateRules } from "./rules.ts";
 
 export type RuleSources = {
   /** Keys of the routes that refer to a Gateway of ours. */
@@ -25,7 +25,7 @@ export type RuleSources = {
 };
 
 /** Keyed by `routeKey`. The rules do not depend on a route's parents. */
-export const createRules = (
+export const createTranslatedRules = (
   graph: Graph,
   { quarantine }: TranslationInputs,
   { own: ourRoutes, routeObjects, grantsOf, filtersAt, ...tables }: RuleSources,
@@ -45,12 +45,12 @@ export const createRules = (
       if (isHttpOrGrpc(route))
         return rejection === undefined
           ? translateRules(route, references, filtersAt?.(key))
-          : failRules(route, rejection, references, filtersAt?.(key));
+          : failClosedNackedRoute(route, rejection, references, filtersAt?.(key));
       const reencrypting = kind === "TLSRoute" ? referencesOf("reencrypt") : undefined;
       const view =
         rejection === undefined
-          ? translateConnections(route, references, reencrypting)
-          : failConnections(route, rejection);
-      return withConnectionGuards(view, route, filtersAt?.(key) ?? [], tables.filters);
+          ? translateL4Route(route, references, reencrypting)
+          : failClosedL4Route(route, rejection);
+      return withL4Guards(view, route, filtersAt?.(key) ?? [], tables.filters);
     },
   });

@@ -2,19 +2,19 @@ import { counted, printable } from "../../../core/lib/index.ts";
 import type { CheckResult } from "../check.ts";
 import { type Finding, formatIdentity } from "../finding.ts";
 
-const codes = { bold: 1, dim: 2, red: 31, yellow: 33 } as const;
+const ansiCodes = { bold: 1, dim: 2, red: 31, yellow: 33 } as const;
 
 /** Formats each finding as a `file:line:column:` line, which editors can jump to. A hint follows on the next line. */
 export function formatText(findings: readonly Finding[], isColoured: boolean): string {
-  const paint = (colour: keyof typeof codes, text: string) =>
-    isColoured ? `\u001B[${codes[colour]}m${text}\u001B[0m` : text;
+  const paint = (colour: keyof typeof ansiCodes, text: string) =>
+    isColoured ? `\u001B[${ansiCodes[colour]}m${text}\u001B[0m` : text;
   return findings
     .map((finding) => {
       const { severity, file, line, column, field, rule, message, hint } = finding;
       const location = paint("bold", `${printable(file)}:${line}:${column}:`);
       const level = paint(severity === "error" ? "red" : "yellow", `${severity}:`);
-      const about = [formatIdentity(finding), field].filter((part) => part !== "").join(" ");
-      const first = `${location} ${level} ${about === "" ? "" : `${printable(about)}: `}${printable(message)} ${paint("dim", `[${rule}]`)}\n`;
+      const subject = [formatIdentity(finding), field].filter((part) => part !== "").join(" ");
+      const first = `${location} ${level} ${subject === "" ? "" : `${printable(subject)}: `}${printable(message)} ${paint("dim", `[${rule}]`)}\n`;
       return hint === undefined
         ? first
         : `${first}  ${paint("dim", `hint: ${hint.split("\n").map(printable).join("\n    ")}`)}\n`;

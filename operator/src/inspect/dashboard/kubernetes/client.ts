@@ -49,7 +49,7 @@ export async function connectToDashboard(options: DashboardClientOptions): Promi
 
   async function send(path: string, method = "GET"): Promise<IncomingMessage> {
     try {
-      const { pod, ca } = await (target ??= findTarget(cluster, namespace));
+      const { pod, ca } = await (target ??= findOperatorEndpoint(cluster, namespace));
       const headers = {
         host: servername,
         ...(path.startsWith("/api/") && { authorization: `Bearer ${await token()}` }),
@@ -103,10 +103,10 @@ export async function connectToDashboard(options: DashboardClientOptions): Promi
 
 type OperatorEndpoint = { readonly pod: PodPort; readonly ca: string };
 
-const core = { group: "", version: "v1" } as const;
+const coreApi = { group: "", version: "v1" } as const;
 const fieldAt = (value: unknown, ...path: readonly string[]): unknown => path.reduce(fieldOf, value);
 
-async function findTarget({ api }: ClusterConnection, namespace: string): Promise<OperatorEndpoint> {
+async function findOperatorEndpoint({ api }: ClusterConnection, namespace: string): Promise<OperatorEndpoint> {
   async function read(path: string, query = {}): Promise<unknown> {
     const response = await api.request({ method: "GET", path, query });
     if (isSuccess(response)) return response.body;
@@ -114,7 +114,7 @@ async function findTarget({ api }: ClusterConnection, namespace: string): Promis
     throw new ClusterError(`cannot find the dashboard: ${apiFailure(response)}${hint}`);
   }
   const labelSelector = "app.kubernetes.io/name=gatewright,app.kubernetes.io/component=operator";
-  const pods = await read(resourcePath({ ...core, plural: "pods", namespace }), { labelSelector });
+  const pods = await read(resourcePath({ ...coreApi, plural: "pods", namespace }), { labelSelector });
   const ready = listOf(fieldAt(pods, "items")).filter(isReady);
   if (ready.length === 0) throw new ClusterError(`no operator is ready in namespace ${namespace}`);
   const pod = ready
@@ -124,7 +124,7 @@ async function findTarget({ api }: ClusterConnection, namespace: string): Promis
     throw new ClusterError(
       `the dashboard of the operator in ${namespace} is off: install it with the value dashboard: true`,
     );
-  const authority = await read(resourcePath({ ...core, plural: "configmaps", namespace, name: authorityConfigMap }));
+  const authority = await read(resourcePath({ ...coreApi, plural: "configmaps", namespace, name: authorityConfigMap }));
   const ca = textOf(fieldAt(authority, "data", "ca.crt"));
   if (ca === "") throw new ClusterError(`ConfigMap ${namespace}/${authorityConfigMap} has no ca.crt`);
   return { pod, ca };
@@ -154,13 +154,20 @@ function createTokenSource({ api, credentials }: ClusterConnection, { namespace,
   let issued = { token: "", renewAtMs: 0 };
   return async (): Promise<string> => {
     const { headers } = await credentials.current();
-    const own = asViewer === true || "impersonate-user" in headers ? "" : bearerToken(headers["authorization"]);
-    if (own !== "") return own;
+    const kubeconfigToken =
+      asViewer === true || "impersonate-user" in headers ? "" : bearerToken(headers["authorization"]);
+    if (kubeconfigToken !== "") return kubeconfigToken;
     if (Date.now() < issued.renewAtMs) return issued.token;
     const spec = { audiences: [tokenAudience], expirationSeconds: tokenSeconds };
     const response = await api.request({
       method: "POST",
-      path: resourcePath({ ...core, plural: "serviceaccounts", namespace, name: viewerAccount, subresource: "token" }),
+      path: resourcePath({
+        ...coreApi,
+        plural: "serviceaccounts",
+        namespace,
+        name: viewerAccount,
+        subresource: "token",
+      }),
       body: { apiVersion: "authentication.k8s.io/v1", kind: "TokenRequest", spec },
     });
     if (!isSuccess(response))

@@ -24,7 +24,7 @@ export function fetchReplicaReports(
 ): readonly Promise<ReplicaReport | undefined>[] {
   const { namespace, port, identity, logger } = options;
   const servername = operatorServerName(namespace);
-  return otherReplicas(store, namespace).map(async (host) => {
+  return otherReplicaAddresses(store, namespace).map(async (host) => {
     try {
       const { certificate, privateKey } = await identity.replicaCertificate();
       const tls = { ca: trustAnchorsOf(identity.bundle()), cert: certificate, key: privateKey.reveal(), servername };
@@ -43,8 +43,10 @@ const isReport = (value: unknown): value is ReplicaReport =>
   Array.isArray(fieldOf(value, "clients")) && Array.isArray(fieldOf(value, "traffic"));
 
 /** One address of each other pod of the operator's Service. */
-function otherReplicas({ objects }: Store, namespace: string): readonly string[] {
-  const own = new Set(Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address)));
+function otherReplicaAddresses({ objects }: Store, namespace: string): readonly string[] {
+  const localAddresses = new Set(
+    Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address)),
+  );
   const pods = new Map<string, string>();
   for (const key of objects.EndpointSlice.keys()) {
     const slice = key.startsWith(`${namespace}/`) ? objects.EndpointSlice.get(key) : undefined;
@@ -54,7 +56,7 @@ function otherReplicas({ objects }: Store, namespace: string): readonly string[]
       conditions,
       targetRef,
     } of slice.endpoints ?? [])
-      if (address !== undefined && !own.has(address) && conditions?.serving !== false)
+      if (address !== undefined && !localAddresses.has(address) && conditions?.serving !== false)
         pods.set(targetRef?.name ?? address, address);
   }
   return [...pods.values()];

@@ -17,20 +17,21 @@ type ReviewApi = Pick<ApiServer, "request">;
 
 /** Asks the API server who has a token and what they may list, and caches the results for a minute. */
 export function createAuthenticator(api: ReviewApi, nowMs: () => number = () => performance.now()): Authenticate {
-  const known = new Map<string, { readonly viewer: Viewer; readonly untilMs: number }>();
+  const viewersByTokenHash = new Map<string, { readonly viewer: Viewer; readonly untilMs: number }>();
   let pending = 0;
   return async (token) => {
     if (token === "") return undefined;
-    for (const [key, { untilMs }] of known) if (untilMs <= nowMs() || known.size > maxViewers) known.delete(key);
+    for (const [key, { untilMs }] of viewersByTokenHash)
+      if (untilMs <= nowMs() || viewersByTokenHash.size > maxViewers) viewersByTokenHash.delete(key);
     const key = hash("sha256", token);
-    const found = known.get(key);
+    const found = viewersByTokenHash.get(key);
     if (found !== undefined) return found.viewer;
     if (pending >= maxPendingReviews) throw new HttpError(429, "too many tokens are being checked: try again");
     pending++;
     const user = await reviewToken(api, token).finally(() => pending--);
     if (user === undefined) return undefined;
     const viewer = createViewer(api, user);
-    known.set(key, { viewer, untilMs: nowMs() + cacheTtlMs });
+    viewersByTokenHash.set(key, { viewer, untilMs: nowMs() + cacheTtlMs });
     return viewer;
   };
 }
@@ -40,12 +41,13 @@ export function createAuthenticator(api: ReviewApi, nowMs: () => number = () => 
  * https://kubernetes.io/docs/reference/kubernetes-api/authentication-resources/token-review-v1/
  */
 async function reviewToken(api: ReviewApi, token: string): Promise<Fields | undefined> {
-  const ask = (spec: Fields) => review(api, "authentication.k8s.io", "TokenReview", spec);
-  const usual = await ask({ token });
-  if (usual["authenticated"] === true) return fieldsOf(usual["user"]);
-  const own = await ask({ token, audiences: [tokenAudience] });
-  return own["authenticated"] === true && listOf(own["audiences"]).includes(tokenAudience)
-    ? fieldsOf(own["user"])
+  const ask = (spec: Fields) => createReview(api, "authentication.k8s.io", "TokenReview", spec);
+  const defaultAudienceReview = await ask({ token });
+  if (defaultAudienceReview["authenticated"] === true) return fieldsOf(defaultAudienceReview["user"]);
+  const dashboardAudienceReview = await ask({ token, audiences: [tokenAudience] });
+  return dashboardAudienceReview["authenticated"] === true &&
+    listOf(dashboardAudienceReview["audiences"]).includes(tokenAudience)
+    ? fieldsOf(dashboardAudienceReview["user"])
     : undefined;
 }
 
@@ -58,29 +60,32 @@ function createViewer(api: ReviewApi, { username, uid, groups, extra }: Fields):
     if (!isStoredKind(kind)) return void rights.set(right, false);
     const resourceAttributes = { verb: "list", group: kinds[kind].group, resource: kinds[kind].plural, namespace };
     const spec = { user: username, uid, groups, extra, resourceAttributes };
-    rights.set(right, (await review(api, "authorization.k8s.io", "SubjectAccessReview", spec))["allowed"] === true);
+    rights.set(
+      right,
+      (await createReview(api, "authorization.k8s.io", "SubjectAccessReview", spec))["allowed"] === true,
+    );
   }
 
   return {
     user: textOf(username),
     see: async (render) => {
       for (;;) {
-        const unknown = new Set<string>();
-        const seen = await render((kind, namespace) => {
+        const uncachedRights = new Set<string>();
+        const rendered = await render((kind, namespace) => {
           // Ask first for all namespaces, which needs only one review. If that is denied, ask for this namespace.
           const right = rights.get(`${kind} `) === false ? `${kind} ${namespace}` : `${kind} `;
-          if (!rights.has(right)) unknown.add(right);
+          if (!rights.has(right)) uncachedRights.add(right);
           return rights.get(right) === true;
         });
-        if (unknown.size === 0) return seen;
-        await inParallel(unknown, fetchRight);
+        if (uncachedRights.size === 0) return rendered;
+        await inParallel(uncachedRights, fetchRight);
       }
     },
   };
 }
 
 /** Asks the API server for a review of a token or of a user's rights, and resolves to the review's status. */
-async function review(api: ReviewApi, group: string, kind: string, spec: Fields): Promise<Fields> {
+async function createReview(api: ReviewApi, group: string, kind: string, spec: Fields): Promise<Fields> {
   const fail = (why: string) => new HttpError(503, `the operator cannot create a ${kind}: ${why}`);
   const body = { apiVersion: `${group}/v1`, kind, spec };
   const response = await api

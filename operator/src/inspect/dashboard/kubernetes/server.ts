@@ -44,19 +44,19 @@ export type DashboardServer = { readonly listen: () => Promise<void>; readonly c
 export async function createDashboardServer(options: DashboardServerOptions): Promise<DashboardServer> {
   const { api, namespace, identity, reconciler, logger } = options;
   const requests = receiveRequests(options.logs, reconciler.translation);
-  const measure = createReplicaReporter({
+  const reportEnvoys = createReplicaReporter({
     cuts: requests.cuts,
     ...options,
     scrape: (client, path) => scrape(client, options.envoyMetricsPort, path),
   });
-  const report = async () => ({ ...(await measure()), requests: await reconciler.read(requests.items) });
+  const report = async () => ({ ...(await reportEnvoys()), requests: await reconciler.read(requests.items) });
   const { handle } = await createDashboard({
     ...options,
     authenticate: createAuthenticator(api),
     reports: () => Promise.all([report(), ...fetchReplicaReports(reconciler.store, options)]),
     reportIntervalMs: 2_000,
   });
-  const context = () => {
+  const tlsContextOptions = () => {
     const { certificate, privateKey, authorities } = identity.credentials.material();
     return {
       cert: certificate,
@@ -69,7 +69,7 @@ export async function createDashboardServer(options: DashboardServerOptions): Pr
     // The handshake does not require a client certificate, since users have none. `isFromReplica` checks it for the one
     // path that needs it.
     {
-      ...context(),
+      ...tlsContextOptions(),
       requestCert: true,
       rejectUnauthorized: false,
       handshakeTimeout: 10_000,
@@ -83,17 +83,17 @@ export async function createDashboardServer(options: DashboardServerOptions): Pr
     }),
   );
   server.maxConnections = 256;
-  const stopReloading = identity.credentials.onChange(() => server.setSecureContext(context()));
-  let publishing: NodeJS.Timeout | undefined;
+  const stopReloading = identity.credentials.onChange(() => server.setSecureContext(tlsContextOptions()));
+  let caPublishTimer: NodeJS.Timeout | undefined;
   return {
     listen: async () => {
       await once(server.listen(options.port), "listening");
-      publishing = setInterval(() => void publishCaBundle(reconciler.store, options), 10_000).unref();
+      caPublishTimer = setInterval(() => void publishCaBundle(reconciler.store, options), 10_000).unref();
       await publishCaBundle(reconciler.store, options);
       logger.info({ port: options.port }, "serving the dashboard");
     },
     close: () => {
-      clearInterval(publishing);
+      clearInterval(caPublishTimer);
       stopReloading();
       server.close();
       server.closeAllConnections();

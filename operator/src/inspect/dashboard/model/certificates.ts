@@ -1,12 +1,12 @@
 import { X509Certificate } from "node:crypto";
 import type { Translation } from "../../../gatewayapi/index.ts";
-import { parseUseKey, type TlsCertificate } from "../../../core/ir/index.ts";
+import { parseResourceUseKey, type TlsCertificate } from "../../../core/ir/index.ts";
 import type { CertificateItem } from "../items.ts";
 import { opaqueId, parseObjectName } from "./names.ts";
 
 type CertificateSummary = Pick<CertificateItem, "hostnames" | "expiresMs">;
 
-const parsed = new WeakMap<TlsCertificate, CertificateSummary>();
+const summaryCache = new WeakMap<TlsCertificate, CertificateSummary>();
 
 /** The certificates that Envoys are sent, once for each Gateway or ListenerSet that uses them. */
 export function* certificateItems({ listenerGroups, ir }: Translation): Generator<CertificateItem> {
@@ -31,7 +31,7 @@ export function* certificateItems({ listenerGroups, ir }: Translation): Generato
     }
   }
   for (const use of ir.secretUses.keys()) {
-    const { proxy, name } = parseUseKey(use);
+    const { proxy, name } = parseResourceUseKey(use);
     if (ir.secretUses.get(use)?.has(proxy)) yield* itemOf(`Gateway ${proxy}`, name, []);
   }
 }
@@ -51,9 +51,9 @@ export function uncoveredHosts(
 }
 
 function summarizeCertificate(certificate: TlsCertificate): CertificateSummary {
-  const facts = parsed.get(certificate) ?? readChain(certificate.certificateChain);
-  parsed.set(certificate, facts);
-  return facts;
+  const summary = summaryCache.get(certificate) ?? readChain(certificate.certificateChain);
+  summaryCache.set(certificate, summary);
+  return summary;
 }
 
 function readChain(pem: string): CertificateSummary {

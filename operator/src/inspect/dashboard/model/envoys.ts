@@ -21,7 +21,7 @@ export function* envoyItems(
   behind: readonly EnvoyLag[],
 ): Generator<EnvoyItem> {
   const { quarantined, ir } = reconciler;
-  const leftOut = [...quarantined.keys()].map((entry) => {
+  const quarantinedObjects = [...quarantined.keys()].map((entry) => {
     const { kind, key, proxy } = parseQuarantineKey(entry);
     const what = `${kind} ${key}`;
     return {
@@ -30,13 +30,13 @@ export function* envoyItems(
     };
   });
   const withoutEnvoy = new Set(ir.proxies.keys());
-  const unlisted = new Map(behind.map((each) => [`${each.proxy} ${each.nodeId}`, each]));
+  const unmatchedLags = new Map(behind.map((each) => [`${each.proxy} ${each.nodeId}`, each]));
   for (const { replica, clients } of reports)
     for (const { proxy, nodeId, isCurrent, rejected: resources } of clients) {
       withoutEnvoy.delete(proxy);
       const object = parseConfigurationKey(proxy);
       const rejected: readonly EnvoyRejection[] = [
-        ...leftOut.filter(({ gateways }) => gateways.has(proxy)).map(({ rejection }) => rejection),
+        ...quarantinedObjects.filter(({ gateways }) => gateways.has(proxy)).map(({ rejection }) => rejection),
         ...resources.map(({ type, name, message }) => ({
           what: `${type} ${name}`,
           ...(type === "listener" && { object }),
@@ -44,12 +44,12 @@ export function* envoyItems(
         })),
       ];
       const id = `${proxy} ${nodeId}`;
-      const lag = unlisted.get(id)?.lag;
-      unlisted.delete(id);
+      const lag = unmatchedLags.get(id)?.lag;
+      unmatchedLags.delete(id);
       const state = rejected.length > 0 ? "rejected" : isCurrent && lag === undefined ? "current" : "behind";
       yield { type: "envoy", id, object, name: nodeId, replica, state, rejected, ...(lag !== undefined && { lag }) };
     }
-  for (const [id, { proxy, nodeId: name, lag }] of unlisted) {
+  for (const [id, { proxy, nodeId: name, lag }] of unmatchedLags) {
     withoutEnvoy.delete(proxy);
     const object = parseConfigurationKey(proxy);
     yield { type: "envoy", id, object, name, replica: "", state: "disconnected", rejected: [], lag };
@@ -84,7 +84,7 @@ function* gatewaysUsing(object: string, { translation, store }: Reconciler): Gen
     ({ to }) => `${to.kind} ${to.key}`,
   );
   const affected = new Set([object, ...targets, ...selected]);
-  const refers = (problems: readonly Problem[] = []) =>
+  const mentionsObject = (problems: readonly Problem[] = []) =>
     problems.some(({ subject }) => subject?.kind === kind && subject.key === key);
 
   for (const id of rules.keys()) {
@@ -94,12 +94,16 @@ function* gatewaysUsing(object: string, { translation, store }: Reconciler): Gen
       `${route.kind} ${route.key}`,
       ...clusters.map(({ origin }) => `${origin.kind} ${origin.namespace}/${origin.name}`),
     ];
-    if (refers(problems) || names.some((name) => affected.has(name)))
+    if (mentionsObject(problems) || names.some((name) => affected.has(name)))
       for (const { gateway, listeners } of attachments.get(id)?.parents ?? []) if (listeners.length > 0) yield gateway;
   }
   for (const parent of listenerGroups.keys()) {
     const gateway = listenerGroups.get(parent)?.gateway ?? "";
-    if (affected.has(parent) || refers(statuses.get(parent)?.problems) || meshConfigOf(gateway, translation) === object)
+    if (
+      affected.has(parent) ||
+      mentionsObject(statuses.get(parent)?.problems) ||
+      meshConfigOf(gateway, translation) === object
+    )
       yield gateway;
   }
 }
@@ -113,8 +117,8 @@ function meshConfigOf(gateway: string, { classes, gateways }: Translation): stri
 export function* trafficItems({ store }: Reconciler, reports: readonly ReplicaReport[]): Generator<TrafficItem> {
   const total = new Map<string, Traffic>();
   for (const [id, traffic] of reports.flatMap((report) => report.traffic)) {
-    const others = total.get(id);
-    total.set(id, others ? addTraffic(others, traffic) : traffic);
+    const sumSoFar = total.get(id);
+    total.set(id, sumSoFar ? addTraffic(sumSoFar, traffic) : traffic);
   }
   for (const [id, traffic] of total) {
     const [namespace = "", name = "", rule] = id.split("/");

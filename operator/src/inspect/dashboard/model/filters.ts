@@ -16,7 +16,7 @@ import {
   shortNameOf,
   traitsOf,
 } from "../../../filters/index.ts";
-import { workloadOf } from "../../../gatewayapi/index.ts";
+import { parseWorkloadAndPort } from "../../../gatewayapi/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import type { FilterUse } from "../items.ts";
 import { toObjectName } from "./names.ts";
@@ -44,11 +44,11 @@ export function extensionsByPort(
 ): ReadonlyMap<string, readonly FilterUse[]> {
   const byPort = new Map<string, readonly FilterUse[]>();
   for (const key of listeners.keys()) {
-    const running =
+    const activeExtensions =
       listeners.get(key)?.extensions?.filter(({ code, ofService }) => code.kind !== "allow" && !ofService) ?? [];
-    if (running.length === 0) continue;
-    const { site, port } = workloadOf(key);
-    const uses = running.map((extension): FilterUse => {
+    if (activeExtensions.length === 0) continue;
+    const { site, port } = parseWorkloadAndPort(key);
+    const uses = activeExtensions.map((extension): FilterUse => {
       const { kind, namespace, name } = extension.origin;
       const conditions = listOf(fieldOf(statuses.get(`${kind} ${namespace}/${name}`)?.status, "conditions"));
       const progress = conditions.some((each) => fieldOf(each, "reason") === "OnFirstEnvoy")
@@ -69,7 +69,7 @@ export function extensionsByPort(
 export const describeUserFilters = (filters: readonly RequestFilter[]): readonly FilterUse[] =>
   filters.filter(({ filter }) => filter !== keptHeaders.name && filter !== extensionGate.name).map(describeFilter);
 
-const describeReceiver = ({ policy, filters = [] }: BackendReceiver): readonly FilterUse[] => [
+const describeMeshReceiver = ({ policy, filters = [] }: BackendReceiver): readonly FilterUse[] => [
   { name: "mTLS", role: "guard", object: toObjectName("ServicePolicy", policy) },
   ...filters.map(({ key, isGuard }): FilterUse => {
     const object = toObjectName("HTTPFilter", key);
@@ -80,18 +80,20 @@ const describeReceiver = ({ policy, filters = [] }: BackendReceiver): readonly F
 /** The filters of a rule and of its backends, each once. */
 export function describeFilters(route: Route): readonly FilterUse[] {
   const forward = route.action.kind === "forward" ? route.action : undefined;
-  const answer = route.action.kind === "respond" && route.action.answer;
-  const plain = {
+  const directResponse = route.action.kind === "respond" && route.action.answer;
+  const builtinFeatures = {
     cors: route.cors,
-    ...(answer && { [answer.filter]: answer }),
+    ...(directResponse && { [directResponse.filter]: directResponse }),
     rewrite: forward?.rewrite,
     mirror: forward?.mirrors[0],
     headers: route.requestHeaders ?? route.responseHeaders,
   };
   const uses = [
     ...describeUserFilters(filtersOfRoute(route)),
-    ...(forward?.backends ?? []).flatMap(({ receiver }) => (receiver ? describeReceiver(receiver) : [])),
-    ...Object.entries(plain).flatMap(([name, stated]): FilterUse[] => (stated ? [{ name, role: "other" }] : [])),
+    ...(forward?.backends ?? []).flatMap(({ receiver }) => (receiver ? describeMeshReceiver(receiver) : [])),
+    ...Object.entries(builtinFeatures).flatMap(([name, config]): FilterUse[] =>
+      config ? [{ name, role: "other" }] : [],
+    ),
   ];
   return [...new Map(uses.map((use) => [JSON.stringify(use), use])).values()];
 }

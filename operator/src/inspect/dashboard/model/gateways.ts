@@ -22,12 +22,19 @@ export function* gatewayItems(translation: Translation): Generator<GatewayItem |
         budget,
         excessRoutes: overBudget.size,
       }));
-      yield { type: "gateway", id: gateway, object, addresses, ...(costs && { costs }), ...failureOf(status) };
+      yield {
+        type: "gateway",
+        id: gateway,
+        object,
+        addresses,
+        ...(costs && { costs }),
+        ...notProgrammedReason(status),
+      };
     }
     for (const { name, protocol, port, hostname, attached, certificates } of listeners.filter(
       ({ isCopy }) => !isCopy,
     )) {
-      const exact = hostname === undefined || hostname.startsWith("*") ? [] : [hostname];
+      const exactHostnames = hostname === undefined || hostname.startsWith("*") ? [] : [hostname];
       const listenerStatus = listOf(status?.["listeners"]).find((listener) => fieldOf(listener, "name") === name);
       yield {
         type: "listener",
@@ -42,14 +49,14 @@ export function* gatewayItems(translation: Translation): Generator<GatewayItem |
         ...(attached && {
           filters: attached.flatMap(({ key, problem }) => (problem ? [] : toObjectName("HTTPFilter", key))),
         }),
-        ...(uncoveredHosts(exact, certificates, translation).length > 0 && { isUncovered: true }),
-        ...failureOf(listenerStatus),
+        ...(uncoveredHosts(exactHostnames, certificates, translation).length > 0 && { isUncovered: true }),
+        ...notProgrammedReason(listenerStatus),
       };
     }
   }
 }
 
-function failureOf(status: unknown): { readonly failure?: string } {
+function notProgrammedReason(status: unknown): { readonly failure?: string } {
   const programmed = listOf(fieldOf(status, "conditions")).find((each) => fieldOf(each, "type") === "Programmed");
   return fieldOf(programmed, "status") === "True"
     ? {}

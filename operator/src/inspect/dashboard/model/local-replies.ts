@@ -7,7 +7,7 @@ import type { RuleItem } from "../items.ts";
  * The maximum number of `explain` calls in one computation of the routes, which keeps it fast. Further rules show no
  * status.
  */
-const maxExplained = 200;
+const maxExplainCalls = 200;
 
 type RouteParents = AttachmentView["parents"];
 
@@ -18,8 +18,8 @@ type RouteParents = AttachmentView["parents"];
  */
 export function createLocalReplyFinder(tables: TranslationTables) {
   const { ir, listenerGroups, store } = tables;
-  const hasPrograms = !store.objects.TrafficExtension.keys()[Symbol.iterator]().next().done;
-  let explained = 0;
+  const hasExtensions = !store.objects.TrafficExtension.keys()[Symbol.iterator]().next().done;
+  let explainCalls = 0;
 
   return (routes: readonly Route[], sample: RuleItem["sample"], parents: RouteParents): number | undefined => {
     const [route] = routes;
@@ -28,7 +28,7 @@ export function createLocalReplyFinder(tables: TranslationTables) {
       listeners.flatMap(({ hosts, ...listener }) => hosts.map((host) => ({ ...listener, parent, gateway, host }))),
     );
     const isFiltered =
-      hasPrograms ||
+      hasExtensions ||
       filtersOfRule(route).length > 0 ||
       listenerHosts.some(
         ({ routeTable, host }) => ir.virtualHosts.get(virtualHostKey(routeTable, host))?.filters?.length,
@@ -36,12 +36,13 @@ export function createLocalReplyFinder(tables: TranslationTables) {
     if (!isFiltered) return route.action.status;
     const statuses = listenerHosts.map(({ parent, gateway, listener, port, host }) => {
       const scheme = listenerGroups.get(parent)?.listeners.find(({ name }) => name === listener)?.protocol;
-      if (sample === undefined || scheme === undefined || explained++ >= maxExplained) return undefined;
+      if (sample === undefined || scheme === undefined || explainCalls++ >= maxExplainCalls) return undefined;
       const { path, method = "GET", headers = [] } = sample;
       const url = `${scheme}://${host === "*" ? "any.example" : host.replace("*", "any")}:${port}${path}`;
       const explanation = explain(tables, { kind: "request", url, method, headers, gateway }, { maxLost: 0 });
-      const isOwn = explanation.kind === "request" && routes.some(({ name }) => name === (explanation.route ?? name));
-      return isOwn && explanation.certainty === "certain" ? explanation.response?.status : undefined;
+      const matchesThisRule =
+        explanation.kind === "request" && routes.some(({ name }) => name === (explanation.route ?? name));
+      return matchesThisRule && explanation.certainty === "certain" ? explanation.response?.status : undefined;
     });
     return new Set(statuses).size === 1 ? statuses[0] : undefined;
   };

@@ -1,3 +1,5 @@
+// Computes and caches the items that the dashboard shows: configuration from the reconciler's tables, and Envoys and
+// traffic from the reports of the operator's replicas.
 import { deepEqual, type Logger } from "../../../core/lib/index.ts";
 import { watchChanges } from "../../../core/store/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
@@ -44,32 +46,36 @@ export type DashboardModel = {
 export function createDashboardModel(options: ModelOptions): DashboardModel {
   const { reconciler, requests, reportIntervalMs, logger } = options;
   const { translation, ir } = reconciler;
-  const map = createSection(() => [
+  const topologySection = createThrottledSection(() => [
     ...gatewayItems(translation),
     ...routeItems(reconciler),
     ...certificateItems(translation),
   ]);
   let failing: FailingClusters = [];
-  const backends = createSection(() => backendItems(ir, failing));
-  const problems = createSection(trackProblems(reconciler, options.controllerName, options.files));
-  const mapInputs = [translation.statuses, translation.rules, translation.attachments, ir.secrets, ir.listeners].map(
-    (table) => table.watch(),
-  );
-  if (translation.budgets) mapInputs.push(translation.budgets.costs.watch());
+  const backends = createThrottledSection(() => backendItems(ir, failing));
+  const problems = createThrottledSection(trackProblems(reconciler, options.controllerName, options.files));
+  const topologyInputs = [
+    translation.statuses,
+    translation.rules,
+    translation.attachments,
+    ir.secrets,
+    ir.listeners,
+  ].map((table) => table.watch());
+  if (translation.budgets) topologyInputs.push(translation.budgets.costs.watch());
   reconciler.onRound(() => {
-    if (mapInputs.filter((changes) => changes.take().size > 0).length > 0) map.outdate();
+    if (topologyInputs.filter((changes) => changes.take().size > 0).length > 0) topologySection.outdate();
     backends.outdate();
     problems.outdate();
   });
-  let observed = {
+  let latestReports = {
     items: [] as readonly DashboardItem[],
     gaps: [] as readonly string[],
     atMs: Number.NEGATIVE_INFINITY,
   };
   let delayMs = reportIntervalMs;
-  let observing: Promise<void> | undefined;
+  let pendingRefresh: Promise<void> | undefined;
 
-  async function collect(): Promise<void> {
+  async function collectReports(): Promise<void> {
     const startMs = performance.now();
     const replies = await options.reports();
     const reports = replies.filter((report) => report !== undefined);
@@ -91,22 +97,22 @@ export function createDashboardModel(options: ModelOptions): DashboardModel {
         ? ["Traffic is incomplete: the counters of some Envoys cannot be read."]
         : []),
     ];
-    observed = { items, gaps, atMs: performance.now() };
+    latestReports = { items, gaps, atMs: performance.now() };
     // Reports on many busy routes are slow to collect, so wait four times as long as this took, within bounds.
-    delayMs = Math.max(reportIntervalMs, Math.min(4 * (observed.atMs - startMs), maxDelayMs));
+    delayMs = Math.max(reportIntervalMs, Math.min(4 * (latestReports.atMs - startMs), maxDelayMs));
   }
 
-  const observe = () => (observing ??= collect().finally(() => (observing = undefined)));
+  const refreshReports = () => (pendingRefresh ??= collectReports().finally(() => (pendingRefresh = undefined)));
 
   return {
     snapshot: async () => {
-      const ageMs = performance.now() - observed.atMs;
+      const ageMs = performance.now() - latestReports.atMs;
       // Not awaited: a slow Envoy must not delay the other items. A later snapshot has the result.
       if (ageMs >= delayMs)
-        observe().catch((error: unknown) => logger.error({ err: error }, "the dashboard failed to list Envoys"));
-      const { items, gaps } = ageMs > maxReportAgeMs ? { items: [], gaps: [] } : observed;
+        refreshReports().catch((error: unknown) => logger.error({ err: error }, "the dashboard failed to list Envoys"));
+      const { items, gaps } = ageMs > maxReportAgeMs ? { items: [], gaps: [] } : latestReports;
       const sections = await reconciler.read(() => [
-        map.get(),
+        topologySection.get(),
         backends.get(),
         problems.get(),
         requests?.items() ?? [],
@@ -114,8 +120,8 @@ export function createDashboardModel(options: ModelOptions): DashboardModel {
       return { sections: [...sections, items], gaps };
     },
     envoys: async () => {
-      await observe();
-      return observed.items.filter((item) => item.type === "envoy");
+      await refreshReports();
+      return latestReports.items.filter((item) => item.type === "envoy");
     },
     filesChanged: problems.outdate,
   };
@@ -133,7 +139,7 @@ const maxReportAgeMs = 30_000;
  * Caches one section of the dashboard's items. After each computation, it waits nine times as long as that took before
  * it computes again. So a section takes at most a tenth of the operator's time.
  */
-function createSection(compute: () => readonly DashboardItem[]) {
+function createThrottledSection(compute: () => readonly DashboardItem[]) {
   let items: readonly DashboardItem[] = [];
   let isOutdated = true;
   let nextRunMs = 0;

@@ -3,7 +3,13 @@ import { configurationTraits } from "../../../core/ir/index.ts";
 import { inParallel } from "../in-parallel.ts";
 import type { RequestItem, Traffic } from "../items.ts";
 import { createFailureMeter, type FailingClusters, parseConnectionCounts } from "./connections.ts";
-import { countersPath, countsOfCuts, type CountTable, createTrafficMeter, parseCounters } from "./traffic.ts";
+import {
+  countersPath,
+  type CountTable,
+  createTrafficMeter,
+  parseCounters,
+  truncatedResponseCounts,
+} from "./traffic.ts";
 
 /** What a replica knows of the Envoys that are connected to it. */
 export type ReplicaReport = {
@@ -30,32 +36,32 @@ export type ReportOptions = {
 
 /** Returns a function that makes this replica's report. Concurrent callers share one. */
 export function createReplicaReporter({ replica, clients, scrape, cuts }: ReportOptions): () => Promise<ReplicaReport> {
-  const meter = createTrafficMeter();
+  const trafficMeter = createTrafficMeter();
   const failureMeter = createFailureMeter();
-  let running: Promise<ReplicaReport> | undefined;
+  let pendingReport: Promise<ReplicaReport> | undefined;
 
   async function report(): Promise<ReplicaReport> {
-    const tables = new Map<string, CountTable>([["", countsOfCuts(cuts)]]);
-    const attempts = new Map<string, ReturnType<typeof parseConnectionCounts>>();
+    const tables = new Map<string, CountTable>([["", truncatedResponseCounts(cuts)]]);
+    const connectionCounts = new Map<string, ReturnType<typeof parseConnectionCounts>>();
     let unread = 0;
-    const counting = clients().filter(({ proxy }) => configurationTraits(proxy).isInDashboard);
-    await inParallel(counting, async (client) => {
+    const clientsToScrape = clients().filter(({ proxy }) => configurationTraits(proxy).isInDashboard);
+    await inParallel(clientsToScrape, async (client) => {
       const text = await scrape(client, countersPath);
       const envoy = `${client.proxy} ${client.nodeId}`;
       if (text === undefined) unread++;
       else {
         tables.set(envoy, parseCounters(text, client.proxy));
-        attempts.set(envoy, parseConnectionCounts(text));
+        connectionCounts.set(envoy, parseConnectionCounts(text));
       }
     });
     return {
       replica,
       clients: clients(),
-      traffic: [...meter(tables, performance.now())],
-      failing: failureMeter(attempts),
+      traffic: [...trafficMeter(tables, performance.now())],
+      failing: failureMeter(connectionCounts),
       unread,
     };
   }
 
-  return () => (running ??= report().finally(() => (running = undefined)));
+  return () => (pendingReport ??= report().finally(() => (pendingReport = undefined)));
 }

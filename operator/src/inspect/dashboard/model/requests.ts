@@ -1,4 +1,5 @@
-// Keeps the failed and slow requests that Envoys log, for the dashboard. A "cut" response broke off midway.
+// Keeps the failed and slow requests that Envoys log, for the dashboard. It also counts truncated responses, which
+// broke off midway.
 import { parseRouteTableKey, virtualHostKey } from "../../../core/ir/index.ts";
 import { fieldsOf, parseJson } from "../../../core/lib/index.ts";
 import {
@@ -8,7 +9,7 @@ import {
   type Translation,
   widerHostnames,
 } from "../../../gatewayapi/index.ts";
-import { refusesWith, respondsForRule } from "../../../filters/index.ts";
+import { isDirectResponseFilter, refusesWith } from "../../../filters/index.ts";
 import { findReason } from "../../explain/index.ts";
 import type { FilterUse, RequestItem } from "../items.ts";
 import { describeFilters, describeUserFilters, possibleRefusingFilters } from "./filters.ts";
@@ -17,7 +18,7 @@ import { classifyError, ruleIdOfRouteName } from "./traffic.ts";
 
 const maxRequests = 200;
 /** The names of rules come from Envoys, so we limit how many we keep. */
-const maxCutRules = 10_000;
+const maxTruncatedRules = 10_000;
 
 export type RecentRequests = {
   /**
@@ -41,13 +42,13 @@ export function createRecentRequests(translation?: Translation): RecentRequests 
   return {
     cuts,
     add: (text) => {
-      const line = readLine(fieldsOf(typeof text === "string" ? parseJson(text) : text));
+      const line = parseLogFields(fieldsOf(typeof text === "string" ? parseJson(text) : text));
       // Skips a malformed request, or lines of two Envoys that ran into each other.
       if (line.host === "" || line.path === "") return;
-      const cutRule = isCut(line) ? ruleIdOfRouteName(line.route) : undefined;
-      if (cutRule !== undefined && (cuts.has(cutRule) || cuts.size < maxCutRules))
-        cuts.set(cutRule, (cuts.get(cutRule) ?? 0) + 1);
-      const key = `${line.route} ${line.status} ${line.grpcStatus} ${cutRule}`;
+      const truncatedRuleId = isCut(line) ? ruleIdOfRouteName(line.route) : undefined;
+      if (truncatedRuleId !== undefined && (cuts.has(truncatedRuleId) || cuts.size < maxTruncatedRules))
+        cuts.set(truncatedRuleId, (cuts.get(truncatedRuleId) ?? 0) + 1);
+      const key = `${line.route} ${line.status} ${line.grpcStatus} ${truncatedRuleId}`;
       const group = [...(groups.get(key) ?? []), { id: count++, line }];
       groups.delete(key);
       groups.set(key, group);
@@ -61,9 +62,9 @@ export function createRecentRequests(translation?: Translation): RecentRequests 
   };
 }
 
-type LoggedFields = ReturnType<typeof readLine>;
+type LoggedFields = ReturnType<typeof parseLogFields>;
 
-function readLine(fields: Readonly<Record<string, unknown>>) {
+function parseLogFields(fields: Readonly<Record<string, unknown>>) {
   const text = (name: string) => {
     const value = fields[name];
     return typeof value === "string" && value !== "-" ? value : "";
@@ -94,11 +95,11 @@ const isCut = (line: LoggedFields): boolean =>
 
 function describeOutcome(line: LoggedFields, filters: readonly FilterUse[] | undefined): Partial<RequestItem> {
   const fault = classifyError(line.status, line.grpcStatus);
-  const states = ({ name }: FilterUse) =>
-    line.details === "direct_response" ? respondsForRule(name) : refusesWith(name, line.details);
+  const isSentByFilter = ({ name }: FilterUse) =>
+    line.details === "direct_response" ? isDirectResponseFilter(name) : refusesWith(name, line.details);
   const reason = findReason({
     ...line,
-    ...(fault && filters && { isStated: filters.some(states) }),
+    ...(fault && filters && { isStated: filters.some(isSentByFilter) }),
   });
   return {
     ...(reason && { reason }),

@@ -1,17 +1,17 @@
 // Builds the dashboard's items for routes, with their rules and listeners, and for backends.
 import type { BackendRef } from "@gatewright/crd-types/gateway/v1";
 import {
+  type AttachmentView,
+  backendDefinitionOf,
   backendOfCluster,
-  definitionOf,
   formatBackendName,
   isBackendKind,
-  targetedBackend,
-  type AttachmentView,
   type ListenerView,
   parseBackendName,
   parseRouteKey,
   type Problem,
   type RulesView,
+  targetedBackend,
   type Translation,
 } from "../../../gatewayapi/index.ts";
 import {
@@ -30,10 +30,10 @@ import { describeFilters, describeUserFilters, extensionsByPort } from "./filter
 import { backendId, listenerId, parseObjectName, toObjectName } from "./names.ts";
 import { sumOf } from "../../../core/lib/index.ts";
 
-type StatedRule = { readonly name?: string; readonly backendRefs?: readonly BackendRef[] };
+type RuleSpec = { readonly name?: string; readonly backendRefs?: readonly BackendRef[] };
 
 /** Caches descriptions by a route's `spec`, so that only the rules of changed routes are described again. */
-const described = new WeakMap<object, { readonly view: RulesView; readonly rules: readonly RuleItem[] }>();
+const ruleItemCache = new WeakMap<object, { readonly view: RulesView; readonly rules: readonly RuleItem[] }>();
 
 /** Routes with a parent of ours, and the ports of Services that are their parents in the mesh. */
 export function* routeItems({ translation, store, xds, statuses }: Reconciler): Generator<RouteItem | ListenerItem> {
@@ -69,27 +69,35 @@ export function* routeItems({ translation, store, xds, statuses }: Reconciler): 
           };
         }
         if (hosts.length === 0 || attached.some((each) => each.listener === listener)) continue;
-        const running = extensions.get(`${group === undefined ? parent : `Gateway ${gateway}`} ${port}`);
-        attached.push({ listener, protocol, port, hosts, ...listenerEffects(found, running, hosts, translation) });
+        const portExtensions = extensions.get(`${group === undefined ? parent : `Gateway ${gateway}`} ${port}`);
+        attached.push({
+          listener,
+          protocol,
+          port,
+          hosts,
+          ...listenerEffects(found, portExtensions, hosts, translation),
+        });
       }
     }
-    const stated: readonly StatedRule[] = route.spec.rules ?? [];
-    const last = described.get(route.spec);
-    const own =
-      last?.view === view ? last.rules : stated.map((rule, index) => describeRule(rule, index, view, object.namespace));
-    described.set(route.spec, { view, rules: own });
-    const failure = attached.length === 0 && { failure: whyUnattached(parents) };
-    const replying = own.map((rule, index) => {
+    const ruleSpecs: readonly RuleSpec[] = route.spec.rules ?? [];
+    const last = ruleItemCache.get(route.spec);
+    const ruleItems =
+      last?.view === view
+        ? last.rules
+        : ruleSpecs.map((rule, index) => describeRule(rule, index, view, object.namespace));
+    ruleItemCache.set(route.spec, { view, rules: ruleItems });
+    const failure = attached.length === 0 && { failure: unattachedReason(parents) };
+    const rulesWithReplies = ruleItems.map((rule, index) => {
       const answers = localReplyOf(
         view.rules[index]?.routes.map(({ route: each }) => each) ?? [],
         rule.sample,
         parents,
       );
-      const causes = causesOfRule(translation, id, index);
+      const causes = failClosedCausesOf(translation, id, index);
       if (answers === undefined && causes.length === 0) return rule;
       return { ...rule, ...(answers !== undefined && { answers }), ...(causes.length > 0 && { causes }) };
     });
-    yield { type: "route", id, object, attachments: attached, rules: replying, ...failure };
+    yield { type: "route", id, object, attachments: attached, rules: rulesWithReplies, ...failure };
   }
 }
 
@@ -108,30 +116,30 @@ function listenerEffects(
   return { ...(uncovered.length > 0 && { uncovered }), ...(filters.length > 0 && { filters }) };
 }
 
-function causesOfRule({ closedRules }: Translation, route: string, index: number): readonly string[] {
-  const own = closedRules?.get(route)?.filter(({ rule }) => rule === `spec.rules[${index}]`) ?? [];
-  return [...new Set(own.map(({ cause }) => cause.message))];
+function failClosedCausesOf({ closedRules }: Translation, route: string, index: number): readonly string[] {
+  const ruleItems = closedRules?.get(route)?.filter(({ rule }) => rule === `spec.rules[${index}]`) ?? [];
+  return [...new Set(ruleItems.map(({ cause }) => cause.message))];
 }
 
-const whyUnattached = (parents: AttachmentView["parents"]): string =>
+const unattachedReason = (parents: AttachmentView["parents"]): string =>
   parents.find(({ accepted }) => accepted.status !== "True")?.accepted.reason ?? "its listeners do not serve its hosts";
 
 function describeRule(
-  { name, backendRefs = [] }: StatedRule,
+  { name, backendRefs = [] }: RuleSpec,
   index: number,
   view: RulesView,
   namespace: string,
 ): RuleItem {
   const routes = view.rules[index]?.routes.flatMap(({ route }) => (route.skips ? [] : route)) ?? [];
-  const [sample] = routes.flatMap(({ match }) => sampleOf(match) ?? []);
+  const [sample] = routes.flatMap(({ match }) => sampleRequestFor(match) ?? []);
   const total = sumOf(backendRefs, ({ weight = 1 }) => weight);
   const backends = backendRefs.map((ref, at): RuleBackend => {
-    const home = ref.namespace ?? namespace;
+    const backendNamespace = ref.namespace ?? namespace;
     const problem = view.problems?.find(({ field }) => field?.startsWith(`spec.rules[${index}].backendRefs[${at}]`));
     return {
-      id: idOfRef(ref, home),
+      id: backendIdOfRef(ref, backendNamespace),
       share: total === 0 ? 0 : (ref.weight ?? 1) / total,
-      ...(problem && { failure: failureOf(problem) }),
+      ...(problem && { failure: backendFailureText(problem) }),
     };
   });
   const [first] = routes;
@@ -144,23 +152,23 @@ function describeRule(
     ...(filters.length > 0 && { filters }),
     backends: [
       ...backends,
-      ...standbysOf(first?.action.kind === "forward" ? first.action.backends : view.tcp?.backends),
+      ...failoverBackendsOf(first?.action.kind === "forward" ? first.action.backends : view.tcp?.backends),
     ],
   };
 }
 
-function standbysOf(backends: readonly Pick<WeightedBackend, "members">[] = []): readonly RuleBackend[] {
-  const standbys = backends
+function failoverBackendsOf(backends: readonly Pick<WeightedBackend, "members">[] = []): readonly RuleBackend[] {
+  const failoverBackends = backends
     .flatMap(({ members = [] }) => members.slice(1))
     .flatMap((name) => backendOfCluster(name) ?? []);
-  const ids = new Set(standbys.map((backend) => backendId(formatBackendName(backend), backend.port)));
+  const ids = new Set(failoverBackends.map((backend) => backendId(formatBackendName(backend), backend.port)));
   return [...ids].map((id) => ({ id, share: 0, isStandby: true }));
 }
 
-function idOfRef(ref: BackendRef, namespace: string): string {
+function backendIdOfRef(ref: BackendRef, namespace: string): string {
   const name = targetedBackend(ref, namespace);
   if (name === undefined) return backendId(`${namespace}/${ref.name}`, ref.port);
-  return backendId(name, definitionOf(parseBackendName(name).kind).portOf(ref.port));
+  return backendId(name, backendDefinitionOf(parseBackendName(name).kind).portOf(ref.port));
 }
 
 function describeRedirect({ scheme, host = "{host}", port, path, fragment }: RedirectAction): string {
@@ -175,7 +183,7 @@ function describePath(path: RedirectAction["path"]): string {
   return (path.kind === "regex" ? path.substitution : path.value).replace(/\?.*/, "");
 }
 
-const failureOf = ({ subject, reason }: Problem): string =>
+const backendFailureText = ({ subject, reason }: Problem): string =>
   subject && isBackendKind(subject.kind) ? subject.trouble.replace("-", " ") : reason;
 
 const pathSigns = { exact: "= ", prefix: "", regex: "~ " } as const;
@@ -188,7 +196,7 @@ const describeMatch = ({ method, path, headers, queryParams }: RouteMatch): stri
     ...headers.map(({ name, kind, value }) => `${name}${kind === "exact" ? ":" : " ~"} ${value}`),
   ].join(" ");
 
-function sampleOf({ method, path, headers, queryParams }: RouteMatch): RuleItem["sample"] {
+function sampleRequestFor({ method, path, headers, queryParams }: RouteMatch): RuleItem["sample"] {
   if ([path, ...headers, ...queryParams].some(({ kind }) => kind === "regex")) return undefined;
   const query = queryParams.map(({ name, value }) => `${name}=${value}`.replaceAll(" ", "%20")).join("&");
   return {

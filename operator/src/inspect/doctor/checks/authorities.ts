@@ -8,15 +8,18 @@ import {
   proxyUri,
   testCaHandshake,
 } from "../../../cluster/identity/index.ts";
-import { nodeId, nodesConfiguration } from "../../../core/ir/index.ts";
+import { nodesConfiguration, nodeSpiffeId } from "../../../core/ir/index.ts";
 import { isIssuedBy, splitCertificates, validityPeriodOf } from "../../../core/lib/index.ts";
 import { defaultTrustDomain, subjectTitleOf, warningMs } from "../../../gatewayapi/index.ts";
 import { readClassSettings } from "../class-settings.ts";
 import type { ClusterFacts, DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
-import { type DoctorResult, error, orOk, warning } from "../result.ts";
+import { type DoctorResult, error, problemsOrOk, warning } from "../result.ts";
 
-/** A CA's Secret, a typical server and client that it signs for, and whom a forged certificate could impersonate. */
+/**
+ * Describes one CA. `name` is its Secret's. `server` and `client` are typical certificates that it signs, for a test
+ * handshake. `holder` says whom a forged certificate could impersonate.
+ */
 type CaPurpose = {
   readonly name: string;
   readonly server: CertificateSubject;
@@ -35,25 +38,25 @@ export const checkAuthorities: DoctorCheck = async (cluster) => {
   );
   const found = results.filter((each) => each !== undefined);
   if (found.length === 0) return [];
-  return orOk(found.flat(), "the operator's CAs can sign, and are valid for more than 14 days");
+  return problemsOrOk(found.flat(), "the operator's CAs can sign, and are valid for more than 14 days");
 };
 
 async function expectedAuthorities(cluster: ClusterFacts): Promise<readonly CaPurpose[]> {
   const { flag } = (await cluster.installation()) ?? {};
   if (flag === undefined) return [];
   const commonName = "gatewright";
-  const ofOperator: CaPurpose = {
+  const xdsCa: CaPurpose = {
     name: flag("--identity-secret")[0] ?? "gatewright-ca",
     server: { commonName, dnsNames: [...flag("--ads-name"), `gatewright.${cluster.namespace}.svc`], use: "server" },
     client: { commonName, uris: [proxyUri(nodesConfiguration)], use: "client" },
     holder: "any Envoy and read its keys",
   };
-  if (flag("--mesh-namespace").length === 0) return [ofOperator];
+  if (flag("--mesh-namespace").length === 0) return [xdsCa];
   const { classes = [] } = (await cluster.served()) ?? {};
   const settings = await Promise.all(classes.map((each) => readClassSettings(each, cluster)));
   const domain = settings.find(({ mesh }) => mesh?.enabled)?.mesh?.identity?.trustDomain ?? defaultTrustDomain;
-  const peer: CertificateSubject = { commonName, uris: [nodeId(domain, "test")], use: "both" };
-  return [ofOperator, { name: "gatewright-mesh-ca", server: peer, client: peer, holder: "any workload of the mesh" }];
+  const peer: CertificateSubject = { commonName, uris: [nodeSpiffeId(domain, "test")], use: "both" };
+  return [xdsCa, { name: "gatewright-mesh-ca", server: peer, client: peer, holder: "any workload of the mesh" }];
 }
 
 async function diagnoseAuthority(
@@ -61,33 +64,33 @@ async function diagnoseAuthority(
   purpose: CaPurpose,
   nowMs: number,
 ): Promise<readonly DoctorResult[]> {
-  const what = `the CA in the Secret ${metadata.namespace}/${metadata.name}`;
-  const isOurs = metadata.labels?.["app.kubernetes.io/managed-by"] === "gatewright";
+  const caTitle = `the CA in the Secret ${metadata.namespace}/${metadata.name}`;
+  const isOperatorManaged = metadata.labels?.["app.kubernetes.io/managed-by"] === "gatewright";
   const advice = (action: string) =>
-    isOurs
+    isOperatorManaged
       ? "the operator renews it by itself, so read its log and check its clock"
       : `${action} it: the operator never writes a Secret that you have created`;
   const parsed = parseTrust(data);
-  if (parsed.kind === "unusable") return [error(`${what} cannot be used: ${parsed.message}`, advice("replace"))];
+  if (parsed.kind === "unusable") return [error(`${caTitle} cannot be used: ${parsed.message}`, advice("replace"))];
   const { trust } = parsed;
   const { fromMs, untilMs } = validityPeriodOf(trust.authority.certificate);
   const [from, until] = [fromMs, untilMs].map((ms) => new Date(ms).toISOString());
-  if (nowMs < fromMs) return [error(`${what} is not valid before ${from}`, advice("renew"))];
-  if (nowMs >= untilMs) return [error(`${what} expired at ${until}`, advice("renew"))];
+  if (nowMs < fromMs) return [error(`${caTitle} is not valid before ${from}`, advice("renew"))];
+  if (nowMs >= untilMs) return [error(`${caTitle} expired at ${until}`, advice("renew"))];
 
   const problems: DoctorResult[] = [];
   const failure = await testCaHandshake(trust, purpose.server, purpose.client);
   if (failure !== undefined) {
     const names = [...(purpose.server.dnsNames ?? []), ...(purpose.client.uris ?? [])].join(" and ");
     const needs = `use a CA that may sign for servers and clients, with names such as ${names}; check its issuers in ca.crt too`;
-    problems.push(error(`${what} signs certificates that do not work: ${failure}`, needs));
+    problems.push(error(`${caTitle} signs certificates that do not work: ${failure}`, needs));
   }
-  if (nowMs + warningMs >= untilMs) problems.push(warning(`${what} expires at ${until}`, advice("renew")));
+  if (nowMs + warningMs >= untilMs) problems.push(warning(`${caTitle} expires at ${until}`, advice("renew")));
   const issuer = trustedIssuerOf(trust, Buffer.from(data["tls.crt"] ?? "", "base64").toString());
   if (issuer !== undefined)
     problems.push(
       warning(
-        `${what} has its issuer ${issuer} in ca.crt, so whoever gets a certificate from that issuer can pose as ${purpose.holder}`,
+        `${caTitle} has its issuer ${issuer} in ca.crt, so whoever gets a certificate from that issuer can pose as ${purpose.holder}`,
         "remove the issuer from ca.crt; cert-manager would put it back, so there use a selfSigned Issuer",
       ),
     );

@@ -5,14 +5,14 @@ import { ok, warning } from "../result.ts";
 const advice =
   "read the statuses of these routes; make them smaller, or change spec.namespaceBudget.configuration in the class's MeshConfig";
 
-export const budgetMessageOf = ({ status }: Gateway) =>
+export const budgetConditionOf = ({ status }: Gateway) =>
   status?.conditions?.find(({ type }) => type === "CostlyNamespaces");
 
 /** A check of `doctor`: repeats what Gateways' statuses say of each namespace's quota of Envoy configuration. */
 export const checkBudgets: DoctorCheck = async ({ served }) =>
   ((await served())?.gateways ?? []).flatMap((gateway) => {
     const { namespace, name } = gateway.metadata;
-    const costly = budgetMessageOf(gateway);
+    const costly = budgetConditionOf(gateway);
     if (costly === undefined) return [];
     const message = `Gateway ${namespace}/${name}: ${costly.message}`;
     return costly.reason === "OverBudget" ? warning(message, advice) : ok(message);

@@ -2,7 +2,7 @@ import { kinds } from "@gatewright/crd-types";
 import type { Condition, ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
-import { type DoctorResult, orOk, warning } from "../result.ts";
+import { type DoctorResult, problemsOrOk, warning } from "../result.ts";
 
 type Conditions = { readonly name?: string; readonly conditions?: readonly Condition[] };
 
@@ -26,7 +26,7 @@ export const checkCertificates: DoctorCheck = async ({ reader, served }) => {
     ),
   );
   const problems = [...gateways.flatMap((gateway) => diagnoseCertificates("Gateway", gateway)), ...others.flat()];
-  return orOk(problems, "no status warns of a certificate, a CA or a revocation list");
+  return problemsOrOk(problems, "no status warns of a certificate, a CA or a revocation list");
 };
 
 function diagnoseCertificates(
@@ -37,14 +37,14 @@ function diagnoseCertificates(
   const messages = [status, ...listeners, ...ancestors, ...parents].flatMap(({ name: listener, conditions = [] }) =>
     conditions
       .filter(
-        ({ type, status: isSo, reason, message }) =>
-          type === "ResolvedRefs" && (isSo === "True" ? message !== "" : reason.includes("Certificate")),
+        ({ type, status: conditionStatus, reason, message }) =>
+          type === "ResolvedRefs" && (conditionStatus === "True" ? message !== "" : reason.includes("Certificate")),
       )
       .map(
         ({ message }) =>
           `${listener === undefined ? "" : `listener ${listener} of `}${kind} ${namespace}/${name}: ${message}`,
       ),
   );
-  const describe = `kubectl -n ${namespace} describe ${kind.toLowerCase()} ${name}`;
-  return [...new Set(messages)].map((message) => warning(message, describe));
+  const describeCommand = `kubectl -n ${namespace} describe ${kind.toLowerCase()} ${name}`;
+  return [...new Set(messages)].map((message) => warning(message, describeCommand));
 }

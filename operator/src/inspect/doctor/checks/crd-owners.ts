@@ -11,7 +11,7 @@ import { resourcePathOf } from "../reader.ts";
 import { type DoctorResult, ok, warning } from "../result.ts";
 import { rightsTo } from "../rights.ts";
 
-const gateways = crdNameOf(kinds.Gateway);
+const gatewayCrdName = crdNameOf(kinds.Gateway);
 const istioCrds = new Set([kinds.EnvoyFilter, kinds.TrafficExtension].map(crdNameOf));
 const skipCrdsAdvice = "install with the Helm value sharedCrds=false, or without gateway-api-crds.yaml";
 
@@ -22,17 +22,19 @@ export const checkCrdOwners: DoctorCheck = async (cluster) => {
   const crds = await cluster.crds();
   const [shared, istio] = [crds.filter(isOfGatewayApi), crds.filter(({ name }) => istioCrds.has(name))];
   const isInstalled = (await cluster.installation()) !== undefined;
-  const unlessInstalled = (message: string, advice: string): DoctorResult =>
+  const warnUnlessInstalled = (message: string, advice: string): DoctorResult =>
     isInstalled ? ok(message) : warning(message, advice);
-  const managed = await detectPlatformOwnership(cluster, shared);
-  const keep = (file: string) => `keep them: give Helm 4 --server-side=false, and do not apply ${file}`;
-  const owned = (what: string, own: readonly CrdMetadata[], file: string) =>
-    own.length === 0 ? [] : [unlessInstalled(`the CRDs of ${what} were written by ${ownersOf(own)}`, keep(file))];
+  const platformEvidence = await detectPlatformOwnership(cluster, shared);
+  const keepAdvice = (file: string) => `keep them: give Helm 4 --server-side=false, and do not apply ${file}`;
+  const reportOwners = (what: string, existingCrds: readonly CrdMetadata[], file: string) =>
+    existingCrds.length === 0
+      ? []
+      : [warnUnlessInstalled(`the CRDs of ${what} were written by ${ownersOf(existingCrds)}`, keepAdvice(file))];
   const results = [
-    ...(managed === undefined
-      ? owned("the Gateway API", shared, "gateway-api-crds.yaml")
-      : [unlessInstalled(`the platform manages the CRDs of the Gateway API: ${managed}`, skipCrdsAdvice)]),
-    ...owned("EnvoyFilter and TrafficExtension", istio, "extension-crds.yaml"),
+    ...(platformEvidence === undefined
+      ? reportOwners("the Gateway API", shared, "gateway-api-crds.yaml")
+      : [warnUnlessInstalled(`the platform manages the CRDs of the Gateway API: ${platformEvidence}`, skipCrdsAdvice)]),
+    ...reportOwners("EnvoyFilter and TrafficExtension", istio, "extension-crds.yaml"),
   ];
   return results.length > 0
     ? results
@@ -60,19 +62,19 @@ async function detectPlatformOwnership(
     return "the platform's add-on manager reverts changes to them";
   // Without these rights the dry run would fail anyway, and the check of the installer's rights reports them.
   if ((await reader.lacking(rightsTo(["create", "patch"], [crdKind]))).length > 0) return undefined;
-  const rejection = shared.some(({ name }) => name === gateways)
-    ? await reader.dryRun("PATCH", resourcePathOf(crdKind, undefined, gateways), {
+  const rejection = shared.some(({ name }) => name === gatewayCrdName)
+    ? await reader.dryRun("PATCH", resourcePathOf(crdKind, undefined, gatewayCrdName), {
         metadata: { annotations: { "gatewright.dev/doctor": "" } },
       })
-    : await reader.dryRun("POST", crdKind, smallestCrd);
+    : await reader.dryRun("POST", crdKind, dryRunCrd);
   // A rejection by the Gateway API's own admission policy is no sign of a platform: that policy only forbids some
   // changes of version and channel.
   return rejection?.includes("safe-upgrades.gateway.networking.k8s.io") ? undefined : rejection;
 }
 
-const smallestCrd = {
+const dryRunCrd = {
   metadata: {
-    name: gateways,
+    name: gatewayCrdName,
     annotations: {
       "api-approved.kubernetes.io": "unapproved, a dry run",
       "gateway.networking.k8s.io/bundle-version": `${supportedReleases.gatewayApi.newest}.0`,

@@ -4,7 +4,7 @@ import { oldestEnvoy } from "../../../core/lib/index.ts";
 import { type BehindReason, type EnvoyFaults, envoyFaultsIn } from "../../../gatewayapi/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
-import { type DoctorResult, error, orOk } from "../result.ts";
+import { type DoctorResult, error, problemsOrOk } from "../result.ts";
 
 /** A check of `doctor`: reports the Envoys that statuses show to have stale configuration, or to fail to start. */
 export const checkEnvoys: DoctorCheck = async ({ served, installedMesh, reader }) => {
@@ -21,7 +21,7 @@ export const checkEnvoys: DoctorCheck = async ({ served, installedMesh, reader }
   ];
   return gateways.length === 0
     ? problems
-    : orOk(problems, "no status reports an Envoy that is behind or does not start");
+    : problemsOrOk(problems, "no status reports an Envoy that is behind or does not start");
 };
 
 const remedies: Readonly<Record<string, string>> = {

@@ -5,7 +5,7 @@ import { objectKey } from "../../../core/store/index.ts";
 import { formatList } from "../../../gatewayapi/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { type ClusterReader, resourcePathOf } from "../reader.ts";
-import { type DoctorResult, error, orOk, warning } from "../result.ts";
+import { type DoctorResult, error, problemsOrOk, warning } from "../result.ts";
 
 const loadBalancerAdvice =
   "install a controller for load balancers, or set spec.proxy.service.type to NodePort in the MeshConfig";
@@ -18,23 +18,23 @@ export const checkGatewayAddresses: DoctorCheck = async ({ reader, served }) => 
   if (classes === undefined || gateways === undefined) return await checkLoadBalancers(reader);
   if (classes.length === 0) return [warning(`no GatewayClass has the controllerName ${controller}`, "create one")];
   const addressless = gateways.filter(({ status }) => !status?.addresses?.length);
-  const waiting = addressless.length === 0 ? [] : (await loadBalancers(reader)).filter(lacksAddress);
+  const pendingServices = addressless.length === 0 ? [] : (await loadBalancers(reader)).filter(lacksAddress);
   const message =
     gateways.length === 0 ? "Gatewright has no Gateways yet" : `each Gateway has an address (${gateways.length})`;
-  return orOk(
-    addressless.map((gateway) => diagnoseMissingAddress(gateway, waiting)),
+  return problemsOrOk(
+    addressless.map((gateway) => diagnoseMissingAddress(gateway, pendingServices)),
     message,
   );
 };
 
-function diagnoseMissingAddress(gateway: Gateway, waiting: readonly Service[]): DoctorResult {
+function diagnoseMissingAddress(gateway: Gateway, pendingServices: readonly Service[]): DoctorResult {
   const { namespace, name, uid } = gateway.metadata;
   const conditions = gateway.status?.conditions ?? [];
   const cause = conditions.find(({ type, status }) => ["Accepted", "Programmed"].includes(type) && status === "False");
   const message = `Gateway ${namespacedName(gateway)} has no address`;
   if (cause === undefined)
     return error(`${message} and no status`, "see whether the operator is ready and watches this namespace");
-  const usesLoadBalancer = waiting.some(({ metadata }) =>
+  const usesLoadBalancer = pendingServices.some(({ metadata }) =>
     metadata?.ownerReferences?.some((owner) => owner.uid === uid),
   );
   return error(

@@ -1,7 +1,7 @@
 import { compareReleases, kinds, supportedReleases } from "@gatewright/crd-types";
 import { formatList } from "../../../gatewayapi/index.ts";
 import { type CrdMetadata, crdNameOf, type DoctorCheck, isOfGatewayApi } from "../cluster-facts.ts";
-import { type DoctorResult, error, ok, orOk, warning } from "../result.ts";
+import { type DoctorResult, error, ok, problemsOrOk, warning } from "../result.ts";
 
 const { oldest, newest } = supportedReleases.gatewayApi;
 const required = [kinds.GatewayClass, kinds.Gateway, kinds.HTTPRoute].map(crdNameOf);
@@ -14,24 +14,26 @@ const formatCrdNames = (crds: readonly CrdMetadata[]) =>
 
 export const checkGatewayApi: DoctorCheck = async (cluster) => {
   const crds = (await cluster.crds()).filter(isOfGatewayApi);
-  const has = (name: string) => crds.some((each) => each.name === name);
+  const hasCrd = (name: string) => crds.some((each) => each.name === name);
   const isInstalled = (await cluster.installation()) !== undefined;
   if (crds.length === 0 && !isInstalled)
     return [ok(`the cluster has no CRDs of the Gateway API; Gatewright brings ${newest}`)];
-  const missing = required.filter((name) => !has(name));
+  const missing = required.filter((name) => !hasCrd(name));
   if (missing.length > 0 && isInstalled)
     return [error(`the cluster lacks the CRDs ${missing.join(", ")}`, applyAdvice)];
 
   const byVersion = [...Map.groupBy(crds, versionOf)];
-  const problems = byVersion.flatMap(([version, own]) => diagnoseVersion(version, formatCrdNames(own)) ?? []);
+  const problems = byVersion.flatMap(
+    ([version, crdsOfVersion]) => diagnoseVersion(version, formatCrdNames(crdsOfVersion)) ?? [],
+  );
   const absent = Object.values(kinds).filter(
-    (kind) => "channel" in kind && kind.channel === "standard" && !has(crdNameOf(kind)),
+    (kind) => "channel" in kind && kind.channel === "standard" && !hasCrd(crdNameOf(kind)),
   );
   const channels = [...new Set(crds.map(channelOf))].join(" and ");
-  const without = absent.length === 0 ? "" : `; it has no ${absent.map(({ kind }) => kind).join(", ")}`;
-  return orOk(
+  const absentKindsNote = absent.length === 0 ? "" : `; it has no ${absent.map(({ kind }) => kind).join(", ")}`;
+  return problemsOrOk(
     problems,
-    `Gateway API ${byVersion.map(([version]) => version).join(" and ")}, ${channels} channel, is supported${without}`,
+    `Gateway API ${byVersion.map(([version]) => version).join(" and ")}, ${channels} channel, is supported${absentKindsNote}`,
   );
 };
 

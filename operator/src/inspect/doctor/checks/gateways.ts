@@ -1,12 +1,15 @@
 import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import type { DoctorCheck } from "../cluster-facts.ts";
-import { type DoctorResult, error, orOk, warning } from "../result.ts";
+import { type DoctorResult, error, problemsOrOk, warning } from "../result.ts";
 
 /** Checks that Gateways and their listeners are programmed. `gateway-addresses` checks those without an address. */
 export const checkGateways: DoctorCheck = async ({ served }) => {
   const gateways = ((await served())?.gateways ?? []).filter(({ status }) => status?.addresses?.length);
   if (gateways.length === 0) return [];
-  return orOk(gateways.flatMap(diagnoseGateway), `each Gateway with an address is programmed (${gateways.length})`);
+  return problemsOrOk(
+    gateways.flatMap(diagnoseGateway),
+    `each Gateway with an address is programmed (${gateways.length})`,
+  );
 };
 
 function diagnoseGateway({ metadata: { namespace, name }, status }: Gateway): readonly DoctorResult[] {
@@ -33,7 +36,7 @@ const failureTexts: Readonly<Record<string, string>> = {
 export const checkGatewayClasses: DoctorCheck = async ({ served }) => {
   const { classes = [] } = (await served()) ?? {};
   if (classes.length === 0) return [];
-  return orOk(classes.flatMap(diagnoseClass), `each GatewayClass is accepted (${classes.length})`);
+  return problemsOrOk(classes.flatMap(diagnoseClass), `each GatewayClass is accepted (${classes.length})`);
 };
 
 function diagnoseClass({ metadata: { name }, spec, status }: GatewayClass): readonly DoctorResult[] {

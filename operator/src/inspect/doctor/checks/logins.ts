@@ -9,7 +9,7 @@ import { formatList } from "../../../gatewayapi/index.ts";
 import { ModuleFault } from "../../../modules/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { browserOrigins, findLoginHosts, type LoginHost, type RoutesAndParents } from "../logins/hosts.ts";
-import { type LoginSettings, tryProvider } from "../logins/try-provider.ts";
+import { type LoginSettings, probeOidcProvider } from "../logins/try-provider.ts";
 import { type ClusterReader, resourcePathOf, UnreadableError } from "../reader.ts";
 import { type DoctorResult, error, warning } from "../result.ts";
 
@@ -20,14 +20,14 @@ const maxConcurrentLogins = 8;
 export const checkLogins: DoctorCheck = async ({ reader, namespace, skipsProviders }) => {
   const filters = (await reader.list<HTTPFilter>(resourcePathOf(kinds.HTTPFilter))).filter(({ spec }) => spec.oidc);
   if (filters.length === 0) return [];
-  const [routing, envoys, configs] = await Promise.all([
+  const [routing, envoyCounts, configs] = await Promise.all([
     readRouting(reader),
     countEnvoys(reader),
     reader.list<MeshConfig>(resourcePathOf(kinds.MeshConfig, namespace)),
   ]);
   const policies = configs.flatMap(({ spec }) => spec?.modules?.fetch ?? []);
 
-  async function examine(filter: HTTPFilter): Promise<readonly DoctorResult[]> {
+  async function checkFilter(filter: HTTPFilter): Promise<readonly DoctorResult[]> {
     const { oidc } = filter.spec;
     if (oidc === undefined) return [];
     const hosts = findLoginHosts(filter, routing);
@@ -35,15 +35,15 @@ export const checkLogins: DoctorCheck = async ({ reader, namespace, skipsProvide
     const callbacks = browserOrigins(hosts)
       .slice(0, maxHosts)
       .map((origins) => origins.map((origin) => origin + path));
-    const tried = skipsProviders ? [] : await tryLogin(reader, filter, { oidc, policies, callbacks });
-    return [...tried, ...diagnoseDoubleRefresh(filter, oidc, hosts, envoys)].map((result) =>
+    const providerResults = skipsProviders ? [] : await testOidcLogin(reader, filter, { oidc, policies, callbacks });
+    return [...providerResults, ...diagnoseDoubleRefresh(filter, oidc, hosts, envoyCounts)].map((result) =>
       Object.assign({}, result, { message: `HTTPFilter ${storeKeyOf(filter)}: ${result.message}` }),
     );
   }
 
   const results: DoctorResult[] = [];
   for (let at = 0; at < filters.length; at += maxConcurrentLogins)
-    results.push(...(await Promise.all(filters.slice(at, at + maxConcurrentLogins).map(examine))).flat());
+    results.push(...(await Promise.all(filters.slice(at, at + maxConcurrentLogins).map(checkFilter))).flat());
   return results;
 };
 
@@ -68,33 +68,36 @@ async function countEnvoys(reader: ClusterReader): Promise<ReadonlyMap<string, n
   ]);
 }
 
-async function tryLogin(
+async function testOidcLogin(
   reader: ClusterReader,
   filter: HTTPFilter,
   login: Pick<LoginSettings, "policies" | "callbacks"> & { readonly oidc: OIDC },
 ): Promise<readonly DoctorResult[]> {
   const partial: Partial<OIDC> = login.oidc;
   const { clientID = "", clientIDFrom, clientSecretFrom, caFrom, backendRef } = partial;
-  const { namespace: own = "", generation } = filter.metadata;
+  const { namespace: filterNamespace = "", generation } = filter.metadata;
   const accepted = filter.status?.conditions?.find(({ type }) => type === "Accepted");
   const isAccepted = accepted?.status === "True" && accepted.observedGeneration === generation;
   // `doctor` reads the Secret with its user's rights, and sends it to the provider that the filter names. A filter's
   // author could thus steal another namespace's Secret. So we use such a Secret only if the operator, which checks
   // ReferenceGrants, has accepted the filter.
-  if ([clientIDFrom, clientSecretFrom].some((ref) => (ref?.namespace ?? own) !== own) && !isAccepted)
+  if (
+    [clientIDFrom, clientSecretFrom].some((ref) => (ref?.namespace ?? filterNamespace) !== filterNamespace) &&
+    !isAccepted
+  )
     return [
       error(
         `it is not accepted, and was not tested: ${accepted?.message ?? "it has no status"}`,
-        `kubectl -n ${own} describe httpfilter ${filter.metadata.name}`,
+        `kubectl -n ${filterNamespace} describe httpfilter ${filter.metadata.name}`,
       ),
     ];
 
   async function read(
     kind: "Secret" | "ConfigMap",
-    { namespace = own, name, key }: { namespace?: string; name: string; key: string },
+    { namespace = filterNamespace, name, key }: { namespace?: string; name: string; key: string },
   ) {
     const value = fieldOf(fieldOf(await reader.get(resourcePathOf(kinds[kind], namespace, name)), "data"), key);
-    if (typeof value !== "string") throw new MissingError(`${kind} ${namespace}/${name} has no entry ${key}`);
+    if (typeof value !== "string") throw new MissingEntryError(`${kind} ${namespace}/${name} has no entry ${key}`);
     return kind === "Secret" ? Buffer.from(value, "base64").toString() : value;
   }
 
@@ -105,11 +108,11 @@ async function tryLogin(
     const id = clientIDFrom ? (await read("Secret", { key: "client-id", ...clientIDFrom })).trim() : clientID;
     values = { oidc: { ...login.oidc, clientID: id }, secret: secret ? new Sensitive(secret) : undefined, authorities };
   } catch (failure) {
-    if (failure instanceof MissingError) return [error(failure.message, "create it")];
+    if (failure instanceof MissingEntryError) return [error(failure.message, "create it")];
     if (failure instanceof UnreadableError) return [{ verdict: "unknown", message: failure.message }];
     throw failure;
   }
-  return await tryProvider({ ...login, ...values }).catch((failure: unknown) => {
+  return await probeOidcProvider({ ...login, ...values }).catch((failure: unknown) => {
     const isUnreachable =
       backendRef !== undefined || (isAccepted && (failure instanceof ModuleFault || failure instanceof DOMException));
     const message = messageOf(failure);
@@ -119,9 +122,9 @@ async function tryLogin(
   });
 }
 
-class MissingError extends Error {}
+class MissingEntryError extends Error {}
 
-const acknowledgement = "gatewright.dev/refresh-tokens";
+const refreshTokensAnnotation = "gatewright.dev/refresh-tokens";
 
 /** Matches the issuers that keep a refresh token valid after it is redeemed. */
 const issuersWithReusableTokens = /^https:\/\/(?:accounts\.google\.com|login\.microsoftonline\.com)(?:\/|$)/;
@@ -134,21 +137,23 @@ function diagnoseDoubleRefresh(
   { metadata }: HTTPFilter,
   oidc: OIDC,
   hosts: readonly LoginHost[],
-  envoys: ReadonlyMap<string, number>,
+  envoyCounts: ReadonlyMap<string, number>,
 ): readonly DoctorResult[] {
   if (
     oidc.useRefreshToken === false ||
     issuersWithReusableTokens.test(oidc.issuer) ||
-    metadata.annotations?.[acknowledgement] === "reusable"
+    metadata.annotations?.[refreshTokensAnnotation] === "reusable"
   )
     return [];
-  const several = [...new Set(hosts.map(({ gateway }) => gateway))].filter((key) => (envoys.get(key) ?? 0) > 1);
-  if (several.length === 0) return [];
-  const most = Math.max(...several.map((key) => envoys.get(key) ?? 0));
+  const multiEnvoyGateways = [...new Set(hosts.map(({ gateway }) => gateway))].filter(
+    (key) => (envoyCounts.get(key) ?? 0) > 1,
+  );
+  if (multiEnvoyGateways.length === 0) return [];
+  const maxEnvoys = Math.max(...multiEnvoyGateways.map((key) => envoyCounts.get(key) ?? 0));
   return [
     warning(
-      `two Envoys of Gateway ${formatList(several)} can redeem the same refresh token, which ends the session if the provider allows only one use`,
-      `allow reuse at the provider (Keycloak: Refresh Token Max Reuse ${most - 1} or more; others: a grace period), then annotate the HTTPFilter with ${acknowledgement}=reusable; or set useRefreshToken: false`,
+      `two Envoys of Gateway ${formatList(multiEnvoyGateways)} can redeem the same refresh token, which ends the session if the provider allows only one use`,
+      `allow reuse at the provider (Keycloak: Refresh Token Max Reuse ${maxEnvoys - 1} or more; others: a grace period), then annotate the HTTPFilter with ${refreshTokensAnnotation}=reusable; or set useRefreshToken: false`,
     ),
   ];
 }

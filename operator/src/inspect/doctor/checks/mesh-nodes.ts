@@ -7,36 +7,36 @@ import { meshPodOf, type NodeState } from "../../../cluster/discovery/index.ts";
 import { formatList } from "../../../gatewayapi/index.ts";
 import type { ClusterFacts, DoctorCheck, InstalledMesh } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
-import { type DoctorResult, error, orOk, warning } from "../result.ts";
+import { type DoctorResult, error, problemsOrOk, warning } from "../result.ts";
 
 export const checkMeshNodes: DoctorCheck = async (cluster) => {
   const mesh = await cluster.installedMesh();
   if (mesh === undefined) return await checkNotRunning(cluster);
   const query = { labelSelector: "kubernetes.io/os=linux" };
-  const all = (await cluster.reader.list<Node>(resourcePathOf(kinds.Node), { query })).map(
+  const nodeNames = (await cluster.reader.list<Node>(resourcePathOf(kinds.Node), { query })).map(
     ({ metadata }) => metadata?.name ?? "",
   );
   const states = new Map(mesh.nodes.map(({ node, state }) => [node, state]));
-  const nodesIn = (state: NodeState["state"]) => all.filter((node) => (states.get(node) ?? "down") === state);
+  const nodesIn = (state: NodeState["state"]) => nodeNames.filter((node) => (states.get(node) ?? "down") === state);
   const [down, failed, untested] = [
     nodesIn("down"),
     nodesIn("failed"),
     [...nodesIn("untested"), ...nodesIn("testing")],
   ];
   const describe = `kubectl -n ${mesh.namespace} describe daemonsets,pods`;
-  return orOk(
+  return problemsOrOk(
     [
       ...(down.length > 0 ? [error(`the mesh has no ready pod on ${formatList(down)}`, describe)] : []),
-      ...(failed.length > 0 ? [await failureOn(failed, mesh, cluster)] : []),
+      ...(failed.length > 0 ? [await diagnoseCaptureFailure(failed, mesh, cluster)] : []),
       ...(untested.length > 0
         ? [warning(`the capture test has no result on ${formatList(untested)}`, `wait a minute, then ${describe}`)]
         : []),
     ],
-    `the capture test passes on each node (${all.length})`,
+    `the capture test passes on each node (${nodeNames.length})`,
   );
 };
 
-async function failureOn(
+async function diagnoseCaptureFailure(
   nodes: readonly string[],
   { namespace, pods }: InstalledMesh,
   { reader }: ClusterFacts,

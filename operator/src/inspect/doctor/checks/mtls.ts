@@ -4,7 +4,7 @@ import type { ServicePolicy } from "@gatewright/crd-types/config/v1";
 import { storeKeyOf } from "../../../core/store/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
-import { type DoctorResult, error, orOk, warning } from "../result.ts";
+import { type DoctorResult, error, problemsOrOk, warning } from "../result.ts";
 
 export const checkMtls: DoctorCheck = async ({ reader, installation }) => {
   if ((await installation()) === undefined) return [];
@@ -13,7 +13,10 @@ export const checkMtls: DoctorCheck = async ({ reader, installation }) => {
   );
   return policies.length === 0
     ? []
-    : orOk(policies.flatMap(diagnosePolicy), `the nodes enforce each ServicePolicy with mtls (${policies.length})`);
+    : problemsOrOk(
+        policies.flatMap(diagnosePolicy),
+        `the nodes enforce each ServicePolicy with mtls (${policies.length})`,
+      );
 };
 
 const advice: Readonly<Record<string, string>> = {

@@ -2,7 +2,7 @@
 import { meshCertificateKind, meshPodOf } from "../../../cluster/discovery/index.ts";
 import { formatList } from "../../../gatewayapi/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
-import { error, orOk, warning } from "../result.ts";
+import { error, problemsOrOk, warning } from "../result.ts";
 import { describeRights, operatorSubject, rightsTo } from "../rights.ts";
 
 const reinstall = "apply the manifests of this release, or upgrade the Helm release again";
@@ -13,20 +13,23 @@ export const checkNodeIdentity: DoctorCheck = async ({ reader, namespace, instal
   const nodesWith = (certificate: ReturnType<typeof meshCertificateKind>) => [
     ...new Set(mesh.pods.filter((pod) => meshCertificateKind(pod) === certificate).map((pod) => meshPodOf(pod).node)),
   ];
-  const [own, sharing] = [nodesWith("own"), nodesWith("shared")];
-  if (own.length + sharing.length === 0) return [];
+  const [nodesWithOwnCert, nodesWithSharedCert] = [nodesWith("own"), nodesWith("shared")];
+  if (nodesWithOwnCert.length + nodesWithSharedCert.length === 0) return [];
   const rights = [
     ...rightsTo(["create"], [{ group: "authentication.k8s.io", plural: "tokenreviews" }]),
     ...rightsTo(["get"], [{ group: "", plural: "pods" }], mesh.namespace),
   ];
-  const lacking = own.length === 0 ? [] : await reader.lacking(rights, operatorSubject(namespace, installed));
-  const sharedWarning = `a pod on ${formatList(sharing.toSorted())} has only the certificate that all nodes share, so any node can get the addresses of the pods there`;
-  return orOk(
+  const lacking =
+    nodesWithOwnCert.length === 0 ? [] : await reader.lacking(rights, operatorSubject(namespace, installed));
+  const sharedWarning = `a pod on ${formatList(nodesWithSharedCert.toSorted())} has only the certificate that all nodes share, so any node can get the addresses of the pods there`;
+  return problemsOrOk(
     [
       ...(lacking.length > 0
         ? [error(`nodes get no certificates: the operator may not ${describeRights(lacking)}`, reinstall)]
         : []),
-      ...(sharing.length > 0 ? [warning(sharedWarning, `wait for the DaemonSet's rollout, or ${reinstall}`)] : []),
+      ...(nodesWithSharedCert.length > 0
+        ? [warning(sharedWarning, `wait for the DaemonSet's rollout, or ${reinstall}`)]
+        : []),
     ],
     "each node has a token for a certificate of its own, and the operator may check it",
   );

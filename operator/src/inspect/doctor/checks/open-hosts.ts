@@ -9,10 +9,10 @@ type NamespacePolicy = { readonly from?: string; readonly selector?: LabelSelect
 const nameLabel = "kubernetes.io/metadata.name";
 
 /** A Gateway can have thousands of ListenerSets. */
-const maxNamed = 3;
+const maxNamedListeners = 3;
 
 /** A selector admits only one namespace if it asks for its name. */
-const admitsSeveral = ({
+const admitsSeveralNamespaces = ({
   from,
   selector: { matchLabels = {}, matchExpressions = [] } = {},
 }: NamespacePolicy = {}): boolean =>
@@ -29,27 +29,32 @@ export function diagnoseUnownedHosts(
   sets: readonly ListenerSet[],
   hostOwners: readonly HostOwner[],
 ): readonly DoctorResult[] {
-  const owned = hostOwners.filter(({ namespaces, pathPrefixes }) => !pathPrefixes && !namespaces.includes("*"));
+  const exclusiveOwners = hostOwners.filter(
+    ({ namespaces, pathPrefixes }) => !pathPrefixes && !namespaces.includes("*"),
+  );
   const isUnowned = (host = "*") =>
-    !owned.some(({ hostname }) => coversHostname(hostname, host) || coversHostname(host, hostname));
-  const unownedAmong = (listeners: Gateway["spec"]["listeners"] | ListenerSet["spec"]["listeners"]) =>
+    !exclusiveOwners.some(({ hostname }) => coversHostname(hostname, host) || coversHostname(host, hostname));
+  const unownedListeners = (listeners: Gateway["spec"]["listeners"] | ListenerSet["spec"]["listeners"]) =>
     listeners
       .filter(({ protocol }) => ["HTTP", "HTTPS", "TLS"].includes(protocol))
-      .filter(({ hostname, allowedRoutes }) => admitsSeveral(allowedRoutes?.namespaces) && isUnowned(hostname))
+      .filter(
+        ({ hostname, allowedRoutes }) => admitsSeveralNamespaces(allowedRoutes?.namespaces) && isUnowned(hostname),
+      )
       .map(({ name }) => `listener ${name}`);
   const isAttached = ({ metadata: { namespace }, spec: { parentRef }, status }: ListenerSet) =>
     parentRef.name === metadata.name &&
     (parentRef.namespace ?? namespace) === metadata.namespace &&
     !status?.conditions?.some(({ type, status: verdict }) => type === "Accepted" && verdict === "False");
-  const ofSets = sets
+  const listenerSetListeners = sets
     .filter(isAttached)
     .flatMap(({ metadata: { namespace, name }, spec: { listeners } }) =>
-      unownedAmong(listeners).map((place) => `${place} of ListenerSet ${namespace}/${name}`),
+      unownedListeners(listeners).map((place) => `${place} of ListenerSet ${namespace}/${name}`),
     );
-  const listenerNames = unownedAmong(spec.listeners);
-  if (admitsSeveral(spec.allowedListeners?.namespaces) && isUnowned()) listenerNames.push("allowedListeners");
-  listenerNames.push(...ofSets.slice(0, maxNamed));
-  if (ofSets.length > maxNamed) listenerNames.push(`and ${ofSets.length - maxNamed} more`);
+  const listenerNames = unownedListeners(spec.listeners);
+  if (admitsSeveralNamespaces(spec.allowedListeners?.namespaces) && isUnowned()) listenerNames.push("allowedListeners");
+  listenerNames.push(...listenerSetListeners.slice(0, maxNamedListeners));
+  if (listenerSetListeners.length > maxNamedListeners)
+    listenerNames.push(`and ${listenerSetListeners.length - maxNamedListeners} more`);
   if (listenerNames.length === 0) return [];
   return [
     warning(

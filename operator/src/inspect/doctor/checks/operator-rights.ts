@@ -27,15 +27,15 @@ const managedResources = [
   Service,
   ServiceAccount,
 ];
-const stored = Object.values(kinds).filter(({ id }) => Object.hasOwn(storedKinds, id));
+const storedKindInfos = Object.values(kinds).filter(({ id }) => Object.hasOwn(storedKinds, id));
 const watchVerbs = ["list", "watch"];
 
 /** The rights that the operator needs for the kinds that it translates. */
 function rightsOfScope(scope: string, namespace?: string): readonly Right[] {
-  const read = stored.filter((kind) => kind.scope === scope);
-  const reported = read.filter(({ hasStatus, source }) => hasStatus && source !== "kubernetes");
-  const statuses = reported.map(({ group, plural }) => ({ group, plural, subresource: "status" }));
-  return [...rightsTo(watchVerbs, read, namespace), ...rightsTo(["patch"], statuses, namespace)];
+  const watchedKinds = storedKindInfos.filter((kind) => kind.scope === scope);
+  const kindsWithStatus = watchedKinds.filter(({ hasStatus, source }) => hasStatus && source !== "kubernetes");
+  const statuses = kindsWithStatus.map(({ group, plural }) => ({ group, plural, subresource: "status" }));
+  return [...rightsTo(watchVerbs, watchedKinds, namespace), ...rightsTo(["patch"], statuses, namespace)];
 }
 
 const namespacedRights = (namespace?: string): readonly Right[] => [
@@ -60,14 +60,14 @@ export const checkOperatorRights: DoctorCheck = async (cluster) => {
     // One binding grants all rights in a watched namespace, so testing one right there is enough.
     ...(watched ?? []).flatMap((each) => rightsTo(["list"], [Secret], each)),
   ];
-  const lacking = await reader.lacking(rights, operatorSubject(namespace, installation));
-  if (lacking.length === 0)
+  const missingRights = await reader.lacking(rights, operatorSubject(namespace, installation));
+  if (missingRights.length === 0)
     return [ok(`ServiceAccount ${namespace}/${account} has the rights that the operator needs`)];
-  const bind = `, and bind the ClusterRole gatewright-operator-${namespace}-namespaced in each watched namespace`;
+  const bindAdvice = `, and bind the ClusterRole gatewright-operator-${namespace}-namespaced in each watched namespace`;
   return [
     error(
-      `the operator may not ${describeRights(lacking)}`,
-      `apply install.yaml or upgrade the Helm release again${watched ? bind : ""}`,
+      `the operator may not ${describeRights(missingRights)}`,
+      `apply install.yaml or upgrade the Helm release again${watched ? bindAdvice : ""}`,
     ),
   ];
 };

@@ -5,7 +5,7 @@ import { schemas } from "@gatewright/crd-types/schemas";
 import { formatList } from "../../../gatewayapi/index.ts";
 import { crdKind, crdNameOf, type DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
-import { error, orOk, warning } from "../result.ts";
+import { error, problemsOrOk, warning } from "../result.ts";
 
 type StoredCrd = {
   readonly spec: {
@@ -21,21 +21,28 @@ export const checkOwnCrds: DoctorCheck = async ({ reader, installation }) => {
     (["HTTPFilter", "MeshConfig", "ServicePolicy"] as const).map(async (kind) => {
       const crd = await reader.get<StoredCrd>(resourcePathOf(crdKind, undefined, crdNameOf(kinds[kind])));
       if (crd === undefined) return isInstalled ? [error(`the cluster lacks the CRD of ${kind}`, advice)] : [];
-      const stored = crd.spec.versions.find(({ name }) => name === kinds[kind].version)?.schema?.openAPIV3Schema;
-      const lacking = lackingFields(schemas[kind], stored ?? {}, []);
+      const installedSchema = crd.spec.versions.find(({ name }) => name === kinds[kind].version)?.schema
+        ?.openAPIV3Schema;
+      const lacking = missingSchemaFields(schemas[kind], installedSchema ?? {}, []);
       return lacking.length === 0
         ? []
         : [warning(`the CRD of ${kind} is older than this command: it lacks ${formatList(lacking)}`, advice)];
     }),
   );
-  return isInstalled ? orOk(problems.flat(), "Gatewright's CRDs have all fields of this release") : problems.flat();
+  return isInstalled
+    ? problemsOrOk(problems.flat(), "Gatewright's CRDs have all fields of this release")
+    : problems.flat();
 };
 
-function lackingFields(ours: Schema, stored: Schema, path: readonly string[]): readonly string[] {
-  if (ours.items) return lackingFields(ours.items, stored.items ?? {}, path);
-  return Object.entries(ours.properties ?? {}).flatMap(([name, field]) => {
-    const other = stored.properties?.[name];
-    if (other) return lackingFields(field, other, [...path, name]);
-    return stored["x-kubernetes-preserve-unknown-fields"] ? [] : [...path, name].join(".");
+function missingSchemaFields(
+  expectedSchema: Schema,
+  installedSchema: Schema,
+  path: readonly string[],
+): readonly string[] {
+  if (expectedSchema.items) return missingSchemaFields(expectedSchema.items, installedSchema.items ?? {}, path);
+  return Object.entries(expectedSchema.properties ?? {}).flatMap(([name, field]) => {
+    const installedField = installedSchema.properties?.[name];
+    if (installedField) return missingSchemaFields(field, installedField, [...path, name]);
+    return installedSchema["x-kubernetes-preserve-unknown-fields"] ? [] : [...path, name].join(".");
   });
 }

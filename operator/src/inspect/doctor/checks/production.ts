@@ -8,7 +8,7 @@ import { argoSyncOptions, fluxPrune } from "@gatewright/crd-types/internal";
 import { readClassSettings } from "../class-settings.ts";
 import type { ClusterFacts, DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
-import { type DoctorResult, orOk, warning } from "../result.ts";
+import { type DoctorResult, problemsOrOk, warning } from "../result.ts";
 import { networkPoliciesIn } from "./network-policies.ts";
 import { diagnoseUnownedHosts } from "./open-hosts.ts";
 
@@ -31,15 +31,15 @@ export const checkProduction: DoctorCheck = async (cluster) => {
         "install with the value monitoring: true, unless you alert in another way",
       ),
     );
-  const sets = await cluster.reader.list<ListenerSet>(resourcePathOf(kinds.ListenerSet));
+  const listenerSets = await cluster.reader.list<ListenerSet>(resourcePathOf(kinds.ListenerSet));
   for (const gateway of served.gateways) {
     const gatewayClass = served.classes.find(({ metadata }) => metadata.name === gateway.spec.gatewayClassName);
     problems.push(
-      ...(await diagnoseGateway(gateway, gatewayClass, sets, cluster)),
+      ...(await diagnoseGateway(gateway, gatewayClass, listenerSets, cluster)),
       ...(await diagnoseOpenEgress(gateway, gatewayClass, cluster)),
     );
   }
-  return orOk(problems, "replicas, requireGuards, alerts and pruning are as the checklist asks");
+  return problemsOrOk(problems, "replicas, requireGuards, alerts and pruning are as the checklist asks");
 };
 
 async function hasAlerts({ reader, namespace }: ClusterFacts): Promise<boolean> {
@@ -53,7 +53,7 @@ async function hasAlerts({ reader, namespace }: ClusterFacts): Promise<boolean> 
 async function diagnoseGateway(
   gateway: Gateway,
   gatewayClass: GatewayClass | undefined,
-  sets: readonly ListenerSet[],
+  listenerSets: readonly ListenerSet[],
   cluster: ClusterFacts,
 ) {
   const { reader } = cluster;
@@ -61,12 +61,14 @@ async function diagnoseGateway(
   const title = `Gateway ${namespace}/${name}`;
   const problems: DoctorResult[] = [];
 
-  const isOwn = ({ metadata }: Deployment | Service) =>
+  const isOwnedByGateway = ({ metadata }: Deployment | Service) =>
     metadata.ownerReferences?.some((owner) => owner.kind === "Gateway" && owner.name === name);
 
   // A DaemonSet has as many Envoys as it has nodes.
-  const envoys = (await reader.list<Deployment>(resourcePathOf(kinds.Deployment, namespace), managedByUs)).find(isOwn);
-  if (envoys !== undefined && (envoys.spec?.replicas ?? 1) < 2)
+  const envoyDeployment = (
+    await reader.list<Deployment>(resourcePathOf(kinds.Deployment, namespace), managedByUs)
+  ).find(isOwnedByGateway);
+  if (envoyDeployment !== undefined && (envoyDeployment.spec?.replicas ?? 1) < 2)
     problems.push(
       warning(
         `${title} has fewer than two Envoys, so the loss of one pod or node stops it`,
@@ -74,7 +76,9 @@ async function diagnoseGateway(
       ),
     );
 
-  const services = (await reader.list<Service>(resourcePathOf(kinds.Service, namespace), managedByUs)).filter(isOwn);
+  const services = (await reader.list<Service>(resourcePathOf(kinds.Service, namespace), managedByUs)).filter(
+    isOwnedByGateway,
+  );
   if (
     services.some(({ spec }) => spec?.loadBalancerSourceRanges?.length && spec.ports?.some(({ nodePort }) => nodePort))
   )
@@ -85,12 +89,12 @@ async function diagnoseGateway(
       ),
     );
 
-  const inherited = await readClassSettings(gatewayClass, cluster);
+  const classSettings = await readClassSettings(gatewayClass, cluster);
   const reference = gateway.spec.infrastructure?.parametersRef;
-  const own =
+  const gatewaySettings =
     (reference && (await reader.get<MeshConfig>(resourcePathOf(kinds.MeshConfig, namespace, reference.name)))?.spec) ??
     {};
-  const { escapedSlashes = "UnescapeAndRedirect" } = { ...inherited.paths, ...own.paths };
+  const { escapedSlashes = "UnescapeAndRedirect" } = { ...classSettings.paths, ...gatewaySettings.paths };
   if (escapedSlashes === "UnescapeAndRedirect")
     problems.push(
       warning(
@@ -98,14 +102,19 @@ async function diagnoseGateway(
         "set spec.paths.escapedSlashes to KeepUnchanged or Reject in the MeshConfig",
       ),
     );
-  if (!inherited.requireGuards && !own.requireGuards)
+  if (!classSettings.requireGuards && !gatewaySettings.requireGuards)
     problems.push(
       warning(
         `${title} does not require guards, so a route that loses its guard is open`,
         "label the public routes gatewright.dev/public=true, and then set spec.requireGuards: true in the MeshConfig",
       ),
     );
-  problems.push(...diagnoseUnownedHosts(gateway, sets, [...(inherited.hostOwners ?? []), ...(own.hostOwners ?? [])]));
+  problems.push(
+    ...diagnoseUnownedHosts(gateway, listenerSets, [
+      ...(classSettings.hostOwners ?? []),
+      ...(gatewaySettings.hostOwners ?? []),
+    ]),
+  );
 
   const pruner = prunerOf(gateway);
   if (pruner !== undefined)
@@ -115,15 +124,18 @@ async function diagnoseGateway(
   return problems;
 }
 
-/** The owner of an external name can make it resolve to any address. */
+/**
+ * Warns if routes of other namespaces may use external names while no NetworkPolicy limits the Envoys' egress. The
+ * owner of such a name can make it resolve to any address.
+ */
 async function diagnoseOpenEgress(
   { metadata, spec }: Gateway,
   gatewayClass: GatewayClass | undefined,
   cluster: ClusterFacts,
 ) {
   const { reader } = cluster;
-  const admitted = [spec.allowedListeners, ...spec.listeners.map(({ allowedRoutes }) => allowedRoutes)];
-  if (!admitted.some((each) => ["All", "Selector"].includes(each?.namespaces?.from ?? ""))) return [];
+  const admissionRules = [spec.allowedListeners, ...spec.listeners.map(({ allowedRoutes }) => allowedRoutes)];
+  if (!admissionRules.some((each) => ["All", "Selector"].includes(each?.namespaces?.from ?? ""))) return [];
   if ((await readClassSettings(gatewayClass, cluster)).backends?.externalNames === "Deny") return [];
   const policies = await networkPoliciesIn(reader, metadata.namespace);
   if (policies.some((policy) => policy.spec?.policyTypes?.includes("Egress"))) return [];

@@ -15,16 +15,16 @@ export const checkPruning: DoctorCheck = async ({ reader, served }) => {
     ...(await reader.list<HTTPFilter>(resourcePathOf(kinds.HTTPFilter))),
     ...(await reader.list<TrafficExtension>(resourcePathOf(kinds.TrafficExtension))),
   ];
-  const targeted = new Set(guards.flatMap(guardedTargetsOf).map(({ kind }) => kind));
+  const targetedKinds = new Set(guards.flatMap(guardedTargetsOf).map(({ kind }) => kind));
   const lists = await Promise.all(
-    [...targeted].filter(isStoredKind).map(async (kind) => {
+    [...targetedKinds].filter(isStoredKind).map(async (kind) => {
       const all = await reader.list<{ metadata: ObjectMeta }>(resourcePathOf(kinds[kind]));
       return all.flatMap(({ metadata }) => (isProtectedFromPruning(metadata) ? { kind, metadata } : []));
     }),
   );
-  const kept = lists.flat();
+  const protectedTargets = lists.flat();
   return guards.flatMap((guard) => {
-    const found = prunedGuardWarning(guard, kept);
+    const found = prunedGuardWarning(guard, protectedTargets);
     const { namespace, name } = guard.metadata;
     return found ? warning(`${guard.kind} ${namespace}/${name}: ${found.message}`, found.remedy) : [];
   });

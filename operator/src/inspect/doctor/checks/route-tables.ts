@@ -10,15 +10,15 @@ const manyHosts = 1_000;
 
 /** Suggests split route tables for listeners with many hostnames. Many routes of one hostname would stay in one part. */
 export const checkRouteTables: DoctorCheck = async ({ served, reader }) => {
-  const large = ((await served())?.gateways ?? []).flatMap((gateway) =>
+  const largeListeners = ((await served())?.gateways ?? []).flatMap((gateway) =>
     (gateway.status?.listeners ?? [])
       .filter(({ attachedRoutes }) => attachedRoutes >= manyHosts)
       .filter(({ conditions }) => !conditions.some(({ type }) => type === "SplitRouteTable"))
       .map(({ name }) => ({ gateway, listener: name })),
   );
-  if (large.length === 0) return [];
+  if (largeListeners.length === 0) return [];
   const routes = await reader.list<HTTPRoute>(resourcePathOf(kinds.HTTPRoute));
-  return large.flatMap(({ gateway, listener }) => {
+  return largeListeners.flatMap(({ gateway, listener }) => {
     const { size } = attachedHostnames(gateway, listener, routes);
     if (size < manyHosts) return [];
     const { namespace, name } = gateway.metadata;
@@ -35,8 +35,8 @@ function attachedHostnames(
   listener: string,
   routes: readonly HTTPRoute[],
 ): ReadonlySet<string> {
-  const own = spec.listeners.find(({ name }) => name === listener)?.hostname ?? "*";
-  const isAdmitted = (host: string) => !host.startsWith("*") && coversHostname(own, host);
+  const listenerHostname = spec.listeners.find(({ name }) => name === listener)?.hostname ?? "*";
+  const isAdmitted = (host: string) => !host.startsWith("*") && coversHostname(listenerHostname, host);
   const isAttached = (route: HTTPRoute) =>
     route.spec.parentRefs?.some(
       ({ kind = "Gateway", namespace = route.metadata.namespace, name, sectionName = listener }) =>

@@ -4,7 +4,7 @@ import { ownLabels, selectorMismatch } from "../../../core/lib/index.ts";
 import { storeKeyOf } from "../../../core/store/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
-import { error, ok, orOk } from "../result.ts";
+import { error, ok, problemsOrOk } from "../result.ts";
 
 /** Checks that the operator's Service selects its pods. Envoys notice a broken one only when they reconnect. */
 export const checkOperatorService: DoctorCheck = async ({ reader, installation, namespace }) => {
@@ -14,11 +14,11 @@ export const checkOperatorService: DoctorCheck = async ({ reader, installation, 
   const name = `Service ${namespace}/gatewright`;
   const [effect, advice] = ["Envoys cannot connect", "apply install.yaml or upgrade the Helm release again"];
   if (service === undefined) return [error(`${name} does not exist, so ${effect}`, advice)];
-  const why = selectorMismatch(service.spec?.selector, [deployment.spec?.template.metadata?.labels ?? {}]);
+  const mismatch = selectorMismatch(service.spec?.selector, [deployment.spec?.template.metadata?.labels ?? {}]);
   return [
-    why === undefined
+    mismatch === undefined
       ? ok(`${name} selects the operator's pods`)
-      : error(`${name} selects no pod of the operator, so ${effect}: ${why}`, advice),
+      : error(`${name} selects no pod of the operator, so ${effect}: ${mismatch}`, advice),
   ];
 };
 
@@ -41,13 +41,13 @@ export const checkGatewayServices: DoctorCheck = async ({ reader, served }) => {
     if (!ownerReferences.some(({ kind, name }) => kind === "Gateway" && gateways.has(`${namespace}/${name}`)))
       return [];
     const labels = (envoys.get(gatewayOf(service)) ?? []).map(({ metadata }) => metadata.labels ?? {});
-    const why = selectorMismatch(service.spec?.selector, labels);
-    return why === undefined
+    const mismatch = selectorMismatch(service.spec?.selector, labels);
+    return mismatch === undefined
       ? []
       : error(
-          `Service ${storeKeyOf(service)} selects no Envoy of its Gateway: ${why}`,
+          `Service ${storeKeyOf(service)} selects no Envoy of its Gateway: ${mismatch}`,
           "correct the selector with kubectl edit, and any admission policy that has changed it",
         );
   });
-  return orOk(problems, "every Gateway's Service selects its Envoys");
+  return problemsOrOk(problems, "every Gateway's Service selects its Envoys");
 };

@@ -6,7 +6,7 @@ import { storeKeyOf } from "../../../core/store/index.ts";
 import { isSignatureReason, signaturePolicyProblems } from "../../../modules/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
-import { error, orOk } from "../result.ts";
+import { error, problemsOrOk } from "../result.ts";
 
 export const checkSignatures: DoctorCheck = async ({ reader, namespace }) => {
   const configs = await reader.list<MeshConfig>(resourcePathOf(kinds.MeshConfig, namespace));
@@ -25,5 +25,5 @@ export const checkSignatures: DoctorCheck = async ({ reader, namespace }) => {
     const advice = "sign the build, or add its signer to spec.modules.signatures of the MeshConfig";
     return refusal ? [error(`TrafficExtension ${storeKeyOf(extension)}: ${refusal.message}`, advice)] : [];
   });
-  return orOk([...policyErrors, ...moduleErrors], "no module is refused for its signature");
+  return problemsOrOk([...policyErrors, ...moduleErrors], "no module is refused for its signature");
 };

@@ -3,12 +3,12 @@ import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf, UnreadableError } from "../reader.ts";
 import { error, ok, warning } from "../result.ts";
 
-const configurations = {
+const webhookConfigurationKind = {
   group: "admissionregistration.k8s.io",
   version: "v1",
   plural: "validatingwebhookconfigurations",
 };
-const webhook = 'webhook "admission.gatewright.dev"';
+const webhookMention = 'webhook "admission.gatewright.dev"';
 
 /** An HTTPFilter that its schema accepts, and that the webhook rejects. */
 const invalidFilter = {
@@ -21,7 +21,7 @@ const invalidFilter = {
 /** Checks that the API server reaches the webhook, by a dry run of an HTTPFilter that only the webhook rejects. */
 export const checkWebhook: DoctorCheck = async ({ reader, namespace, installation }) => {
   const name = `gatewright-operator-${namespace}`;
-  const isRegistered = (await reader.get(resourcePathOf(configurations, undefined, name))) !== undefined;
+  const isRegistered = (await reader.get(resourcePathOf(webhookConfigurationKind, undefined, name))) !== undefined;
   if ((await installation()) === undefined)
     return isRegistered
       ? [
@@ -40,8 +40,8 @@ export const checkWebhook: DoctorCheck = async ({ reader, namespace, installatio
         "see whether the operator is ready, and read its log",
       ),
     ];
-  if (rejection.includes(`admission ${webhook} denied`)) return [ok("the API server reaches the webhook")];
-  if (!rejection.includes(`failed calling ${webhook}`)) throw new UnreadableError(rejection);
+  if (rejection.includes(`admission ${webhookMention} denied`)) return [ok("the API server reaches the webhook")];
+  if (!rejection.includes(`failed calling ${webhookMention}`)) throw new UnreadableError(rejection);
   return [
     error(
       `no HTTPFilter or MeshConfig can be stored: ${rejection.slice(rejection.indexOf("failed calling"))}`,

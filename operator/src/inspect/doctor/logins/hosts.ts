@@ -18,7 +18,7 @@ export type LoginHost = {
 };
 
 export function findLoginHosts(filter: HTTPFilter, { routes, parents }: RoutesAndParents): readonly LoginHost[] {
-  const targets = (kind: string, key: string, listener?: string) =>
+  const filterTargets = (kind: string, key: string, listener?: string) =>
     (filter.spec.targetRefs ?? []).some(
       (ref) =>
         (ref.kind ?? "Service") === kind &&
@@ -32,15 +32,15 @@ export function findLoginHosts(filter: HTTPFilter, { routes, parents }: RoutesAn
       (selector) => selector.kind === kind && selectsLabels(selector, metadata.labels),
     );
 
-  function isInRules(route: HTTPRoute): boolean {
+  function routeUsesFilter(route: HTTPRoute): boolean {
     const {
       metadata: { namespace = "" },
       spec,
     } = route;
-    if (targets("HTTPRoute", storeKeyOf(route)) || isSelected({ ...route, kind: "HTTPRoute" })) return true;
+    if (filterTargets("HTTPRoute", storeKeyOf(route)) || isSelected({ ...route, kind: "HTTPRoute" })) return true;
     const backends = (spec.rules ?? []).flatMap(({ backendRefs = [] }) => backendRefs);
     return (
-      backends.some((ref) => targets(ref.kind ?? "Service", objectKey(ref.namespace ?? namespace, ref.name))) ||
+      backends.some((ref) => filterTargets(ref.kind ?? "Service", objectKey(ref.namespace ?? namespace, ref.name))) ||
       [...(spec.rules ?? []), ...backends]
         .flatMap(({ filters = [] }) => filters)
         .some(
@@ -50,7 +50,7 @@ export function findLoginHosts(filter: HTTPFilter, { routes, parents }: RoutesAn
     );
   }
 
-  function hostsAt(route: HTTPRoute, ref: ParentReference): readonly LoginHost[] {
+  function hostsAtParent(route: HTTPRoute, ref: ParentReference): readonly LoginHost[] {
     const key = objectKey(ref.namespace ?? route.metadata.namespace ?? "", ref.name);
     const parent = parents.find((each) => each.kind === (ref.kind ?? "Gateway") && storeKeyOf(each) === key);
     if (parent === undefined) return [];
@@ -58,15 +58,15 @@ export function findLoginHosts(filter: HTTPFilter, { routes, parents }: RoutesAn
     return parent.spec.listeners.flatMap(({ name, port, protocol, hostname = anyHost }) => {
       const isAttached = /^HTTPS?$/.test(protocol) && (ref.sectionName ?? name) === name && (ref.port ?? port) === port;
       const isUsed =
-        targets(parent.kind, key, name) ||
-        targets("Gateway", gateway, name) ||
-        isInRules(route) ||
+        filterTargets(parent.kind, key, name) ||
+        filterTargets("Gateway", gateway, name) ||
+        routeUsesFilter(route) ||
         parents.some(
           (each) => (each === parent || (each.kind === "Gateway" && storeKeyOf(each) === gateway)) && isSelected(each),
         );
       return (isAttached && isUsed ? (route.spec.hostnames ?? [anyHost]) : [])
-        .flatMap((stated) =>
-          coversHostname(hostname, stated) ? stated : coversHostname(stated, hostname) ? hostname : [],
+        .flatMap((candidate) =>
+          coversHostname(hostname, candidate) ? candidate : coversHostname(candidate, hostname) ? hostname : [],
         )
         .map((host) => ({ gateway, host, protocol, port }));
     });
@@ -75,7 +75,7 @@ export function findLoginHosts(filter: HTTPFilter, { routes, parents }: RoutesAn
   return routes.flatMap((route) =>
     (route.status?.parents ?? [])
       .filter(({ conditions }) => conditions.some(({ type, status }) => type === "Accepted" && status === "True"))
-      .flatMap(({ parentRef }) => hostsAt(route, parentRef)),
+      .flatMap(({ parentRef }) => hostsAtParent(route, parentRef)),
   );
 }
 
@@ -86,10 +86,10 @@ const gatewayOf = (parent: Gateway | ListenerSet): string =>
 
 /** The origins that browsers may use for each exact host. HTTP-only hosts also get https: a proxy may end TLS. */
 export function browserOrigins(loginHosts: readonly LoginHost[]): readonly (readonly string[])[] {
-  const exact = loginHosts.filter(({ host }) => !host.startsWith("*"));
-  return [...Map.groupBy(exact, ({ host }) => host)].map(([host, own]) => {
-    const stated = own.map(({ protocol, port }) => new URL(`${protocol}://${host}:${port}`).origin);
-    const secure = stated.filter((origin) => origin.startsWith("https:"));
-    return [...new Set(secure.length > 0 ? secure : [`https://${host}`, ...stated])];
+  const exactHosts = loginHosts.filter(({ host }) => !host.startsWith("*"));
+  return [...Map.groupBy(exactHosts, ({ host }) => host)].map(([host, hostListeners]) => {
+    const candidate = hostListeners.map(({ protocol, port }) => new URL(`${protocol}://${host}:${port}`).origin);
+    const secure = candidate.filter((origin) => origin.startsWith("https:"));
+    return [...new Set(secure.length > 0 ? secure : [`https://${host}`, ...candidate])];
   });
 }

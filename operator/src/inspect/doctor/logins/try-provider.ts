@@ -31,7 +31,7 @@ const timeoutMs = 10_000;
 const timeoutSignal = () => AbortSignal.timeout(timeoutMs);
 
 /** Throws if the provider does not respond, or has no valid discovery document or keys. */
-export async function tryProvider(login: LoginSettings): Promise<readonly DoctorResult[]> {
+export async function probeOidcProvider(login: LoginSettings): Promise<readonly DoctorResult[]> {
   const { oidc, authorities, policies, callbacks } = login;
   const needsEndpoints = oidc.authorizationEndpoint === undefined || oidc.tokenEndpoint === undefined;
   const source = {
@@ -48,18 +48,20 @@ export async function tryProvider(login: LoginSettings): Promise<readonly Doctor
   if (authorizationEndpoint === undefined || tokenEndpoint === undefined)
     throw new Error("the discovery document has no valid authorization_endpoint and token_endpoint");
   const isBasic = oidc.clientAuthentication ? oidc.clientAuthentication === "Basic" : provider.needsBasicAuth === true;
-  const clientProblem = await tryClient(client, tokenEndpoint, login, isBasic);
+  const clientProblem = await probeClientCredentials(client, tokenEndpoint, login, isBasic);
   const outcomes: RedirectResult[] = [];
-  for (const uris of callbacks) outcomes.push(await tryHost(client, authorizationEndpoint, oidc, uris));
+  for (const uris of callbacks) outcomes.push(await probeHostRedirectUris(client, authorizationEndpoint, oidc, uris));
   const problems = [clientProblem, ...outcomes.map(({ problem }) => problem)].flatMap((each) => each ?? []);
   if (problems.length > 0) return problems;
-  const [known = [], unsure = []] = [true, false].map((wanted) =>
-    outcomes.flatMap(({ uri, isKnown }) => (isKnown === wanted ? uri : [])),
+  const [registeredUris = [], unconfirmedUris = []] = [true, false].map((expected) =>
+    outcomes.flatMap(({ uri, isKnown }) => (isKnown === expected ? uri : [])),
   );
   const parts = [
     "its provider has keys, and does not reject the client",
-    ...(known.length > 0 ? [`it knows ${formatList(known)}`] : []),
-    ...(unsure.length > 0 ? [`the provider's responses do not show whether it knows ${formatList(unsure)}`] : []),
+    ...(registeredUris.length > 0 ? [`it knows ${formatList(registeredUris)}`] : []),
+    ...(unconfirmedUris.length > 0
+      ? [`the provider's responses do not show whether it knows ${formatList(unconfirmedUris)}`]
+      : []),
     ...(outcomes.length === 0
       ? ["no redirect URI was tested, since none of the filter's routes has a hostname without a wildcard"]
       : []),
@@ -74,7 +76,7 @@ const safeErrorCode = (text: string): string => (/^[a-z_]{1,40}$/.test(text) ? t
  * Tests the client and its secret by redeeming a made-up code. A provider authenticates the client before it looks at
  * the code: https://www.rfc-editor.org/rfc/rfc6749#section-5.2
  */
-async function tryClient(
+async function probeClientCredentials(
   client: HttpClient,
   endpoint: string,
   login: LoginSettings,
@@ -87,12 +89,16 @@ async function tryClient(
     code_verifier: randomUUID().repeat(2),
     redirect_uri: callbacks[0]?.[0] ?? "https://doctor.invalid/",
   });
-  const pair = secret && isBasic ? [oidc.clientID, secret.reveal()].map(encodeURIComponent).join(":") : undefined;
-  if (pair === undefined) form.set("client_id", oidc.clientID);
-  if (pair === undefined && secret !== undefined) form.set("client_secret", secret.reveal());
+  const basicCredentials =
+    secret && isBasic ? [oidc.clientID, secret.reveal()].map(encodeURIComponent).join(":") : undefined;
+  if (basicCredentials === undefined) form.set("client_id", oidc.clientID);
+  if (basicCredentials === undefined && secret !== undefined) form.set("client_secret", secret.reveal());
   const response = await client.get(new URL(endpoint), {
     form: new Sensitive(form.toString()),
-    authorization: pair === undefined ? undefined : new Sensitive(`Basic ${Buffer.from(pair).toString("base64")}`),
+    authorization:
+      basicCredentials === undefined
+        ? undefined
+        : new Sensitive(`Basic ${Buffer.from(basicCredentials).toString("base64")}`),
     headers: { accept: "application/json" },
     signal: timeoutSignal(),
   });
@@ -101,13 +107,16 @@ async function tryClient(
   );
   // Retry with HTTP Basic authentication, as a real login does unless its filter sets `clientAuthentication`.
   if (code === "invalid_client" && secret && !oidc.clientAuthentication && !isBasic)
-    return tryClient(client, endpoint, login, true);
+    return probeClientCredentials(client, endpoint, login, true);
   if (
     code === "invalid_client" ||
     code === "unauthorized_client" ||
     (response.status === 401 && code !== "invalid_grant")
   )
-    return error(`the provider rejects the client ${oidc.clientID}: ${code || "HTTP 401"}`, adviceFor(login, isBasic));
+    return error(
+      `the provider rejects the client ${oidc.clientID}: ${code || "HTTP 401"}`,
+      rejectedClientAdvice(login, isBasic),
+    );
   return code === ""
     ? error(
         `${endpoint} answers HTTP ${response.status} without an OAuth error, when it gets a made-up authorization code`,
@@ -116,26 +125,26 @@ async function tryClient(
     : undefined;
 }
 
-function adviceFor({ oidc, secret }: LoginSettings, isBasic: boolean): string {
+function rejectedClientAdvice({ oidc, secret }: LoginSettings, isBasic: boolean): string {
   if (secret === undefined)
     return "compare clientID with the provider's, and make the client public there or add clientSecretFrom";
   const advice = "compare clientID and the Secret with the provider's";
-  const isSettled = isBasic && oidc.clientAuthentication === undefined;
-  return isSettled ? advice : `${advice}, or set clientAuthentication to ${isBasic ? "Post" : "Basic"}`;
+  const triedBothMethods = isBasic && oidc.clientAuthentication === undefined;
+  return triedBothMethods ? advice : `${advice}, or set clientAuthentication to ${isBasic ? "Post" : "Basic"}`;
 }
 
 type RedirectResult = { readonly uri: string; readonly isKnown: boolean; readonly problem?: DoctorResult };
 
-async function tryHost(
+async function probeHostRedirectUris(
   client: HttpClient,
   endpoint: string,
   oidc: LoginSettings["oidc"],
   uris: readonly string[],
 ): Promise<RedirectResult> {
   const [uri = "", ...others] = uris;
-  const outcome = await tryRedirect(client, endpoint, oidc, uri);
+  const outcome = await probeRedirectUri(client, endpoint, oidc, uri);
   if (outcome.isKnown || others.length === 0) return outcome;
-  const other = await tryHost(client, endpoint, oidc, others);
+  const other = await probeHostRedirectUris(client, endpoint, oidc, others);
   return other.isKnown || (outcome.problem && !other.problem) ? other : outcome;
 }
 
@@ -143,7 +152,7 @@ async function tryHost(
  * Tests whether the provider knows a redirect URI. It redirects only to one that it knows, even to report an error:
  * https://www.rfc-editor.org/rfc/rfc6749#section-4.1.2.1
  */
-async function tryRedirect(
+async function probeRedirectUri(
   client: HttpClient,
   endpoint: string,
   oidc: LoginSettings["oidc"],

@@ -23,7 +23,7 @@ export type ClusterSnapshot = {
 };
 
 /** Objects of these kinds are read only if something refers to them. */
-const readByName: readonly StoredKind[] = ["Secret", "ConfigMap"];
+const kindsReadByName: readonly StoredKind[] = ["Secret", "ConfigMap"];
 
 /**
  * Reads what RBAC lets the user read of a cluster, and what the `planned` objects need. Where a cluster-wide list is
@@ -34,45 +34,49 @@ export async function readSnapshot(
   ownNamespaces: readonly string[],
   planned: readonly Change[] = [],
 ): Promise<ClusterSnapshot> {
-  const served = await discover(api);
+  const resourcePaths = await discover(api);
   const changes: Change[] = [];
   /** Keyed by `kind namespace`, where the empty namespace stands for all. */
   const permitted = new Map<string, boolean>();
 
   async function read(kind: StoredKind, namespace = "", name?: string): Promise<void> {
-    const at = served.get(kind);
+    const resource = resourcePaths.get(kind);
     const items =
-      at === undefined ? [] : await readItems(api, { ...at, ...(namespace && { namespace }), ...(name && { name }) });
+      resource === undefined
+        ? []
+        : await readItems(api, { ...resource, ...(namespace && { namespace }), ...(name && { name }) });
     if (items === undefined || name === undefined) permitted.set(`${kind} ${namespace}`, items !== undefined);
     for (const item of items?.filter(isRawObject) ?? []) {
       const pending = readClusterObject(kind, item, true);
       if (pending.kind === "change") changes.push(pending.change);
     }
   }
-  const targetsFrom = (start: number) =>
+  const referenceTargetsFrom = (start: number) =>
     [...planned, ...changes.slice(start)].flatMap((change) =>
       findReferences(change, change.object).map(({ to }) => to),
     );
   const isUnread = (kind: string, namespace: string) =>
     (permitted.get(`${kind} ${namespace}`) ?? permitted.get(`${kind} `)) === false;
 
-  await Promise.all(allKinds.filter((kind) => kind !== "Pod" && !readByName.includes(kind)).map((kind) => read(kind)));
-  const restricted = allKinds.filter((kind) => storedKinds[kind].namespaced && isUnread(kind, ""));
+  await Promise.all(
+    allKinds.filter((kind) => kind !== "Pod" && !kindsReadByName.includes(kind)).map((kind) => read(kind)),
+  );
+  const restrictedKinds = allKinds.filter((kind) => storedKinds[kind].namespaced && isUnread(kind, ""));
   const namespaces = new Set([
     ...ownNamespaces,
     ...planned.flatMap(({ key }) => namespaceOf(key) || []),
     ...changes.filter(({ kind }) => kind === "Namespace").map(({ key }) => key),
   ]);
-  let followed = 0;
-  for (const namespace of restricted.length > 0 ? namespaces : []) {
-    await Promise.all(restricted.map((kind) => read(kind, namespace)));
-    for (const { key } of targetsFrom(followed)) namespaces.add(namespaceOf(key) || namespace);
-    followed = changes.length;
+  let followedChanges = 0;
+  for (const namespace of restrictedKinds.length > 0 ? namespaces : []) {
+    await Promise.all(restrictedKinds.map((kind) => read(kind, namespace)));
+    for (const { key } of referenceTargetsFrom(followedChanges)) namespaces.add(namespaceOf(key) || namespace);
+    followedChanges = changes.length;
   }
-  const selecting = changes.filter(({ object }) => podLabelsOf(object) !== undefined);
-  for (const namespace of new Set(selecting.map(({ key }) => namespaceOf(key)))) await read("Pod", namespace);
-  const targets = targetsFrom(0);
-  for (const kind of readByName) {
+  const podSelectingObjects = changes.filter(({ object }) => podLabelsOf(object) !== undefined);
+  for (const namespace of new Set(podSelectingObjects.map(({ key }) => namespaceOf(key)))) await read("Pod", namespace);
+  const targets = referenceTargetsFrom(0);
+  for (const kind of kindsReadByName) {
     const keys = new Set(targets.filter((target) => target.kind === kind).map(({ key }) => key)).values();
     const worker = async () => {
       for (const key of keys) await read(kind, namespaceOf(key), key.slice(key.indexOf("/") + 1));
@@ -96,17 +100,17 @@ async function discover(api: ApiServer) {
 }
 
 /** Lists or gets objects. Returns undefined if that is forbidden. */
-async function readItems(api: ApiServer, at: ResourcePath): Promise<readonly unknown[] | undefined> {
+async function readItems(api: ApiServer, resource: ResourcePath): Promise<readonly unknown[] | undefined> {
   const items: unknown[] = [];
   let next = "";
   do {
-    const query = at.name === undefined ? { limit: 500, continue: next || undefined } : {};
-    const response = await api.request({ method: "GET", path: resourcePath(at), query });
+    const query = resource.name === undefined ? { limit: 500, continue: next || undefined } : {};
+    const response = await api.request({ method: "GET", path: resourcePath(resource), query });
     if (response.status === 403) return undefined;
     // Status 400 means that a reference has an invalid name, so its object cannot exist either.
-    if (response.status === 404 || (response.status === 400 && at.name !== undefined)) return [];
-    if (!isSuccess(response)) throw new ClusterError(`cannot read ${at.plural}: ${apiFailure(response)}`);
-    items.push(...(at.name === undefined ? listOf(fieldOf(response.body, "items")) : [response.body]));
+    if (response.status === 404 || (response.status === 400 && resource.name !== undefined)) return [];
+    if (!isSuccess(response)) throw new ClusterError(`cannot read ${resource.plural}: ${apiFailure(response)}`);
+    items.push(...(resource.name === undefined ? listOf(fieldOf(response.body, "items")) : [response.body]));
     next = textOf(fieldOf(fieldOf(response.body, "metadata"), "continue"));
   } while (next !== "");
   return items;

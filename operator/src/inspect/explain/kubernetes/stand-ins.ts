@@ -1,10 +1,16 @@
 import type { Change } from "../../../core/store/index.ts";
-import { findReferences, impliedReferences, namespaceOf, referenceGrantFor, standInFor } from "../../overview/index.ts";
+import {
+  createStubFor,
+  findReferences,
+  impliedReferences,
+  namespaceOf,
+  referenceGrantFor,
+} from "../../overview/index.ts";
 import type { ClusterSnapshot } from "./snapshot.ts";
 import { isBackendKind } from "../../../gatewayapi/index.ts";
 
-/** Makes up valid stubs (stand-ins) for referenced objects that RBAC hides from the user, so `explain` can go on. */
-export function standInsFor(
+/** Makes up valid stubs for referenced objects that RBAC hides from the user, so `explain` can go on. */
+export function stubsForUnreadObjects(
   { changes, forbidden, isUnread }: ClusterSnapshot,
   controllerName: string,
   rootNamespace = "gatewright-system",
@@ -18,9 +24,9 @@ export function standInsFor(
   );
   const objects = [...Map.groupBy(unread, ({ to }) => `${to.kind} ${to.key}`).values()].flatMap((uses) => {
     const to = uses[0]?.to;
-    // A Secret or ConfigMap of a filter gets no stand-in, because its data decides what the filter does.
-    const isData = !isBackendKind(to?.kind ?? "") && uses.some(({ from }) => from.kind === "HTTPFilter");
-    return to === undefined || isData ? [] : standInFor(to, uses, controllerName);
+    // A Secret or ConfigMap of a filter gets no stub, because its data decides what the filter does.
+    const isFilterData = !isBackendKind(to?.kind ?? "") && uses.some(({ from }) => from.kind === "HTTPFilter");
+    return to === undefined || isFilterData ? [] : createStubFor(to, uses, controllerName);
   });
   const grants = references
     .filter(

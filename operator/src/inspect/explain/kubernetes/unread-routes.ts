@@ -21,8 +21,11 @@ export function unreadCompetingKinds(
 ): readonly string[] {
   if (question.fromNamespace !== undefined) return [];
 
-  /** Of `kind` and Namespace, those that are unread for what the owner of a listener admits. */
-  function unreadOf(
+  /**
+   * Returns `kind` if the user may not list it in a namespace that the rule admits. Returns Namespace if the admitted
+   * namespaces cannot be determined.
+   */
+  function unreadKindsIn(
     kind: string,
     { from = "Same", selector = {} }: NamespaceRule,
     ownerKey: string,
@@ -37,24 +40,27 @@ export function unreadCompetingKinds(
     return admitted.some(({ key }) => isUnread(kind, key)) ? [kind] : [];
   }
 
-  const isAsked = (gateway: string) => gateway === (explanation.gateway ?? question.gateway ?? gateway);
+  const isTargetGateway = (gateway: string) => gateway === (explanation.gateway ?? question.gateway ?? gateway);
   const isGrpc = question.headers.some((header) => /^content-type: *application\/grpc/i.test(header));
   const kinds = [routeKinds[URL.parse(question.url)?.protocol ?? ""] ?? "HTTPRoute", ...(isGrpc ? ["GRPCRoute"] : [])];
-  const ofListeners = (listeners: readonly { name: string; allowedRoutes?: AllowedRoutes }[], ownerKey: string) =>
+  const unreadKindsOfListeners = (
+    listeners: readonly { name: string; allowedRoutes?: AllowedRoutes }[],
+    ownerKey: string,
+  ) =>
     listeners
       .filter(({ name }) => name === (explanation.listener ?? name))
       .flatMap(({ allowedRoutes }) =>
-        kinds.flatMap((kind) => unreadOf(kind, allowedRoutes?.namespaces ?? {}, ownerKey)),
+        kinds.flatMap((kind) => unreadKindsIn(kind, allowedRoutes?.namespaces ?? {}, ownerKey)),
       );
 
   const unread = changes.flatMap(({ kind, key, object }) => {
-    if (kind === "Gateway" && object !== undefined && isAsked(key)) {
+    if (kind === "Gateway" && object !== undefined && isTargetGateway(key)) {
       const admitted = { from: "None", ...object.spec.allowedListeners?.namespaces };
-      return [...ofListeners(object.spec.listeners, key), ...unreadOf("ListenerSet", admitted, key)];
+      return [...unreadKindsOfListeners(object.spec.listeners, key), ...unreadKindsIn("ListenerSet", admitted, key)];
     }
     if (kind !== "ListenerSet" || object === undefined) return [];
     const { namespace = namespaceOf(key), name } = object.spec.parentRef;
-    return isAsked(`${namespace}/${name}`) ? ofListeners(object.spec.listeners, key) : [];
+    return isTargetGateway(`${namespace}/${name}`) ? unreadKindsOfListeners(object.spec.listeners, key) : [];
   });
   return [...new Set(unread)];
 }

@@ -26,25 +26,27 @@ export type FoundReason = Pick<Reason, "text" | "field" | "cure"> & {
   readonly isCut?: true;
 };
 
-const all = Object.entries<Reason>(reasons);
+const reasonEntries = Object.entries<Reason>(reasons);
 
-function byDetails(ending: RequestEnding) {
+function findReasonByDetails(ending: RequestEnding) {
   // Users choose the names of policies, which follow in brackets and may resemble any details.
   const logged = ending.details.replace(/\[(?!unreadable-x-forwarded-for\]).*/, "");
-  return all.find(([, { details, when }]) => details.some((part) => logged.includes(part)) && (when?.(ending) ?? true));
+  return reasonEntries.find(
+    ([, { details, when }]) => details.some((part) => logged.includes(part)) && (when?.(ending) ?? true),
+  );
 }
 
-function byFlags({ details, flags }: RequestEnding) {
+function findReasonByFlags({ details, flags }: RequestEnding) {
   // A filter that fails open leaves its flag on a request that the backend then answers.
   const logged = flags
     .split(",")
     .filter((flag) => details !== "via_upstream" || !["RL", "RLSE", "UAEX"].includes(flag));
-  return all.find(([, reason]) => reason.flags?.some((flag) => logged.includes(flag)));
+  return reasonEntries.find(([, reason]) => reason.flags?.some((flag) => logged.includes(flag)));
 }
 
 /** Why the gateway has ended a request. Undefined if the backend did, or if an extension has logged details of its own. */
 export function findReason(ending: RequestEnding): FoundReason | undefined {
-  const found = byDetails(ending) ?? byFlags(ending);
+  const found = findReasonByDetails(ending) ?? findReasonByFlags(ending);
   if (found === undefined) return undefined;
   const [name, { text, field, cure, cuts }] = found;
   // Every WebSocket ends with a closed connection.

@@ -1,7 +1,7 @@
 import type { Reasons, RequestEnding } from "./reason.ts";
 
 /** Whether Gatewright itself produced this status, and no user's configuration asked for it. */
-const isBuiltIn =
+const isBuiltInStatus =
   (expected: number) =>
   ({ status, isStated }: RequestEnding) =>
     status === expected && isStated !== true;
@@ -24,7 +24,7 @@ export const routeReasons = {
     page: "tls.md",
     symptom: "421",
     details: ["direct_response", "fault_filter_abort"],
-    when: isBuiltIn(421),
+    when: isBuiltInStatus(421),
   },
   "ambiguous-request": {
     text: "a backend could read the path or method differently than the guards do",
@@ -32,7 +32,7 @@ export const routeReasons = {
     page: "connections.md#slashes-in-paths",
     symptom: "400",
     details: ["direct_response", "fault_filter_abort"],
-    when: (ending) => isBuiltIn(400)(ending) && ending.route !== "method-override",
+    when: (ending) => isBuiltInStatus(400)(ending) && ending.route !== "method-override",
   },
   "method-override": {
     text: "a header such as `X-HTTP-Method-Override` names a method whose guards cannot check the request",
@@ -58,7 +58,7 @@ export const routeReasons = {
     page: "statuses.md#reasons",
     symptom: "500, or UNAVAILABLE for gRPC",
     details: ["direct_response", "fault_filter_abort"],
-    when: (ending) => isBuiltIn(500)(ending) || (ending.isStated === false && [200, 503].includes(ending.status)),
+    when: (ending) => isBuiltInStatus(500)(ending) || (ending.isStated === false && [200, 503].includes(ending.status)),
   },
   "invalid-backend": {
     text: "the request was assigned to a backend that is missing or invalid",

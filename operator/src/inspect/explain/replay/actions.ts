@@ -40,21 +40,21 @@ export function applyRouteAction(
       addHeader(request.headers, "x-forwarded-host", request.authority);
     request.authority = host;
   }
-  if (action.prefixRewrite !== "") request.path = withPrefix(route, action.prefixRewrite, request.path);
-  if (action.regexRewrite !== undefined) request.path = substitute(action.regexRewrite, request.path);
+  if (action.prefixRewrite !== "") request.path = replaceMatchedPrefix(route, action.prefixRewrite, request.path);
+  if (action.regexRewrite !== undefined) request.path = applyRegexRewrite(action.regexRewrite, request.path);
   if (action.pathRewrite === "") return;
   const path = format(action.pathRewrite);
   if (path === undefined) throw new CannotSay("a path_rewrite with commands");
   request.path = path + splitPath(request.path).query;
 }
 
-function withPrefix({ match }: Route, prefix: string, whole: string): string {
+function replaceMatchedPrefix({ match }: Route, prefix: string, pathAndQuery: string): string {
   const matched = match?.pathSpecifier.value;
-  return prefix + (typeof matched === "string" ? whole.slice(matched.length) : splitPath(whole).query);
+  return prefix + (typeof matched === "string" ? pathAndQuery.slice(matched.length) : splitPath(pathAndQuery).query);
 }
 
-function substitute({ pattern, substitution }: RegexMatchAndSubstitute, whole: string): string {
-  const { path, query } = splitPath(whole);
+function applyRegexRewrite({ pattern, substitution }: RegexMatchAndSubstitute, pathAndQuery: string): string {
+  const { path, query } = splitPath(pathAndQuery);
   return replaceRegex(pattern?.regex ?? "", substitution, path) + query;
 }
 
@@ -62,19 +62,19 @@ function substitute({ pattern, substitution }: RegexMatchAndSubstitute, whole: s
 const redirectStatuses = [301, 302, 303, 307, 308];
 
 export function applyRedirectAction(route: Route, action: RedirectAction, request: ReplayRequest): LocalResponse {
-  const sentScheme = headerOf(request, "x-forwarded-proto");
+  const requestScheme = headerOf(request, "x-forwarded-proto");
   const scheme =
-    action.schemeRewriteSpecifier.case === "schemeRedirect" ? action.schemeRewriteSpecifier.value : sentScheme;
+    action.schemeRewriteSpecifier.case === "schemeRedirect" ? action.schemeRewriteSpecifier.value : requestScheme;
   const port = action.portRedirect === 0 ? "" : `:${action.portRedirect}`;
   const dropsPort =
-    port !== "" || (scheme !== sentScheme && request.authority.endsWith(sentScheme === "https" ? ":443" : ":80"));
+    port !== "" || (scheme !== requestScheme && request.authority.endsWith(requestScheme === "https" ? ":443" : ":80"));
   const host = action.hostRedirect || (dropsPort ? withoutPort(request.authority) : request.authority);
   const path = redirectPath(route, action, action.stripQuery ? splitPath(request.path).path : request.path);
   const url = `${scheme}://${host}${port}${path.startsWith("/") ? "" : "/"}${path}`;
 
   const headers: HeaderLines = new Map([["location", [url]]]);
   editHeaders(headers, route.responseHeadersToRemove, route.responseHeadersToAdd, (format) => {
-    const [start, pattern, substitution = ""] = readsLocation.exec(format) ?? [];
+    const [start, pattern, substitution = ""] = locationFormatPattern.exec(format) ?? [];
     const rest = formatterOf(request)(format.slice(start?.length));
     if (start === undefined || rest === undefined) return rest;
     return (pattern === undefined ? url : replaceRegex(pattern, substitution, url)) + rest;
@@ -87,7 +87,7 @@ export function applyRedirectAction(route: Route, action: RedirectAction, reques
   };
 }
 
-const readsLocation =
+const locationFormatPattern =
   /^%(?:RESP\(location\)|CEL\(re\.extract\(response\.headers\['location'\], r'([^']*)', r'([^']*)'\)\))%/;
 
 function redirectPath(route: Route, { pathRewriteSpecifier: change }: RedirectAction, path: string): string {
@@ -95,9 +95,9 @@ function redirectPath(route: Route, { pathRewriteSpecifier: change }: RedirectAc
     case "pathRedirect":
       return change.value.includes("?") ? change.value : change.value + splitPath(path).query;
     case "prefixRewrite":
-      return withPrefix(route, change.value, path);
+      return replaceMatchedPrefix(route, change.value, path);
     case "regexRewrite":
-      return substitute(change.value, path);
+      return applyRegexRewrite(change.value, path);
     default:
       return path;
   }

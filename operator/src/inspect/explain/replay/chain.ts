@@ -22,19 +22,19 @@ import {
   apiKeyClient,
   finalScriptNames,
   knownReplays,
-  markPrefix,
   restoredCookiesFilter,
   rewriteNamespace,
-  withContextOf,
+  skipFlagPrefix,
+  withPerRouteLuaContext,
 } from "../../../filters/index.ts";
 import {
-  backstopFilter,
-  dotSegmentsFilter,
-  escapedDotsFilter,
-  firstGates,
+  authnExceptContainer,
+  backstopFilterName,
+  dotSegmentsFilterName,
+  escapedDotsFilterName,
   knownFilters,
-  lowerCaseMethodFilter,
-  unreadableAddress,
+  lowerCaseMethodFilterName,
+  unreadableAddressFilterName,
 } from "../../../xds/index.ts";
 import type { LocalResponse } from "../explanation.ts";
 import {
@@ -73,7 +73,7 @@ function scriptNameOf(config: Any): string | undefined {
   return lua?.sharedVmId === "gatewright" ? lua.statPrefix : undefined;
 }
 
-const program: FilterReplay = (_, request) => {
+const replayOpaqueProgram: FilterReplay = (_, request) => {
   request.unsettled.add("*");
   return {
     text: "runs a program; the following holds if it passes the request on unchanged",
@@ -81,17 +81,25 @@ const program: FilterReplay = (_, request) => {
   };
 };
 
-const filterReplays = new Map([...knownReplays, ["dynamic_modules", program], ["lua", program], ["wasm", program]]);
+const filterReplays = new Map([
+  ...knownReplays,
+  ["dynamic_modules", replayOpaqueProgram],
+  ["lua", replayOpaqueProgram],
+  ["wasm", replayOpaqueProgram],
+]);
 
 export const filterTypeName = (config: Any): string =>
   scriptNameOf(config) ?? /\.filters\.http\.(\w+)\./.exec(config.typeUrl)?.[1] ?? config.typeUrl;
 
 /** Gatewright's own filters that refuse ambiguous requests, each with the explanation of its refusal. */
-const ambiguities = new Map<string, ReplayEvent>([
-  [dotSegmentsFilter, { label: "path", text: "has a dot segment with parameters, which backends may resolve" }],
-  [escapedDotsFilter, { label: "path", text: "has a dot segment beside an escaped slash, which backends may resolve" }],
+const ambiguityRefusalEvents = new Map<string, ReplayEvent>([
+  [dotSegmentsFilterName, { label: "path", text: "has a dot segment with parameters, which backends may resolve" }],
   [
-    lowerCaseMethodFilter,
+    escapedDotsFilterName,
+    { label: "path", text: "has a dot segment beside an escaped slash, which backends may resolve" },
+  ],
+  [
+    lowerCaseMethodFilterName,
     { label: "arrival", text: "the method has lower-case letters, which backends may treat as upper case" },
   ],
 ]);
@@ -99,10 +107,10 @@ const ambiguities = new Map<string, ReplayEvent>([
 /** Runs entries of the HTTP filter chain until one sends a local reply. */
 export function runFilters(entries: readonly HttpFilter[], run: ChainRun): LocalResponse | undefined {
   for (const entry of entries)
-    for (const { typedConfig: filter, name: instance } of filtersOfEntry(entry, run)) {
+    for (const { typedConfig: filter, name: instanceName } of filtersOfEntry(entry, run)) {
       if (filter === undefined) continue;
-      if (instance.startsWith(markPrefix)) {
-        runMarkerFilter(instance, filter, run);
+      if (instanceName.startsWith(skipFlagPrefix)) {
+        runMarkerFilter(instanceName, filter, run);
         continue;
       }
       const name = filterTypeName(filter);
@@ -113,7 +121,7 @@ export function runFilters(entries: readonly HttpFilter[], run: ChainRun): Local
         response,
         branches = [],
       } = replay(filter, run.request, run.isSecret(filter));
-      const ambiguity = ambiguities.get(instance);
+      const ambiguity = ambiguityRefusalEvents.get(instanceName);
       if (ambiguity !== undefined) {
         if (response === undefined) continue;
         run.events.push(ambiguity);
@@ -122,8 +130,8 @@ export function runFilters(entries: readonly HttpFilter[], run: ChainRun): Local
       // A script that only supports another filter gets no step in the explanation.
       if (text === undefined) continue;
       run.events.push(
-        { label: "filter", text: `${name}: ${text}`, filter, name: instance },
-        ...branches.map((branch) => ({ label: "or", filter, name: instance, ...branch })),
+        { label: "filter", text: `${name}: ${text}`, filter, name: instanceName },
+        ...branches.map((branch) => ({ label: "or", filter, name: instanceName, ...branch })),
       );
       if (response !== undefined) return response;
     }
@@ -133,76 +141,80 @@ export function runFilters(entries: readonly HttpFilter[], run: ChainRun): Local
 type NamedFilterConfig = { readonly name: string; readonly typedConfig?: Any | undefined };
 
 const perRouteConfigs = (name: string, { levels }: ChainRun) =>
-  levels.flatMap(({ typedPerFilterConfig }) => typedPerFilterConfig[name] ?? []).map(unwrap);
+  levels.flatMap(({ typedPerFilterConfig }) => typedPerFilterConfig[name] ?? []).map(unwrapFilterConfig);
 
 const filtersOfEntry = (entry: HttpFilter, run: ChainRun): Iterable<NamedFilterConfig> =>
   (perRouteConfigs(entry.name, run)[0]?.disabled ?? entry.disabled)
     ? []
-    : filtersOf(
+    : expandFilter(
         { name: entry.name, typedConfig: readFilter(run.sent, entry) },
         entry.configType.case === "configDiscovery" && !entry.disabled ? narrowToStage(entry.name, run) : run,
       );
 
-/** Keeps only the per-route settings that matter in a stage. The others configure modules, which we cannot predict. */
+/**
+ * Keeps only the per-route configs that decide which filters of a TrafficExtension stage run. The others configure
+ * modules, which we cannot predict.
+ */
 const narrowToStage = (stage: string, run: ChainRun): ChainRun => ({
   ...run,
   levels: run.levels.map(({ typedPerFilterConfig: all }) => ({
     typedPerFilterConfig: Object.fromEntries(
       Object.entries(all).filter(
-        ([name]) => [stage, firstGates.name, ...finalScriptNames].includes(name) || name.startsWith(markPrefix),
+        ([name]) =>
+          [stage, authnExceptContainer.name, ...finalScriptNames].includes(name) || name.startsWith(skipFlagPrefix),
       ),
     ),
   })),
 });
 
 /** Whether a filter of our own gets no step: it only marks a request, or its refusal is explained at the cause. */
-const isUnexplained = (name: string): boolean =>
-  [unreadableAddress, "gatewright.passed", restoredCookiesFilter, apiKeyClient.namespace].includes(name) ||
-  [backstopFilter, "gatewright.rerouting", rewriteNamespace].some((start) => name.startsWith(start));
+const isSilentFilter = (name: string): boolean =>
+  [unreadableAddressFilterName, "gatewright.passed", restoredCookiesFilter, apiKeyClient.namespace].includes(name) ||
+  [backstopFilterName, "gatewright.rerouting", rewriteNamespace].some((start) => name.startsWith(start));
 
 /** The filters that a chain entry runs, lazily: running one can change which filters a later slot selects. */
-function* filtersOf(
-  { name, typedConfig: own }: NamedFilterConfig,
+function* expandFilter(
+  { name, typedConfig: chainConfig }: NamedFilterConfig,
   run: ChainRun,
   outerMatcher?: Matcher,
 ): Generator<NamedFilterConfig> {
   const all = perRouteConfigs(name, run);
-  const ownMatcher = all.find(({ config }) => isAnyOfType(ExtensionWithMatcherPerRouteSchema, config));
-  const settings = all.filter((each) => each !== ownMatcher);
-  if (own === undefined || isUnexplained(name)) return;
-  // Skip per-route filter lists. A no-op filter that replaces a chain entry (`doNothing` in `xds`) has that entry's
+  const perRouteMatcher = all.find(({ config }) => isAnyOfType(ExtensionWithMatcherPerRouteSchema, config));
+  const settings = all.filter((each) => each !== perRouteMatcher);
+  if (chainConfig === undefined || isSilentFilter(name)) return;
+  // Skip per-route filter lists. A no-op filter that replaces a chain entry (`noOpFilter` in `xds`) has that entry's
   // name, so the entry's lists are found for it, but it does not run them.
   const perRoute = settings.find(
     ({ config }) => config?.typeUrl && !isAnyOfType(FilterChainConfigPerRouteSchema, config),
   )?.config;
-  const inner = contentsOf(
-    own,
+  const containedFilters = containedFiltersOf(
+    chainConfig,
     settings.flatMap(({ config }) => (config?.typeUrl ? config : [])),
   );
   // The matcher of a container applies to each filter in it that has none of its own. Its only action is to skip.
-  const matcher = isAnyOfType(ExtensionWithMatcherSchema, own)
-    ? unpack(ExtensionWithMatcherSchema, own).xdsMatcher
-    : ownMatcher
-      ? unpack(ExtensionWithMatcherPerRouteSchema, ownMatcher.config).xdsMatcher
+  const matcher = isAnyOfType(ExtensionWithMatcherSchema, chainConfig)
+    ? unpack(ExtensionWithMatcherSchema, chainConfig).xdsMatcher
+    : perRouteMatcher
+      ? unpack(ExtensionWithMatcherPerRouteSchema, perRouteMatcher.config).xdsMatcher
       : outerMatcher;
-  if (inner !== undefined) for (const filter of inner) yield* filtersOf(filter, run, matcher);
+  if (containedFilters !== undefined) for (const filter of containedFilters) yield* expandFilter(filter, run, matcher);
   else if (evaluateMatcher(matcher, run) !== undefined) return;
-  else if (isAnyOfType(CompositeSchema, own))
-    yield* filtersOfSlot(own, perRoute, run).filter((each) => !isUnexplained(each.name));
-  else if (filterTypeName(own) === "cors") yield* run.isForwarded ? [{ name, typedConfig: perRoute }] : [];
+  else if (isAnyOfType(CompositeSchema, chainConfig))
+    yield* filtersOfComposite(chainConfig, perRoute, run).filter((each) => !isSilentFilter(each.name));
+  else if (filterTypeName(chainConfig) === "cors") yield* run.isForwarded ? [{ name, typedConfig: perRoute }] : [];
   else if (perRoute !== undefined && finalScriptNames.includes(name))
-    yield { name, typedConfig: withContextOf(own, perRoute) };
-  else if (perRoute !== undefined && perRoute.typeUrl !== own.typeUrl)
-    throw new CannotSay(`a per-route configuration of ${filterTypeName(own)}`);
-  else if (filterTypeName(own) !== "router") yield { name, typedConfig: perRoute ?? own };
+    yield { name, typedConfig: withPerRouteLuaContext(chainConfig, perRoute) };
+  else if (perRoute !== undefined && perRoute.typeUrl !== chainConfig.typeUrl)
+    throw new CannotSay(`a per-route configuration of ${filterTypeName(chainConfig)}`);
+  else if (filterTypeName(chainConfig) !== "router") yield { name, typedConfig: perRoute ?? chainConfig };
 }
 
 /** The filters that a filter contains; undefined if it is not a container. */
-function contentsOf(own: Any, perRoute: readonly Any[]): readonly NamedFilterConfig[] | undefined {
-  if (isAnyOfType(ExtensionWithMatcherSchema, own))
-    return [unpack(ExtensionWithMatcherSchema, own).extensionConfig ?? []].flat();
-  if (!isAnyOfType(FilterChainConfigSchema, own)) return undefined;
-  const { defaultFilterChain } = unpack(FilterChainConfigSchema, own);
+function containedFiltersOf(chainConfig: Any, perRoute: readonly Any[]): readonly NamedFilterConfig[] | undefined {
+  if (isAnyOfType(ExtensionWithMatcherSchema, chainConfig))
+    return [unpack(ExtensionWithMatcherSchema, chainConfig).extensionConfig ?? []].flat();
+  if (!isAnyOfType(FilterChainConfigSchema, chainConfig)) return undefined;
+  const { defaultFilterChain } = unpack(FilterChainConfigSchema, chainConfig);
   const lists = [
     defaultFilterChain,
     ...perRoute.toReversed().map((list) => unpack(FilterChainConfigPerRouteSchema, list).filterChain),
@@ -214,14 +226,14 @@ function contentsOf(own: Any, perRoute: readonly Any[]): readonly NamedFilterCon
   ]);
 }
 
-function filtersOfSlot(own: Any, perRoute: Any | undefined, run: ChainRun): readonly NamedFilterConfig[] {
+function filtersOfComposite(chainConfig: Any, perRoute: Any | undefined, run: ChainRun): readonly NamedFilterConfig[] {
   const action = evaluateMatcher(
-    (perRoute ? unpack(CompositePerRouteSchema, perRoute) : unpack(CompositeSchema, own)).matcher,
+    (perRoute ? unpack(CompositePerRouteSchema, perRoute) : unpack(CompositeSchema, chainConfig)).matcher,
     run,
   );
   const executed = action && unpack(ExecuteFilterActionSchema, action);
   return executed?.filterChain?.typedConfig ?? [executed?.typedConfig ?? []].flat();
 }
 
-const unwrap = (config: Any): { readonly disabled: boolean; readonly config?: Any | undefined } =>
+const unwrapFilterConfig = (config: Any): { readonly disabled: boolean; readonly config?: Any | undefined } =>
   isAnyOfType(FilterConfigSchema, config) ? unpack(FilterConfigSchema, config) : { disabled: false, config };

@@ -19,18 +19,18 @@ import { RouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filter
 import { UdpProxyConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/udp/udp_proxy/v3/udp_proxy_pb";
 import { SourceIPInputSchema } from "@gatewright/crd-types/proto/envoy/extensions/matching/common_inputs/network/v3/network_inputs_pb";
 import { DownstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
-import { callerFilter } from "../../../core/ir/index.ts";
+import { callerIdentityFilterName } from "../../../core/ir/index.ts";
 import {
   CannotSay,
+  hostnameLookupOrder,
   isAnyOfType,
   isInRanges,
-  lookupNames,
   matchesPredicate,
   type ReplayEvent,
   selectAction,
   unpack,
 } from "../../../core/replay/index.ts";
-import { refusingSuffix } from "../../../xds/index.ts";
+import { refusedChainSuffix } from "../../../xds/index.ts";
 import { readFilter, type SentResources } from "./sent.ts";
 
 export type ClientConnection = {
@@ -61,7 +61,7 @@ export type AcceptedConnection = {
   readonly events: readonly ReplayEvent[];
 };
 
-const configOf = (filter: Filter | ListenerFilter | undefined): Any | undefined =>
+const typedConfigOf = (filter: Filter | ListenerFilter | undefined): Any | undefined =>
   filter?.configType.case === "typedConfig" ? filter.configType.value : undefined;
 
 /** Follows a connection into a listener. Returns undefined if no filter chain matches, so that Envoy closes it. */
@@ -70,9 +70,9 @@ export function acceptConnection(
   listener: Listener,
   connection: ClientConnection,
 ): AcceptedConnection | undefined {
-  const filters = listener.listenerFilters.map(configOf);
+  const filters = listener.listenerFilters.map(typedConfigOf);
   if (listener.udpListenerConfig !== undefined)
-    return { chain: "", ...datagramHandler(filters[0], connection), certificates: [], events: [] };
+    return { chain: "", ...udpProxyHandler(filters[0], connection), certificates: [], events: [] };
   const events: ReplayEvent[] = [];
   for (const filter of filters)
     if (
@@ -93,20 +93,23 @@ export function acceptConnection(
   const certificates = tls?.commonTlsContext?.tlsCertificateSdsSecretConfigs.map(({ name }) => name) ?? [];
   const isDenied = chain.filters
     .slice(0, -1)
-    .filter(({ name }) => name !== callerFilter)
-    .some((filter) => denies(sent, filter, events));
+    .filter(({ name }) => name !== callerIdentityFilterName)
+    .some((filter) => networkFilterDenies(sent, filter, events));
   return {
     chain: chain.name,
     isDenied,
-    isRefused: chain.name.endsWith(refusingSuffix),
+    isRefused: chain.name.endsWith(refusedChainSuffix),
     handler: terminalFilterOf(chain),
     certificates,
     events,
   };
 }
 
-/** Runs a network filter: a limit, a program, or the RBAC filter that stands in for one that cannot run. */
-function denies(sent: SentResources, entry: Filter, events: ReplayEvent[]): boolean {
+/**
+ * Runs a network filter, and returns whether it closes the connection. The filter is a connection limit, a
+ * TrafficExtension's module, or the RBAC filter that replaces a module that cannot run.
+ */
+function networkFilterDenies(sent: SentResources, entry: Filter, events: ReplayEvent[]): boolean {
   const filter = readFilter(sent, entry);
   if (isAnyOfType(ConnectionLimitSchema, filter)) {
     const { maxConnections } = unpack(ConnectionLimitSchema, filter);
@@ -117,22 +120,27 @@ function denies(sent: SentResources, entry: Filter, events: ReplayEvent[]): bool
     });
     return false;
   }
-  const about = { filter, name: entry.name };
+  const eventSource = { filter, name: entry.name };
   if (/\.network\.(wasm|dynamic_modules)\./.test(filter.typeUrl)) {
     events.push(
-      { ...about, label: "filter", text: "runs a program on the connection" },
-      { ...about, label: "or", on: "program", text: "anything else, if the program changes or closes the connection" },
+      { ...eventSource, label: "filter", text: "runs a program on the connection" },
+      {
+        ...eventSource,
+        label: "or",
+        on: "program",
+        text: "anything else, if the program changes or closes the connection",
+      },
     );
     return false;
   }
   const { rules } = unpack(RBACSchema, filter);
   if (rules?.action || Object.keys(rules?.policies ?? {}).length > 0)
     throw new CannotSay("RBAC policies for connections");
-  events.push({ ...about, label: "filter", text: rules ? "denies all connections" : "allows all connections" });
+  events.push({ ...eventSource, label: "filter", text: rules ? "denies all connections" : "allows all connections" });
   return rules !== undefined;
 }
 
-const sourceOf =
+const sourceIpReader =
   ({ peer }: ClientConnection) =>
   (input: Any | undefined) => {
     unpack(SourceIPInputSchema, input);
@@ -146,15 +154,19 @@ function selectChain(
   events: ReplayEvent[],
 ): FilterChain | undefined {
   if (filterChainMatcher !== undefined) {
-    const { value } = unpack(StringValueSchema, selectAction(filterChainMatcher, sourceOf(connection)));
+    const { value } = unpack(StringValueSchema, selectAction(filterChainMatcher, sourceIpReader(connection)));
     return filterChains.find(({ name }) => name === (connection.chain ?? value));
   }
-  const named = narrow(filterChains, lookupNames(connection.sni), (chain) => chain.filterChainMatch?.serverNames ?? []);
-  const chains = narrow(named, [connection.isTls ? "tls" : "raw_buffer"], (chain) =>
+  const chainsForSni = keepMostSpecificChains(
+    filterChains,
+    hostnameLookupOrder(connection.sni),
+    (chain) => chain.filterChainMatch?.serverNames ?? [],
+  );
+  const chains = keepMostSpecificChains(chainsForSni, [connection.isTls ? "tls" : "raw_buffer"], (chain) =>
     [chain.filterChainMatch?.transportProtocol ?? ""].filter(Boolean),
   );
   const rangesOf = (chain: FilterChain) => chain.filterChainMatch?.sourcePrefixRanges ?? [];
-  if (connection.peer === undefined && chains.some(({ name }) => name.endsWith(refusingSuffix))) return chains[0];
+  if (connection.peer === undefined && chains.some(({ name }) => name.endsWith(refusedChainSuffix))) return chains[0];
   if (connection.peer === undefined && chains.length > 1)
     events.push({
       label: "or",
@@ -168,7 +180,7 @@ function selectChain(
   return narrowest?.chain ?? chains.find((chain) => rangesOf(chain).length === 0);
 }
 
-function narrow(
+function keepMostSpecificChains(
   chains: readonly FilterChain[],
   values: readonly string[],
   criterionOf: (chain: FilterChain) => readonly string[],
@@ -180,24 +192,25 @@ function narrow(
 }
 
 export function terminalFilterOf({ filters }: FilterChain): TerminalFilter {
-  const config = configOf(filters.at(-1));
+  const config = typedConfigOf(filters.at(-1));
   if (isAnyOfType(HttpConnectionManagerSchema, config))
     return { kind: "http", manager: unpack(HttpConnectionManagerSchema, config) };
-  const { clusterSpecifier: to } = unpack(TcpProxySchema, config);
+  const { clusterSpecifier: specifier } = unpack(TcpProxySchema, config);
   return {
     kind: "proxy",
-    clusters: to.case === "weightedClusters" ? to.value.clusters : [{ name: to.value ?? "", weight: 1 }],
+    clusters:
+      specifier.case === "weightedClusters" ? specifier.value.clusters : [{ name: specifier.value ?? "", weight: 1 }],
   };
 }
 
-function datagramHandler(
+function udpProxyHandler(
   config: Any | undefined,
   connection: ClientConnection,
 ): Pick<AcceptedConnection, "handler" | "isRefused"> {
-  const { routeSpecifier: to } = unpack(UdpProxyConfigSchema, config);
+  const { routeSpecifier: specifier } = unpack(UdpProxyConfigSchema, config);
   const action = selectAction(
-    to.case === "matcher" ? to.value : undefined,
-    sourceOf(connection),
+    specifier.case === "matcher" ? specifier.value : undefined,
+    sourceIpReader(connection),
     (predicate) => matchesPredicate(predicate, { client: connection.peer }) !== false,
   );
   const clusters = action ? [{ name: unpack(RouteSchema, action).cluster, weight: 1 }] : [];

@@ -18,7 +18,7 @@ import {
   compareHeaders,
   describeChanges,
   headerOf,
-  lookupNames,
+  hostnameLookupOrder,
   type ReplayEvent,
   type ReplayRequest,
   withKnownFields,
@@ -27,7 +27,7 @@ import {
 import { prepareRequest } from "./prepare.ts";
 import { findMismatch, type RouteMismatch } from "./route-match.ts";
 import { readRouteTable, readVirtualHost, type SentResources } from "./sent.ts";
-import { flagsNamespace } from "../../../filters/index.ts";
+import { routeFlagsNamespace } from "../../../filters/index.ts";
 
 /** The state of a request once Envoy has chosen its virtual host. */
 export type HostSelection = {
@@ -51,7 +51,7 @@ export function selectVirtualHost(
   const table = readRouteTable(sent, manager);
   const name = table.ignorePortInHostMatching ? withoutPort(request.authority) : request.authority;
   let host: VirtualHost | undefined;
-  for (const domain of [...lookupNames(name.toLowerCase()), "*"]) host ??= readVirtualHost(sent, table, domain);
+  for (const domain of [...hostnameLookupOrder(name.toLowerCase()), "*"]) host ??= readVirtualHost(sent, table, domain);
   return { sent, manager, table, host, request, events, response };
 }
 
@@ -65,11 +65,11 @@ export type RouteSelection = HostSelection & {
 type IsSecret = (filter: Any) => boolean;
 
 /** The index of the first HTTP filter after those of Gateway listeners. Envoy selects the route again there. */
-const routingPoint = ({ httpFilters }: HttpConnectionManager): number =>
+const routeSelectionIndex = ({ httpFilters }: HttpConnectionManager): number =>
   httpFilters.findLastIndex(({ name }) => name.startsWith("gatewright.listener")) + 1;
 
 /** Refuses an upgrade that the listener does not allow: after path normalization and routing, before any filter. */
-function refuseUpgrade(
+function upgradeRefusal(
   { manager, request, response }: HostSelection,
   route: Route | undefined,
 ): LocalResponse | undefined {
@@ -83,30 +83,30 @@ export function selectRoute(selection: HostSelection, isSecret: IsSecret): Route
   const { sent, manager, table, host } = selection;
   const request = structuredClone(selection.request);
   const events = [...selection.events];
-  const matching = () => host?.routes.find(({ match }) => match && findMismatch(match, request) === undefined);
-  const initial = matching();
-  const refusal = refuseUpgrade(selection, initial);
+  const findMatchingRoute = () => host?.routes.find(({ match }) => match && findMismatch(match, request) === undefined);
+  const initialRoute = findMatchingRoute();
+  const refusal = upgradeRefusal(selection, initialRoute);
   if (refusal !== undefined) return { ...selection, open: [], response: refusal };
-  const stateFor = (route: Route | undefined) => ({
+  const chainStateFor = (route: Route | undefined) => ({
     levels: host === undefined ? [] : [route ?? [], host, table].flat(),
     isForwarded: route?.action.case === "route",
-    flags: route?.metadata?.filterMetadata[flagsNamespace],
+    flags: route?.metadata?.filterMetadata[routeFlagsNamespace],
   });
-  const reselect = (): void => void Object.assign(run, stateFor(matching()));
-  const run: ChainRun = { sent, request, events, isSecret, reselect, ...stateFor(initial) };
-  const response = selection.response ?? runFilters(manager.httpFilters.slice(0, routingPoint(manager)), run);
-  const possible: RouteSelection["open"][number][] = [];
-  const routing = { ...selection, request, events, open: possible, response };
+  const reselect = (): void => void Object.assign(run, chainStateFor(findMatchingRoute()));
+  const run: ChainRun = { sent, request, events, isSecret, reselect, ...chainStateFor(initialRoute) };
+  const response = selection.response ?? runFilters(manager.httpFilters.slice(0, routeSelectionIndex(manager)), run);
+  const undecidedRoutes: RouteSelection["open"][number][] = [];
+  const routing = { ...selection, request, events, open: undecidedRoutes, response };
   if (response !== undefined) return routing;
   for (const route of host?.routes ?? []) {
     // Routes that match by metadata apply only until a request has passed the listener's filters.
     if (route.match?.dynamicMetadata.length) continue;
     const mismatch = route.match && findMismatch(withKnownFields(RouteMatchSchema, route.match), request);
     if (mismatch === undefined) return { ...routing, route: withKnownFields(RouteSchema, route) };
-    if (mismatch.isOpen) possible.push({ route, mismatch });
+    if (mismatch.isOpen) undecidedRoutes.push({ route, mismatch });
   }
   // TrafficExtensions also see requests without a route.
-  const localReply = runFilters(manager.httpFilters.slice(routingPoint(manager)), { ...run, levels: [] });
+  const localReply = runFilters(manager.httpFilters.slice(routeSelectionIndex(manager)), { ...run, levels: [] });
   return { ...routing, response: localReply ?? { status: 404, details: "route_not_found" } };
 }
 
@@ -122,8 +122,11 @@ export type ClusterOutcome = {
 /** Follows a request along its route once for each weighted cluster, since each can have its own filters. */
 export function followRoute(routing: RouteSelection, route: Route, isSecret: IsSecret): readonly ClusterOutcome[] {
   const { sent, manager, table, host } = routing;
-  const to = route.action.case === "route" ? route.action.value.clusterSpecifier : undefined;
-  const clusters = to?.case === "weightedClusters" ? to.value.clusters.filter(({ weight }) => weight) : [undefined];
+  const clusterSpecifier = route.action.case === "route" ? route.action.value.clusterSpecifier : undefined;
+  const clusters =
+    clusterSpecifier?.case === "weightedClusters"
+      ? clusterSpecifier.value.clusters.filter(({ weight }) => weight)
+      : [undefined];
   return clusters.map((weighted) => {
     const configLevels = [weighted, route, host, table].filter((level) => level !== undefined);
     const run: ChainRun = {
@@ -132,15 +135,16 @@ export function followRoute(routing: RouteSelection, route: Route, isSecret: IsS
       request: structuredClone(routing.request),
       events: [],
       isSecret,
-      isForwarded: to !== undefined,
+      isForwarded: clusterSpecifier !== undefined,
     };
-    const cluster = to?.case === "cluster" ? to.value : weighted?.name;
-    const exists = cluster !== undefined && sent("cluster", cluster) !== undefined;
+    const cluster = clusterSpecifier?.case === "cluster" ? clusterSpecifier.value : weighted?.name;
+    const clusterExists = cluster !== undefined && sent("cluster", cluster) !== undefined;
     const response =
-      runFilters(manager.httpFilters.slice(routingPoint(manager)), run) ?? runRouter(route, weighted, exists, run);
+      runFilters(manager.httpFilters.slice(routeSelectionIndex(manager)), run) ??
+      runRouter(route, weighted, clusterExists, run);
     return {
       weight: weighted?.weight ?? 1,
-      cluster: exists ? cluster : undefined,
+      cluster: clusterExists ? cluster : undefined,
       request: run.request,
       events: run.events,
       response,

@@ -18,7 +18,7 @@ export {
   fractionOf,
   type HeaderLines,
   isGrpc,
-  isUnsettled,
+  mayHeaderHaveChanged,
   type ReplayEvent,
   type ReplayRequest,
   withoutPort,

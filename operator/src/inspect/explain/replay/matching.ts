@@ -15,7 +15,7 @@ import {
   selectAction,
   unpack,
 } from "../../../core/replay/index.ts";
-import { decisionKey } from "../../../filters/index.ts";
+import { skipDecisionMetadataKey } from "../../../filters/index.ts";
 import type { JsonObject } from "@bufbuild/protobuf";
 
 type MatcherRun = {
@@ -49,21 +49,21 @@ const unknownClientEvent: ReplayEvent = {
 /** Runs a marker filter: it evaluates an exception, sets filter state, or clears the route cache. */
 export function runMarkerFilter(name: string, filter: Any, run: MatcherRun): void {
   const { filterState } = run.request;
-  const isDecision = isAnyOfType(RBACSchema, filter);
-  if (isDecision)
+  const isRbacDecision = isAnyOfType(RBACSchema, filter);
+  if (isRbacDecision)
     filterState.set(
-      decisionKey,
+      skipDecisionMetadataKey,
       unpack(ActionSchema, evaluateMatcher(unpack(RBACSchema, filter).shadowMatcher, run)).name,
     );
   else
     for (const { key, value } of unpack(ConfigSchema, filter).onRequestHeaders) {
       const format = value.value?.format;
       const text = format?.case === "textFormatSource" ? String(format.value.specifier.value) : "";
-      const read = (_: string, source: string) =>
+      const resolveFormatCommand = (_: string, source: string) =>
         filterState.get(source) ?? (run.flags?.[source.replace(/^ROUTE:.*:/, "")] === "true" ? "true" : "-");
-      filterState.set(key.value ?? "", text.replaceAll(/%\w+\((.*?)(?::PLAIN)?\)%/g, read));
+      filterState.set(key.value ?? "", text.replaceAll(/%\w+\((.*?)(?::PLAIN)?\)%/g, resolveFormatCommand));
     }
-  if (!isDecision && unpack(ConfigSchema, filter).clearRouteCache) run.reselect?.();
-  if (filterState.get(isDecision ? decisionKey : name) === "true")
+  if (!isRbacDecision && unpack(ConfigSchema, filter).clearRouteCache) run.reselect?.();
+  if (filterState.get(isRbacDecision ? skipDecisionMetadataKey : name) === "true")
     run.events.push({ label: "filter", text: "a filter is skipped", filter, name });
 }

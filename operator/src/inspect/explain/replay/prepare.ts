@@ -9,13 +9,13 @@ import {
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/early_header_mutation/header_mutation/v3/header_mutation_pb";
 import { XffConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/original_ip_detection/xff/v3/xff_pb";
 import {
-  decoratedAddress,
-  firstOfList,
-  lastBeforePort,
-  lastOfList,
+  decoratedAddressPattern,
+  firstEntryPattern,
+  lastEntryPattern,
+  lastEntryWithPortPattern,
   missingAddress,
-  parentDecision,
-  unreadableAddress,
+  traceparentMutationName,
+  unreadableAddressFilterName,
 } from "../../../xds/index.ts";
 import type { LocalResponse } from "../explanation.ts";
 import {
@@ -39,40 +39,41 @@ import {
 import { withoutDotSegments } from "../target.ts";
 
 /** The methods that Envoy always accepts. Whether it accepts others depends on the version of HTTP. */
-const methods = new Set(
+const standardMethods = new Set(
   "GET HEAD POST PUT DELETE OPTIONS TRACE PATCH COPY LOCK MKCOL MOVE PROPFIND PROPPATCH PURGE REPORT SEARCH UNLOCK".split(
     " ",
   ),
 );
 
-/** Returns a response if the request ends before routing. */
+/** Changes the request in place. Returns a local reply if the request ends before routing. */
 export function prepareRequest(
   manager: HttpConnectionManager,
   request: ReplayRequest,
   events: ReplayEvent[],
 ): LocalResponse | undefined {
   if (request.method === "CONNECT") throw new CannotSay("the method CONNECT");
-  if (!methods.has(request.method) && !manager.httpProtocolOptions?.allowCustomMethods)
+  if (!standardMethods.has(request.method) && !manager.httpProtocolOptions?.allowCustomMethods)
     throw new CannotSay(`the method ${request.method} without clients.customMethods: Allow`);
   if (!/^(\[[\da-f:.]+\]|[\w.-]{1,255})(:\d{1,5})?$/i.test(request.authority))
     throw new CannotSay("a malformed Host header");
-  const sentPath = request.path;
-  const sent = new Map(request.headers);
-  const response = parseHeaders(manager, request) ?? cleanPath(manager, request);
+  const originalPath = request.path;
+  const originalHeaders = new Map(request.headers);
+  const response = checkHeaderLimits(manager, request) ?? applyPathSettings(manager, request);
   if (response !== undefined) return response;
-  if (request.path !== sentPath)
-    events.push({ label: "cleaned", text: `${sentPath} becomes ${request.path} before routing` });
+  if (request.path !== originalPath)
+    events.push({ label: "cleaned", text: `${originalPath} becomes ${request.path} before routing` });
   if (manager.stripPortMode.value) request.authority = withoutPort(request.authority);
   if (manager.stripTrailingHostDot) request.authority = request.authority.replace(/\.(?=(:\d+)?$)/, "");
 
   for (const { name, typedConfig } of manager.earlyHeaderMutationExtensions)
-    if (name !== parentDecision)
+    if (name !== traceparentMutationName)
       mutateHeaders(request.headers, unpack(HeaderMutationSchema, typedConfig).mutations, earlyFormatterOf(request));
-    // Our mutation `parentDecision` sets the sampling flag of `traceparent` at random, so the value is unknown.
+    // Our mutation `traceparentMutationName` sets the sampling flag of `traceparent` at random, so the value is
+    // unknown.
     else if (request.headers.has("traceparent")) request.headers.set("traceparent", [undefined]);
   ignoreUpgrades(manager, request);
-  sanitize(manager, request);
-  const client = clientOf(manager, request);
+  sanitizeHeaders(manager, request);
+  const client = detectClientAddress(manager, request);
   if (client === "unreadable") {
     events.push({
       label: "arrival",
@@ -81,8 +82,8 @@ export function prepareRequest(
     return { status: 403, details: "rbac_access_denied_matched_policy" };
   }
   request.client = client;
-  setForwarding(manager, request);
-  events.push({ label: "arrival", text: `Envoy ${describeChanges(compareHeaders(sent, request.headers))}` });
+  setForwardingHeaders(manager, request);
+  events.push({ label: "arrival", text: `Envoy ${describeChanges(compareHeaders(originalHeaders, request.headers))}` });
   return undefined;
 }
 
@@ -91,19 +92,20 @@ const earlyFormatterOf =
   (request: ReplayRequest): Formatter =>
   (format) => {
     const list = headerOf(request, /request\.headers\["([\w-]+)"\]/.exec(format)?.[1] ?? "");
-    if (format.includes(decoratedAddress)) return list.replace(new RegExp(decoratedAddress), "$1$2$3$4$5");
-    const last = [lastBeforePort, lastOfList].find((each) => format.includes(each));
+    if (format.includes(decoratedAddressPattern))
+      return list.replace(new RegExp(decoratedAddressPattern), "$1$2$3$4$5");
+    const last = [lastEntryWithPortPattern, lastEntryPattern].find((each) => format.includes(each));
     if (last !== undefined)
       return new RegExp(last).exec(list)?.[1] ?? (format.includes(`: "${missingAddress}"`) ? missingAddress : "");
-    return format.includes(firstOfList)
-      ? (new RegExp(firstOfList).exec(list)?.[1] ?? "")
+    return format.includes(firstEntryPattern)
+      ? (new RegExp(firstEntryPattern).exec(list)?.[1] ?? "")
       : formatterOf(request)(format);
   };
 
 /** This close to Envoy's size limit we cannot tell: clients add headers, and HTTP versions count differently. */
 const sizeMarginBytes = 256;
 
-function parseHeaders(
+function checkHeaderLimits(
   { commonHttpProtocolOptions, maxRequestHeadersKb = 60 }: HttpConnectionManager,
   { headers, path, authority }: ReplayRequest,
 ): LocalResponse | undefined {
@@ -119,7 +121,7 @@ function parseHeaders(
     : undefined;
 }
 
-function cleanPath(manager: HttpConnectionManager, request: ReplayRequest): LocalResponse | undefined {
+function applyPathSettings(manager: HttpConnectionManager, request: ReplayRequest): LocalResponse | undefined {
   const action = manager.pathWithEscapedSlashesAction;
   if (
     ![EscapedSlashes.KEEP_UNCHANGED, EscapedSlashes.UNESCAPE_AND_REDIRECT, EscapedSlashes.REJECT_REQUEST].some(
@@ -132,7 +134,7 @@ function cleanPath(manager: HttpConnectionManager, request: ReplayRequest): Loca
   const details = "path_normalization_failed";
   if (manager.normalizePath && path.includes("%00")) return { status: 400, details };
   if (action === EscapedSlashes.REJECT_REQUEST && unescaped !== path) return { status: 400, details };
-  const normal = manager.normalizePath ? normalize(unescaped) : unescaped;
+  const normal = manager.normalizePath ? normalizePath(unescaped) : unescaped;
   request.path = (manager.mergeSlashes ? mergeSlashes(normal) : normal) + query;
   if (unescaped === path) return undefined;
   return isGrpc(request) ? { status: 400, details } : { status: 307, details, location: request.path };
@@ -142,7 +144,7 @@ function cleanPath(manager: HttpConnectionManager, request: ReplayRequest): Loca
 const mergeSlashes = (path: string): string => (/^\/\/+$/.test(path) ? "//" : path.replaceAll(/\/+/g, "/"));
 
 /** Normalizes a path by RFC 3986, section 6, as Chromium's URL library does it for Envoy. */
-function normalize(path: string): string {
+function normalizePath(path: string): string {
   if (/%[\da-f]?%/i.test(path)) throw new CannotSay("a path with nested percent signs");
   const parts = path
     // Dot segments lose their `;` parameters, unless the dots are percent-encoded.
@@ -158,13 +160,13 @@ function normalize(path: string): string {
 
 const envoyHeaders = (names: string): readonly string[] => names.split(/\s+/).map((name) => `x-envoy-${name}`);
 
-const alwaysRemoved = [
+const alwaysRemovedHeaders = [
   ..."keep-alive proxy-connection transfer-encoding x-forwarded-client-cert".split(" "),
   ...envoyHeaders(`internal retriable-status-codes retriable-header-names retry-on retry-grpc-on max-retries upstream-alt-stat-name
     upstream-rq-timeout-ms upstream-rq-per-try-timeout-ms upstream-rq-timeout-alt-response expected-rq-timeout-ms force-trace ip-tags
     original-url hedge-on-per-try-timeout upstream-stream-duration-ms`),
 ];
-const removedAtEdge = envoyHeaders(
+const headersRemovedAtEdge = envoyHeaders(
   "decorator-operation downstream-service-cluster downstream-service-node original-path original-host",
 );
 
@@ -174,36 +176,36 @@ function ignoreUpgrades({ httpProtocolOptions }: HttpConnectionManager, request:
   if (headerOf(request, "upgrade").split(",").every(isIgnored)) request.headers.delete("upgrade");
 }
 
-function sanitize({ proxy100Continue }: HttpConnectionManager, request: ReplayRequest): void {
+function sanitizeHeaders({ proxy100Continue }: HttpConnectionManager, request: ReplayRequest): void {
   const { headers } = request;
   const connection = headerOf(request, "connection");
   if (connection.split(",").some((token) => !/^(|close|keep-alive|upgrade|te)$/i.test(token.trim())))
     throw new CannotSay("a Connection header that names other headers");
   if (!/upgrade/i.test(connection) || /^(h2c)?$/i.test(headerOf(request, "upgrade")))
     for (const name of ["connection", "upgrade"]) headers.delete(name);
-  for (const name of alwaysRemoved) headers.delete(name);
+  for (const name of alwaysRemovedHeaders) headers.delete(name);
   if (/\btrailers\b/.test(headerOf(request, "te"))) headers.set("te", ["trailers"]);
   else headers.delete("te");
   if (!proxy100Continue && /^100-continue$/i.test(headerOf(request, "expect"))) headers.delete("expect");
   if (/[#\s]|^\w+:\/\/[^/]*@/.test(headerOf(request, "referer"))) headers.delete("referer");
 }
 
-function setForwarding(manager: HttpConnectionManager, request: ReplayRequest): void {
+function setForwardingHeaders(manager: HttpConnectionManager, request: ReplayRequest): void {
   const { headers, peer } = request;
   const isEdge = manager.useRemoteAddress === true;
   // For a client on loopback Envoy writes an address of its own machine.
   if (!manager.skipXffAppend)
     addHeader(headers, "x-forwarded-for", /^(127\.0\.0\.1|::1)$/.test(peer ?? "") ? undefined : peer);
-  setScheme(manager, request);
+  setForwardedProto(manager, request);
   if ((isEdge && !manager.preserveExternalRequestId) || !headers.has("x-request-id"))
     headers.set("x-request-id", [undefined]);
   if (manager.setCurrentClientCertDetails) headers.set("x-forwarded-client-cert", [undefined]);
   if (!isEdge) return;
-  for (const name of removedAtEdge) headers.delete(name);
+  for (const name of headersRemovedAtEdge) headers.delete(name);
   headers.set("x-envoy-external-address", [request.client]);
 }
 
-function setScheme(manager: HttpConnectionManager, { headers, scheme, port = 0 }: ReplayRequest): void {
+function setForwardedProto(manager: HttpConnectionManager, { headers, scheme, port = 0 }: ReplayRequest): void {
   const fixed = manager.schemeHeaderTransformation?.transformation.value;
   const isTrusted = manager.useRemoteAddress !== true || manager.xffNumTrustedHops > 0;
   if (fixed === undefined && isTrusted && headers.has("x-forwarded-proto")) return;
@@ -211,22 +213,22 @@ function setScheme(manager: HttpConnectionManager, { headers, scheme, port = 0 }
   headers.set("x-forwarded-proto", [fixed ?? (isTerminated ? "https" : scheme)]);
 }
 
-function clientOf(
+function detectClientAddress(
   { originalIpDetectionExtensions: [detection], xffNumTrustedHops, httpFilters }: HttpConnectionManager,
   request: ReplayRequest,
 ) {
   const hops = headerOf(request, "x-forwarded-for")
     .split(",")
     .map((hop) => hop.trim());
-  const trusted = detection && (unpack(XffConfigSchema, detection.typedConfig).xffTrustedCidrs?.cidrs ?? []);
-  if (trusted && !isInRanges(trusted, request.peer)) return request.peer;
-  const claimed = trusted
-    ? (hops.findLast((hop) => isIP(hop) === 0 || !isInRanges(trusted, hop)) ?? hops[0])
+  const trustedCidrs = detection && (unpack(XffConfigSchema, detection.typedConfig).xffTrustedCidrs?.cidrs ?? []);
+  if (trustedCidrs && !isInRanges(trustedCidrs, request.peer)) return request.peer;
+  const claimedAddress = trustedCidrs
+    ? (hops.findLast((hop) => isIP(hop) === 0 || !isInRanges(trustedCidrs, hop)) ?? hops[0])
     : hops[hops.length - xffNumTrustedHops];
-  if (isIP(claimed ?? "") !== 0) return claimed;
+  if (isIP(claimedAddress ?? "") !== 0) return claimedAddress;
   const isRefused =
-    claimed !== undefined &&
+    claimedAddress !== undefined &&
     request.headers.has("x-forwarded-for") &&
-    httpFilters.some(({ name }) => name === unreadableAddress);
+    httpFilters.some(({ name }) => name === unreadableAddressFilterName);
   return isRefused ? "unreadable" : request.peer;
 }

@@ -3,11 +3,11 @@ import type { RouteMatch } from "@gatewright/crd-types/proto/envoy/config/route/
 import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import {
   headerLinesOf,
-  isUnsettled,
   matchesHeader,
   matchesRegex,
   matchesString,
-  type Maybe,
+  type MaybeBoolean,
+  mayHeaderHaveChanged,
   queryParameters,
   type ReplayRequest,
   splitPair,
@@ -35,22 +35,24 @@ export function findMismatch(match: RouteMatch, request: ReplayRequest): RouteMi
   return all.find(({ isOpen }) => !isOpen) ?? all[0];
 }
 
-function pathMismatch({ pathSpecifier: wanted }: RouteMatch, path: string): string | undefined {
-  switch (wanted.case) {
+function pathMismatch({ pathSpecifier: specifier }: RouteMatch, path: string): string | undefined {
+  switch (specifier.case) {
     case "path":
-      return path === wanted.value ? undefined : `path is not ${wanted.value}`;
+      return path === specifier.value ? undefined : `path is not ${specifier.value}`;
     case "prefix":
-      return path.startsWith(wanted.value) ? undefined : `path does not start with ${wanted.value}`;
+      return path.startsWith(specifier.value) ? undefined : `path does not start with ${specifier.value}`;
     case "pathSeparatedPrefix":
-      return `${path}/`.startsWith(`${wanted.value}/`) ? undefined : `path is not ${wanted.value} or below it`;
+      return `${path}/`.startsWith(`${specifier.value}/`) ? undefined : `path is not ${specifier.value} or below it`;
     case "safeRegex":
-      return matchesRegex(wanted.value.regex, path) ? undefined : `the whole path must match ${wanted.value.regex}`;
+      return matchesRegex(specifier.value.regex, path)
+        ? undefined
+        : `the whole path must match ${specifier.value.regex}`;
     default:
       return "it matches no path";
   }
 }
 
-const mismatchUnless = (matches: Maybe, by: RouteMismatch["by"], text: string): readonly RouteMismatch[] =>
+const mismatchUnless = (matches: MaybeBoolean, by: RouteMismatch["by"], text: string): readonly RouteMismatch[] =>
   matches ? [] : [{ by, text, isOpen: matches === undefined }];
 
 function describeMatcher(matcher: StringMatcher | undefined): string {
@@ -63,19 +65,19 @@ function describeMatcher(matcher: StringMatcher | undefined): string {
 
 const headerMismatches = ({ headers }: RouteMatch, request: ReplayRequest): readonly RouteMismatch[] =>
   headers.flatMap((matcher) => {
-    const { headerMatchSpecifier: wanted } = matcher;
+    const { headerMatchSpecifier: specifier } = matcher;
     const name = matcher.name.toLowerCase();
     const lines = headerLinesOf(request, name);
     const matches = matchesHeader(matcher, lines);
-    const must = describeMatcher(wanted.case === "stringMatch" ? wanted.value : undefined);
-    if (name === ":method") return mismatchUnless(matches, "method", `method ${must.replaceAll('"', "")}`);
-    const text = `header ${name} ${must}${lines.length === 0 ? ", and is absent" : ""}`;
-    return mismatchUnless(!matches && isUnsettled(request, name) ? undefined : matches, "header", text);
+    const requirement = describeMatcher(specifier.case === "stringMatch" ? specifier.value : undefined);
+    if (name === ":method") return mismatchUnless(matches, "method", `method ${requirement.replaceAll('"', "")}`);
+    const text = `header ${name} ${requirement}${lines.length === 0 ? ", and is absent" : ""}`;
+    return mismatchUnless(!matches && mayHeaderHaveChanged(request, name) ? undefined : matches, "header", text);
   });
 
 const queryMismatches = (match: RouteMatch, request: ReplayRequest): readonly RouteMismatch[] =>
-  match.queryParameters.flatMap(({ name, queryParameterMatchSpecifier: wanted }) => {
-    const matcher = wanted.case === "stringMatch" ? wanted.value : undefined;
+  match.queryParameters.flatMap(({ name, queryParameterMatchSpecifier: specifier }) => {
+    const matcher = specifier.case === "stringMatch" ? specifier.value : undefined;
     const text = `query parameter ${name} ${describeMatcher(matcher)}`;
     const value = queryParameters(request.path).find(([key]) => key === name)?.[1];
     if (value === undefined) return mismatchUnless(false, "query", `${text}, and is absent`);
@@ -87,10 +89,10 @@ const queryMismatches = (match: RouteMatch, request: ReplayRequest): readonly Ro
 
 /** Only the routes that Gatewright adds, as for sessions, match by cookies and filter state. */
 function stateMismatches({ cookies, filterState }: RouteMatch, request: ReplayRequest): readonly RouteMismatch[] {
-  const sent = headerLinesOf(request, "cookie").flatMap((line = "") => line.split(/; */).map(splitPair));
+  const requestCookies = headerLinesOf(request, "cookie").flatMap((line = "") => line.split(/; */).map(splitPair));
   return [
     ...cookies.flatMap(({ name, stringMatch }) => {
-      const value = sent.find(([key]) => key === name)?.[1];
+      const value = requestCookies.find(([key]) => key === name)?.[1];
       return mismatchUnless(
         value !== undefined && matchesString(stringMatch, value),
         "header",

@@ -31,7 +31,7 @@ export const comparableContent = ({ value, unknownData }: InputObject): readonly
   unknownData,
 ];
 
-/** The chosen objects that only one version has, or whose content differs. */
+/** Returns those of the objects from `choose` that only one version has, or whose content differs. */
 export function differingObjects(
   versions: Pair<ReviewVersion>,
   choose: (version: ReviewVersion) => readonly InputObject[],

@@ -18,7 +18,7 @@ import {
 } from "./entry.ts";
 
 /** The kinds that can generate any object, by their groups. */
-const generators = new Map(
+const generatorKindsByGroup = new Map(
   Object.entries({
     "helm.toolkit.fluxcd.io": ["HelmRelease"],
     "kustomize.toolkit.fluxcd.io": ["Kustomization"],
@@ -35,7 +35,7 @@ const generators = new Map(
 );
 
 /** The API groups that refer to our objects, but generate no lasting ones, only such as ACME challenges. */
-const isPassive = (group: string): boolean => /^[^.]*$|(^|\.)((x-)?k8s|cert-manager)\.io$/.test(group);
+const isNonGeneratingGroup = (group: string): boolean => /^[^.]*$|(^|\.)((x-)?k8s|cert-manager)\.io$/.test(group);
 
 const routeFieldPattern = /\b(parentRefs?|gatewayRefs)"?:/;
 const ourApiVersionPattern = /"apiVersion":"(gateway\.networking|config\.aether)/;
@@ -43,31 +43,33 @@ const ourApiVersionPattern = /"apiVersion":"(gateway\.networking|config\.aether)
 function isGenerator(written: InputObject): boolean {
   const { group, kind, value } = written;
   // If even its kind is encrypted, an object can be anything.
-  if (generators.get(group)?.includes(kind) || kind.startsWith("${")) return true;
-  if (isPassive(group) || isTranslated(written)) return false;
+  if (generatorKindsByGroup.get(group)?.includes(kind) || kind.startsWith("${")) return true;
+  if (isNonGeneratingGroup(group) || isTranslated(written)) return false;
   const spec = JSON.stringify(value["spec"] ?? {});
   return routeFieldPattern.test(spec) || ourApiVersionPattern.test(spec);
 }
 
 /** Whether a kustomization only lists the manifests and folders beside it, so that they are its output. */
-function isPlainList({ group, value, document: { file } }: InputObject, files: readonly string[]): boolean {
+function isListOnlyKustomization({ group, value, document: { file } }: InputObject, files: readonly string[]): boolean {
   if (group !== "kustomize.config.k8s.io" || Object.keys(omit(value, "apiVersion kind resources")).length > 0)
     return false;
   const listed = listOf(value["resources"]).map((each) => normalize(`${textOf(each)}${sep}`));
-  const beside = files
+  const siblingFiles = files
     .filter((each) => each !== file)
     .map((each) => relative(dirname(file), each) + sep)
     .filter((each) => !each.startsWith(`..${sep}`));
   return (
-    beside.every((each) => listed.some((entry) => each.startsWith(entry))) &&
-    listed.every((entry) => beside.some((each) => each.startsWith(entry)))
+    siblingFiles.every((each) => listed.some((entry) => each.startsWith(entry))) &&
+    listed.every((entry) => siblingFiles.some((each) => each.startsWith(entry)))
   );
 }
 
 /** Returns a function that finds the sources of a generator, and the ConfigMaps and Secrets with its values. */
-function indexInputs(objects: readonly InputObject[]): (generator: InputObject) => readonly InputObject[] {
+function createGeneratorInputFinder(
+  objects: readonly InputObject[],
+): (generator: InputObject) => readonly InputObject[] {
   const byName = Map.groupBy(objects, ({ kind, name }) => `${kind} ${name}`);
-  const namedBy = ({ namespace, value }: InputObject) => {
+  const referencedInputs = ({ namespace, value }: InputObject) => {
     const { chartRef, sourceRef, chart, valuesFrom, inputsFrom, postBuild } = fieldsOf(value["spec"]);
     const ofChart = fieldOf(fieldOf(chart, "spec"), "sourceRef");
     return [chartRef, sourceRef, ofChart, valuesFrom, inputsFrom, fieldOf(postBuild, "substituteFrom")]
@@ -75,22 +77,22 @@ function indexInputs(objects: readonly InputObject[]): (generator: InputObject) 
       .map(fieldsOf)
       .flatMap((ref) => {
         // Kustomize may still give the generator or its source a namespace.
-        const wanted = textOf(ref["namespace"]) || namespace;
-        const isThere = (each: InputObject) =>
-          wanted === "" || each.namespace === wanted || !fieldOf(each.value["metadata"], "namespace");
-        return byName.get(`${textOf(ref["kind"])} ${textOf(ref["name"])}`)?.filter(isThere) ?? [];
+        const targetNamespace = textOf(ref["namespace"]) || namespace;
+        const matchesNamespace = (each: InputObject) =>
+          targetNamespace === "" || each.namespace === targetNamespace || !fieldOf(each.value["metadata"], "namespace");
+        return byName.get(`${textOf(ref["kind"])} ${textOf(ref["name"])}`)?.filter(matchesNamespace) ?? [];
       });
   };
-  return (generator) => namedBy(generator).flatMap((input) => [input, ...namedBy(input)]);
+  return (generator) => referencedInputs(generator).flatMap((input) => [input, ...referencedInputs(input)]);
 }
 
 function indexGeneratorOutput(objects: readonly InputObject[]) {
   const all = objects.filter(isGenerator);
   const output = all.length === 0 ? [] : objects;
-  const made = new Set(output.flatMap(indexGenerators(all)));
+  const renderedGenerators = new Set(output.flatMap(indexGenerators(all)));
   const files = [...new Set(output.map(({ document }) => document.file))];
-  const unrendered = all.filter((each) => !made.has(each) && !isPlainList(each, files));
-  return { all, rendered: [...made], unrendered, inputsOf: indexInputs(output) };
+  const unrendered = all.filter((each) => !renderedGenerators.has(each) && !isListOnlyKustomization(each, files));
+  return { all, rendered: [...renderedGenerators], unrendered, inputsOf: createGeneratorInputFinder(output) };
 }
 
 export const unrenderedAmong = (objects: readonly InputObject[]): readonly string[] =>
@@ -104,20 +106,20 @@ export function generatorsIn(version: ReviewVersion): ReturnType<typeof indexGen
   return known;
 }
 
-export const unrenderedIn = (version: ReviewVersion): readonly ReviewGap[] =>
+export const unrenderedGeneratorGaps = (version: ReviewVersion): readonly ReviewGap[] =>
   [...new Map(generatorsIn(version).unrendered.map((each) => [objectTitle(each), each])).values()].map((each) =>
     gapForObject(each, "it may generate routes or guards, and its output is not in the input"),
   );
 
 /** The sources that no generator in the input uses. A generator in the cluster may use them. */
-function unusedSources(version: ReviewVersion): readonly InputObject[] {
+function unusedFluxSources(version: ReviewVersion): readonly InputObject[] {
   const { all, inputsOf } = generatorsIn(version);
   const used = new Set(all.flatMap(inputsOf));
   return inputObjects(version).filter((each) => each.group === "source.toolkit.fluxcd.io" && !used.has(each));
 }
 
 /** The parts of a generator's values that plainly describe routes. */
-const routesOf = (generator: InputObject, version: ReviewVersion): readonly unknown[] =>
+const routeValuesOf = (generator: InputObject, version: ReviewVersion): readonly unknown[] =>
   [generator, ...generatorsIn(version).inputsOf(generator)]
     .flatMap(({ value }) => entriesIn(omit(value, "metadata status")))
     .filter(({ key, value }) =>
@@ -133,7 +135,7 @@ const encryptedFieldsOf = ({ value }: InputObject) =>
   usesIn({ name: "", object: value["spec"] }).filter(({ name }) => name.startsWith("ENCRYPTED_"));
 
 /** The releases that were rendered without some of their values. Those may add a route, or switch off a guard. */
-export function renderedWithoutValues(version: ReviewVersion): readonly ReviewGap[] {
+export function missingValuesGaps(version: ReviewVersion): readonly ReviewGap[] {
   const { rendered, inputsOf } = generatorsIn(version);
   const readsUnknown = (each: InputObject) =>
     each.kind === "HelmRelease" && inputsOf(each).some(({ unknownData }) => unknownData);
@@ -145,11 +147,11 @@ export function renderedWithoutValues(version: ReviewVersion): readonly ReviewGa
 }
 
 /** The edits of generators whose effect their output does not show. */
-export function editedGenerators(versions: Pair<ReviewVersion>): readonly ReviewGap[] {
+export function editedGeneratorGaps(versions: Pair<ReviewVersion>): readonly ReviewGap[] {
   const withInputs = (generator: InputObject, version: ReviewVersion) =>
     [generator, ...generatorsIn(version).inputsOf(generator)].map(comparableContent);
   const routesIn = (version: ReviewVersion, title: string) =>
-    generatorsIn(version).all.flatMap((each) => (objectTitle(each) === title ? routesOf(each, version) : []));
+    generatorsIn(version).all.flatMap((each) => (objectTitle(each) === title ? routeValuesOf(each, version) : []));
   const text = "it differs, and may generate routes or guards: compare the rendered manifests";
   const edited = differingObjects(versions, (version) => generatorsIn(version).unrendered, withInputs).map(
     (each): ReviewGap => {
@@ -173,7 +175,7 @@ export function editedGenerators(versions: Pair<ReviewVersion>): readonly Review
     ...differingObjects(versions, partlyEncrypted, encryptedFieldsOf).map((each) =>
       gapForObject(each, "its encrypted values differ"),
     ),
-    ...differingObjects(versions, unusedSources).map((each) => gapForObject(each, text)),
+    ...differingObjects(versions, unusedFluxSources).map((each) => gapForObject(each, text)),
     ...differingObjects(versions, encryptedValues).map((each) =>
       gapForObject(each, "its encrypted data differ, and are the values of a release"),
     ),
@@ -183,6 +185,9 @@ export function editedGenerators(versions: Pair<ReviewVersion>): readonly Review
 /** The changed custom resources that are not known to generate anything, although their operators may. */
 export function editedCustomResources(versions: Pair<ReviewVersion>): readonly string[] {
   const isCustom = (each: InputObject) =>
-    !isPassive(each.group) && !isTranslated(each) && !isGenerator(each) && !each.group.endsWith(".fluxcd.io");
+    !isNonGeneratingGroup(each.group) &&
+    !isTranslated(each) &&
+    !isGenerator(each) &&
+    !each.group.endsWith(".fluxcd.io");
   return differingObjects(versions, (version) => inputObjects(version).filter(isCustom)).map(objectTitle);
 }

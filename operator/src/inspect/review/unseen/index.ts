@@ -7,55 +7,60 @@ import { skippedObjectGaps, unreadableInputGaps } from "../gaps.ts";
 import type { ReviewGap } from "../results.ts";
 import { distinct, formatFirstFew } from "../reported-outcome.ts";
 import type { ReviewVersion } from "../versions.ts";
-import { editedCustomResources, editedGenerators, renderedWithoutValues, unrenderedIn } from "./generators.ts";
-import { decidingPlaceholders, editedPlaceholders } from "./placeholders.ts";
-import { editsForOtherTools, filtersWithoutValues } from "./other-tools.ts";
-import { editedTransients, transientIn } from "./transient.ts";
+import {
+  editedCustomResources,
+  editedGeneratorGaps,
+  missingValuesGaps,
+  unrenderedGeneratorGaps,
+} from "./generators.ts";
+import { decidingPlaceholderGaps, editedPlaceholderGaps } from "./placeholders.ts";
+import { filterWithoutValuesGaps, otherToolEditGaps } from "./other-tools.ts";
+import { editedTransientGaps, transientObjectGaps } from "./transient.ts";
 
 export { generatorsIn, unrenderedAmong } from "./generators.ts";
 
-export type Unseen = { readonly gaps: readonly ReviewGap[]; readonly notes: readonly string[] };
+export type GapReport = { readonly gaps: readonly ReviewGap[]; readonly notes: readonly string[] };
 
 /** The two versions of a file are in different folders, so the end of its path names it. */
-const accepts = (entry: string, { name, object }: ReviewGap): boolean =>
+const acceptsGap = (entry: string, { name, object }: ReviewGap): boolean =>
   name === entry || (object === undefined && name?.endsWith(`/${entry}`) === true);
 
 const namesOf = (gaps: readonly ReviewGap[]): readonly string[] => distinct(gaps.flatMap(({ name }) => name ?? []));
 
-const noteOn = (title: string, names: readonly string[]): readonly string[] =>
+const formatNamesNote = (title: string, names: readonly string[]): readonly string[] =>
   names.length === 0 ? [] : [`${title}: ${formatFirstFew(names, 3)}.`];
 
-function withoutAccepted(all: readonly ReviewGap[], { accepted }: ReviewVersion): Unseen {
-  const { gaps = [], taken = [] } = Object.groupBy(all, (gap) =>
-    accepted.some((entry) => accepts(entry, gap)) ? "taken" : "gaps",
+function withoutAccepted(all: readonly ReviewGap[], { accepted }: ReviewVersion): GapReport {
+  const { gaps = [], taken: acceptedGaps = [] } = Object.groupBy(all, (gap) =>
+    accepted.some((entry) => acceptsGap(entry, gap)) ? "taken" : "gaps",
   );
-  return { gaps, notes: noteOn("Not seen, but accepted", namesOf(taken)) };
+  return { gaps, notes: formatNamesNote("Not seen, but accepted", namesOf(acceptedGaps)) };
 }
 
 /** The notes that say how to resolve these gaps. `values` and `accept` are the caller's names for those options. */
 export function adviceForGaps(gaps: readonly ReviewGap[], values: string, accept: string): readonly string[] {
   const names = namesOf(gaps);
   return [
-    ...noteOn(
+    ...formatNamesNote(
       `Give values to these with ${values}`,
       names.filter((name) => /^[${]\{/.test(name)),
     ),
-    ...noteOn(`If you know that these cannot change the answer, list them with ${accept}`, names),
+    ...formatNamesNote(`If you know that these cannot change the answer, list them with ${accept}`, names),
   ];
 }
 
 /** Where the rendered manifests may differ from what a GitOps tool applies. */
-const uncertainOutput = (version: ReviewVersion): readonly ReviewGap[] => [
-  ...unrenderedIn(version),
-  ...renderedWithoutValues(version),
-  ...transientIn(version),
-  ...filtersWithoutValues(version),
+const uncertainOutputGaps = (version: ReviewVersion): readonly ReviewGap[] => [
+  ...unrenderedGeneratorGaps(version),
+  ...missingValuesGaps(version),
+  ...transientObjectGaps(version),
+  ...filterWithoutValuesGaps(version),
 ];
 
 /** The parts of the input that may expose more than this version shows. */
-export const unseenIn = (version: ReviewVersion): Unseen =>
+export const findExposureGaps = (version: ReviewVersion): GapReport =>
   withoutAccepted(
-    [...skippedObjectGaps(version), ...uncertainOutput(version), ...decidingPlaceholders([version])],
+    [...skippedObjectGaps(version), ...uncertainOutputGaps(version), ...decidingPlaceholderGaps([version])],
     version,
   );
 
@@ -74,44 +79,47 @@ function routingFields({ objects }: ReviewVersion, ref: ObjectFieldRef): unknown
  * What may change more requests than the comparison shows: edits whose effect is unknown, and unknown objects that an
  * edit may affect. `shown` names the routes that have a changed class of requests.
  */
-export function unseenBetween(
+export function findDiffGaps(
   versions: Pair<ReviewVersion>,
   changed: readonly ObjectFieldRef[],
   shown: ReadonlySet<string>,
-): Unseen {
+): GapReport {
   const [before, after] = versions;
   const unread = [...skippedObjectGaps(after, before), ...skippedObjectGaps(before, after)];
-  const edited = [
+  const editedGaps = [
     ...unread,
-    ...editedGenerators(versions),
-    ...editsForOtherTools(versions, unread),
-    ...editedTransients(versions),
-    ...editedPlaceholders(versions),
+    ...editedGeneratorGaps(versions),
+    ...otherToolEditGaps(versions, unread),
+    ...editedTransientGaps(versions),
+    ...editedPlaceholderGaps(versions),
   ];
-  const isSettled = (ref: ObjectFieldRef) =>
+  const isEditFullyShown = (ref: ObjectFieldRef) =>
     deepEqual(...mapPair(versions, (version) => routingFields(version, ref))) &&
     (shown.has(kindAndKey(ref)) ||
       deepEqual(...mapPair(versions, ({ objects }) => fieldsOf(objects.get(kindAndKey(ref))?.object)["spec"])));
-  const reaching = changed.filter((ref) => !/^(Pod|XTelemetryPolicy)$/.test(ref.kind) && !isSettled(ref));
-  const named = new Set(edited.map(({ name, object }) => name ?? object));
-  const unchanged = [
+  const editsAffectingOthers = changed.filter(
+    (ref) => !/^(Pod|XTelemetryPolicy)$/.test(ref.kind) && !isEditFullyShown(ref),
+  );
+  const reportedNames = new Set(editedGaps.map(({ name, object }) => name ?? object));
+  const uneditedGaps = [
     ...unreadableInputGaps(after),
-    ...uncertainOutput(after),
-    ...decidingPlaceholders(versions),
-  ].filter(({ name }) => !named.has(name));
-  const cause = `, so the edit of ${formatFirstFew(reaching.map(kindAndKey), 1)} may do more than is shown`;
-  const [affected, idle] = reaching.length > 0 ? [unchanged, []] : [[], withoutAccepted(unchanged, after).gaps];
+    ...uncertainOutputGaps(after),
+    ...decidingPlaceholderGaps(versions),
+  ].filter(({ name }) => !reportedNames.has(name));
+  const cause = `, so the edit of ${formatFirstFew(editsAffectingOthers.map(kindAndKey), 1)} may do more than is shown`;
+  const [affected, unaffectedGaps] =
+    editsAffectingOthers.length > 0 ? [uneditedGaps, []] : [[], withoutAccepted(uneditedGaps, after).gaps];
   const { gaps, notes } = withoutAccepted(
-    [...edited, ...affected.map((gap) => ({ ...gap, text: gap.text + cause }))],
+    [...editedGaps, ...affected.map((gap) => ({ ...gap, text: gap.text + cause }))],
     after,
   );
-  const custom = editedCustomResources(versions).filter((name) => !named.has(name));
+  const custom = editedCustomResources(versions).filter((name) => !reportedNames.has(name));
   return {
     gaps,
     notes: [
       ...notes,
-      ...noteOn("Not seen, and not affected by the edits", namesOf(idle)),
-      ...noteOn("Changed, of other projects' kinds, and assumed to generate no route or guard", custom),
+      ...formatNamesNote("Not seen, and not affected by the edits", namesOf(unaffectedGaps)),
+      ...formatNamesNote("Changed, of other projects' kinds, and assumed to generate no route or guard", custom),
     ],
   };
 }

@@ -8,7 +8,7 @@ import { mapPair, type Pair } from "../../request-classes/index.ts";
 import { kindAndKey } from "../assumptions.ts";
 import type { ReviewGap } from "../results.ts";
 import { locateObject } from "../reported-outcome.ts";
-import { dataOfInvalidFilters } from "../unusable-data.ts";
+import { dataRefsOfInvalidFilters } from "../unusable-data.ts";
 import type { ReviewVersion } from "../versions.ts";
 import { differingObjects, gapForObject, type InputObject, inputObjects, isTranslated, objectTitle } from "./entry.ts";
 
@@ -20,8 +20,8 @@ const secretGenerators = ({ manifests, assumed }: ReviewVersion): readonly Input
   (manifests?.objects ?? []).filter(({ kind, namespace, name, value: { spec } }) => {
     if (!secretGeneratorKinds.test(kind)) return false;
     const target = fieldOf(spec, "target") ?? fieldOf(spec, "destination");
-    const made = textOf(fieldOf(target, "name") ?? fieldOf(spec, "secretName")) || name;
-    return assumed.has(`Secret ${namespace || "default"}/${made}`);
+    const secretName = textOf(fieldOf(target, "name") ?? fieldOf(spec, "secretName")) || name;
+    return assumed.has(`Secret ${namespace || "default"}/${secretName}`);
   });
 
 const foreignPolicies = ({ manifests }: ReviewVersion): readonly InputObject[] =>
@@ -47,8 +47,8 @@ function unknownData(versions: Pair<ReviewVersion>): readonly InputObject[] {
 }
 
 /** The HTTPFilters that are invalid with made-up values. With the real ones, their rules may be served. */
-export const filtersWithoutValues = (version: ReviewVersion): readonly ReviewGap[] =>
-  dataOfInvalidFilters(version)
+export const filterWithoutValuesGaps = (version: ReviewVersion): readonly ReviewGap[] =>
+  dataRefsOfInvalidFilters(version)
     .filter(({ from, to }) => from.field?.startsWith("spec.valuesFrom") && version.assumed.has(kindAndKey(to)))
     .map(({ from, to }) => ({
       ...locateObject(version, from),
@@ -57,7 +57,7 @@ export const filtersWithoutValues = (version: ReviewVersion): readonly ReviewGap
     }));
 
 /** The files of a chart or kustomization that gave no object, such as values and patches, by their content. */
-function sourcesOf({ manifests }: ReviewVersion): ReadonlyMap<string, string> {
+function templateFilesByHash({ manifests }: ReviewVersion): ReadonlyMap<string, string> {
   const { inputs = [], objects = [] } = manifests ?? {};
   const roots = inputs.flatMap(({ name }) =>
     /^(Chart|kustomization)\.ya?ml$/.test(basename(name)) ? dirname(name) + sep : [],
@@ -72,9 +72,9 @@ function sourcesOf({ manifests }: ReviewVersion): ReadonlyMap<string, string> {
   );
 }
 
-/** `known` are the gaps that may already name a file. */
-export function editsForOtherTools(versions: Pair<ReviewVersion>, known: readonly ReviewGap[]): readonly ReviewGap[] {
-  const [before, after] = mapPair(versions, sourcesOf);
+/** Returns the gaps for edits that only other tools can evaluate. `known` are the gaps that may already name a file. */
+export function otherToolEditGaps(versions: Pair<ReviewVersion>, known: readonly ReviewGap[]): readonly ReviewGap[] {
+  const [before, after] = mapPair(versions, templateFilesByHash);
   const onlyIn = (own: typeof before, other: typeof before) =>
     [...own].flatMap(([content, name]) => (other.has(content) ? [] : name));
   const added = onlyIn(after, before);
@@ -83,16 +83,16 @@ export function editsForOtherTools(versions: Pair<ReviewVersion>, known: readonl
     ...onlyIn(before, after).filter((name) => !added.some((each) => basename(each) === basename(name))),
   ];
   const text = "this file of a chart or kustomization differs: compare the rendered manifests";
-  const entries = (objects: readonly InputObject[], why: string) => objects.map((each) => gapForObject(each, why));
+  const toGaps = (objects: readonly InputObject[], why: string) => objects.map((each) => gapForObject(each, why));
   // A version from a cluster has only the kinds that we translate, and so no policies of other implementations.
   const policies = versions[0].cluster ? [] : differingObjects(versions, foreignPolicies);
   return [
-    ...entries(unknownData(versions), "its data differ, and are encrypted, filled in later or invalid"),
-    ...entries(
+    ...toGaps(unknownData(versions), "its data differ, and are encrypted, filled in later or invalid"),
+    ...toGaps(
       differingObjects(versions, secretGenerators),
       "it differs, so the Secret that is generated from it may differ too",
     ),
-    ...entries(policies, "it differs, and belongs to another implementation"),
+    ...toGaps(policies, "it differs, and belongs to another implementation"),
     ...files.flatMap((file) =>
       known.some(({ place }) => place?.startsWith(`${file}:`)) ? [] : { place: `${file}:1`, text, name: file },
     ),

@@ -10,9 +10,9 @@ import { distinct } from "../reported-outcome.ts";
 import type { ReviewVersion } from "../versions.ts";
 import { differingObjects, gapForObject, type InputObject, inputObjects, isTranslated, objectTitle } from "./entry.ts";
 
-const withPlaceholders = ({ unsampled, value }: InputObject): Fields => unsampled ?? value;
-const usesOf = (each: InputObject) => usesIn({ name: "", object: withPlaceholders(each) });
-const translatedIn = (version: ReviewVersion) => inputObjects(version).filter(isTranslated);
+const unfilledContentOf = ({ unsampled, value }: InputObject): Fields => unsampled ?? value;
+const placeholderUsesOf = (each: InputObject) => usesIn({ name: "", object: unfilledContentOf(each) });
+const translatedObjectsIn = (version: ReviewVersion) => inputObjects(version).filter(isTranslated);
 
 /** The fields that decide neither which rule takes a request, nor whether it passes a guard. */
 const irrelevantFields = new RegExp(
@@ -52,16 +52,16 @@ function mayOverlap(one: string, other: string): boolean {
 /** A hostname, or the key of an object of the kind `of`. */
 type TemplatedName = { readonly of: string; readonly text: string; readonly isOfRoute?: boolean };
 
-function namesIn(written: InputObject): readonly TemplatedName[] {
+function templatedNamesIn(written: InputObject): readonly TemplatedName[] {
   const { kind, namespace } = written;
-  const form = withPlaceholders(written);
-  const stated = (field: string) => textOf(fieldOf(form["metadata"], field));
+  const content = unfilledContentOf(written);
+  const metadataField = (field: string) => textOf(fieldOf(content["metadata"], field));
   const own = {
     kind,
-    key: [namespace && (stated("namespace") || namespace), stated("name")].filter(Boolean).join("/"),
+    key: [namespace && (metadataField("namespace") || namespace), metadataField("name")].filter(Boolean).join("/"),
   };
-  const references = findReferences(own, form).filter(({ from }) => !irrelevantFields.test(from.field ?? ""));
-  const matching = /^(Gateway|ListenerSet|HTTPFilter|\w+Route)$/.test(kind) && form["spec"];
+  const references = findReferences(own, content).filter(({ from }) => !irrelevantFields.test(from.field ?? ""));
+  const matching = /^(Gateway|ListenerSet|HTTPFilter|\w+Route)$/.test(kind) && content["spec"];
   const hosts = entriesIn(matching, "spec").filter(
     ({ field }) => hostnameField.test(field) && !irrelevantFields.test(field),
   );
@@ -73,15 +73,15 @@ function namesIn(written: InputObject): readonly TemplatedName[] {
 
 /** The placeholders in names that may turn out to equal another name of the input, or to be a wildcard for one. */
 function ambiguousPlaceholders(objects: readonly InputObject[], isComparison: boolean): ReadonlySet<string> {
-  const names = [...new Map(objects.flatMap(namesIn).map((name) => [JSON.stringify(name), name])).values()];
+  const names = [...new Map(objects.flatMap(templatedNamesIn).map((name) => [JSON.stringify(name), name])).values()];
   const found = new Set<string>();
   for (const alike of Map.groupBy(names, ({ of }) => of).values())
     for (const { text, isOfRoute } of alike) {
       const unreported = placeholdersIn(text).filter((name) => !found.has(name));
       // Routes that share a host can take requests from each other, but that exposes no more requests.
-      const meets = (other: TemplatedName) =>
+      const mayCollideWith = (other: TemplatedName) =>
         (isComparison || !isOfRoute || !other.isOfRoute) && mayOverlap(text, other.text);
-      if (unreported.length > 0 && alike.some(meets)) for (const name of unreported) found.add(name);
+      if (unreported.length > 0 && alike.some(mayCollideWith)) for (const name of unreported) found.add(name);
     }
   return found;
 }
@@ -90,7 +90,7 @@ const isInvalid = ({ objects, manifests }: ReviewVersion, title: string): boolea
   manifests?.written.has(title) === true && !objects.has(title);
 
 /** The objects that fail in part, and those that they refer to. A sample may be the cause. */
-const failingIn = (version: ReviewVersion): ReadonlySet<string> =>
+const failingObjectNames = (version: ReviewVersion): ReadonlySet<string> =>
   new Set(
     version.changes
       .filter((change) => hasFailedCondition(version, change))
@@ -98,42 +98,44 @@ const failingIn = (version: ReviewVersion): ReadonlySet<string> =>
       .map(({ kind, key }) => `${kind} ${key}`),
   );
 
-/** The placeholders on whose values the exposure of one version, or the comparison of two, may depend. */
-export function decidingPlaceholders(versions: readonly ReviewVersion[]): readonly ReviewGap[] {
-  const objects = versions.flatMap(translatedIn).filter(({ kind }) => kind !== "Secret" && kind !== "ConfigMap");
-  const uses = objects.flatMap((written) => usesOf(written).map((use) => ({ ...use, written })));
+/**
+ * Returns a gap for each placeholder on whose value the exposure of one version, or the comparison of two, may depend.
+ */
+export function decidingPlaceholderGaps(versions: readonly ReviewVersion[]): readonly ReviewGap[] {
+  const objects = versions.flatMap(translatedObjectsIn).filter(({ kind }) => kind !== "Secret" && kind !== "ConfigMap");
+  const uses = objects.flatMap((written) => placeholderUsesOf(written).map((use) => ({ ...use, written })));
   if (uses.length === 0) return [];
   const isComparison = versions.length > 1;
-  const unclear = ambiguousPlaceholders(objects, isComparison);
-  const failing = new Set(versions.flatMap((version) => [...failingIn(version)]));
+  const ambiguous = ambiguousPlaceholders(objects, isComparison);
+  const failing = new Set(versions.flatMap((version) => [...failingObjectNames(version)]));
   const specsOf = (kinds: RegExp) =>
     JSON.stringify(objects.map(({ kind, value }) => kinds.test(kind) && value["spec"]));
-  const [ofFilters, ofListeners] = [specsOf(/Filter|Extension/), specsOf(/^(Gateway|ListenerSet)$/)];
+  const [filterSpecsJson, listenerSpecsJson] = [specsOf(/Filter|Extension/), specsOf(/^(Gateway|ListenerSet)$/)];
   const hasExpressions = specsOf(/Route$/).includes('"RegularExpression"');
 
-  function decides({ name, field, written }: (typeof uses)[number]): boolean {
+  function mayDecideVerdict({ name, field, written }: (typeof uses)[number]): boolean {
     const { kind } = written;
     if (versions.some((version) => isInvalid(version, objectTitle(written)))) return true;
     if (irrelevantFields.test(field)) return false;
     const label = /^metadata\.labels\.(.*)/.exec(field)?.[1];
     if (label !== undefined)
-      return placeholdersIn(label).length > 0 || (ofFilters + ofListeners).includes(`"${label}"`);
-    if (hostnameField.test(field)) return unclear.has(name);
+      return placeholdersIn(label).length > 0 || (filterSpecsJson + listenerSpecsJson).includes(`"${label}"`);
+    if (hostnameField.test(field)) return ambiguous.has(name);
     if (failing.has(objectTitle(written))) return true;
-    if (field === "metadata.namespace" && ofListeners.includes('"Selector"')) return true;
-    if (nameField.test(field)) return unclear.has(name);
+    if (field === "metadata.namespace" && listenerSpecsJson.includes('"Selector"')) return true;
+    if (nameField.test(field)) return ambiguous.has(name);
     if (/^(Service(Policy)?|EndpointSlice|Pod|BackendTLSPolicy|X\w+)$/.test(kind))
       return /selector|target|mtls/i.test(field);
     // A guard may target a single port of a Service.
-    if (/\.backendRefs?(\[\d+\])?\.port$/.test(field)) return ofFilters.includes('"sectionName"');
+    if (/\.backendRefs?(\[\d+\])?\.port$/.test(field)) return filterSpecsJson.includes('"sectionName"');
     // A regex may match nothing with a sample, or take all requests from a rule that has one.
     if (hasExpressions && field.includes(".matches[")) return true;
     // A rule has the same line in the report whichever requests it takes, unless a filter treats them differently.
     const isOfRule = /\.(matches\[|weight$|urlRewrite\.)/.test(field);
-    return isComparison || !isOfRule || /"(except|publicPaths|permissions|typedConfig|match)"/.test(ofFilters);
+    return isComparison || !isOfRule || /"(except|publicPaths|permissions|typedConfig|match)"/.test(filterSpecsJson);
   }
 
-  return [...Map.groupBy(uses.filter(decides), ({ name }) => name).values()].flatMap(([first]) => {
+  return [...Map.groupBy(uses.filter(mayDecideVerdict), ({ name }) => name).values()].flatMap(([first]) => {
     if (first === undefined) return [];
     const name = formatPlaceholder(first.name);
     return {
@@ -143,15 +145,15 @@ export function decidingPlaceholders(versions: readonly ReviewVersion[]): readon
   });
 }
 
-/** The edits that samples and made-up values hide. */
-export function editedPlaceholders(versions: Pair<ReviewVersion>): readonly ReviewGap[] {
-  const sampled = (version: ReviewVersion) => translatedIn(version).filter(({ unsampled }) => unsampled);
+/** Returns gaps for the edits that samples and made-up values hide. */
+export function editedPlaceholderGaps(versions: Pair<ReviewVersion>): readonly ReviewGap[] {
+  const sampled = (version: ReviewVersion) => translatedObjectsIn(version).filter(({ unsampled }) => unsampled);
   const hasSameSamples = (each: InputObject) =>
     deepEqual(...mapPair(versions, ({ manifests }) => manifests?.written.get(objectTitle(each))?.value["spec"]));
-  const ofFields = differingObjects(versions, sampled, (each) => withPlaceholders(each)["spec"])
-    .filter((each) => hasSameSamples(each) && usesOf(each).some(({ field }) => field.startsWith("spec")))
+  const ofFields = differingObjects(versions, sampled, (each) => unfilledContentOf(each)["spec"])
+    .filter((each) => hasSameSamples(each) && placeholderUsesOf(each).some(({ field }) => field.startsWith("spec")))
     .map((each) => gapForObject(each, "it differs in a value that is filled in later"));
-  const used = distinct(versions.flatMap(translatedIn).flatMap(({ variables = [] }) => variables));
+  const used = distinct(versions.flatMap(translatedObjectsIn).flatMap(({ variables = [] }) => variables));
   const ofVariables = used.flatMap((name) =>
     differingObjects(
       versions,

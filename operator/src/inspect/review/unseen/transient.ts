@@ -38,35 +38,38 @@ const applyOnceAnnotations: AnnotationPatterns = {
 function findAnnotation({ value: { metadata } }: InputObject, patterns: AnnotationPatterns): string | undefined {
   for (const [name, values] of Object.entries(patterns))
     for (const section of name.includes(".fluxcd.") ? ["annotation", "label"] : ["annotation"]) {
-      const stated = fieldsOf(fieldOf(metadata, `${section}s`))[name];
-      if (stated !== undefined && values.test(textOf(stated))) return `${section} ${name}`;
+      const annotationValue = fieldsOf(fieldOf(metadata, `${section}s`))[name];
+      if (annotationValue !== undefined && values.test(textOf(annotationValue))) return `${section} ${name}`;
     }
   return undefined;
 }
 
 /** Hooks often create objects of the core group, whose absence exposes nothing. */
-const relevantIn = (version: ReviewVersion): readonly InputObject[] =>
+const nonCoreObjectsIn = (version: ReviewVersion): readonly InputObject[] =>
   inputObjects(version).filter((each) => each.group !== "" && isTranslated(each));
 
-const skippedIn = (version: ReviewVersion): readonly InputObject[] =>
-  relevantIn(version).filter((each) => findAnnotation(each, skipAnnotations));
+const skippedObjectsIn = (version: ReviewVersion): readonly InputObject[] =>
+  nonCoreObjectsIn(version).filter((each) => findAnnotation(each, skipAnnotations));
 
 const toGap = (each: InputObject): ReviewGap =>
   gapForObject(each, `the cluster may lack it, because of its ${findAnnotation(each, skipAnnotations)}`);
 
-export const transientIn = (version: ReviewVersion): readonly ReviewGap[] => skippedIn(version).map(toGap);
+export const transientObjectGaps = (version: ReviewVersion): readonly ReviewGap[] =>
+  skippedObjectsIn(version).map(toGap);
 
-export function editedTransients(versions: Pair<ReviewVersion>): readonly ReviewGap[] {
-  const frozen = new Set(
-    relevantIn(versions[1]).flatMap((each) => (findAnnotation(each, applyOnceAnnotations) ? objectTitle(each) : [])),
+export function editedTransientGaps(versions: Pair<ReviewVersion>): readonly ReviewGap[] {
+  const appliedOnce = new Set(
+    nonCoreObjectsIn(versions[1]).flatMap((each) =>
+      findAnnotation(each, applyOnceAnnotations) ? objectTitle(each) : [],
+    ),
   );
   const unapplied = differingObjects(
     versions,
-    (version) => relevantIn(version).filter((each) => frozen.has(objectTitle(each))),
+    (version) => nonCoreObjectsIn(version).filter((each) => appliedOnce.has(objectTitle(each))),
     (each) => [comparableContent(each), fieldOf(each.value["metadata"], "labels")],
   );
   return [
-    ...differingObjects(versions, skippedIn, (each) => findAnnotation(each, skipAnnotations)).map(toGap),
+    ...differingObjects(versions, skippedObjectsIn, (each) => findAnnotation(each, skipAnnotations)).map(toGap),
     ...unapplied.map((each) =>
       gapForObject(
         each,

@@ -19,14 +19,14 @@ export type NodeAuthorizer = {
  * get its own, or while no mesh pod is.
  */
 export function createNodeAuthorizer(now: () => number = Date.now): NodeAuthorizer {
-  const podsWithOwn = new Set<string>();
-  const nodeOfSharing = new Map<string, string>();
+  const podsWithOwnCertificate = new Set<string>();
+  const nodeBySharedCertPod = new Map<string, string>();
   /** The nodes that have only the shared certificate. It is cached until a pod changes. */
   let sharingNodes: ReadonlySet<string> | undefined;
 
-  function mayShare(node: string): boolean {
-    sharingNodes ??= new Set(nodeOfSharing.values());
-    return podsWithOwn.size === 0 || sharingNodes.has(node);
+  function mayUseSharedCertificate(node: string): boolean {
+    sharingNodes ??= new Set(nodeBySharedCertPod.values());
+    return podsWithOwnCertificate.size === 0 || sharingNodes.has(node);
   }
 
   return {
@@ -36,7 +36,7 @@ export function createNodeAuthorizer(now: () => number = Date.now): NodeAuthoriz
       const { subject, valid_to: validTo = "" } = request.peer.certificate ?? {};
       const node = nodeOfCommonName(String(subject?.CN));
       if (node === undefined)
-        return mayShare(request.nodeId)
+        return mayUseSharedCertificate(request.nodeId)
           ? authorization
           : {
               kind: "refused",
@@ -48,12 +48,12 @@ export function createNodeAuthorizer(now: () => number = Date.now): NodeAuthoriz
     },
     observe: (events) => {
       for (const event of events) {
-        podsWithOwn.delete(event.key);
-        nodeOfSharing.delete(event.key);
+        podsWithOwnCertificate.delete(event.key);
+        nodeBySharedCertPod.delete(event.key);
         if (event.kind === "gone" || !isPod(event.object)) continue;
         const certificate = meshCertificateKind(event.object);
-        if (certificate === "own") podsWithOwn.add(event.key);
-        if (certificate === "shared") nodeOfSharing.set(event.key, meshPodOf(event.object).node);
+        if (certificate === "own") podsWithOwnCertificate.add(event.key);
+        if (certificate === "shared") nodeBySharedCertPod.set(event.key, meshPodOf(event.object).node);
       }
       sharingNodes = undefined;
     },

@@ -33,13 +33,13 @@ export function certificateMethods({ api, identity, namespace, logger }: Certifi
     if (!isProxyCertificate(nodesConfiguration, certificate?.subjectaltname))
       return refuse(grpcStatus.permissionDenied, "its certificate was not issued for nodes");
     const request = parseCertificateRequest(message);
-    const publicKey = request && parseKey(request.publicKey);
+    const publicKey = request && parseP256PublicKey(request.publicKey);
     if (request === undefined || publicKey === undefined)
       return refuse(grpcStatus.invalidArgument, "the request needs a token and a public key of the curve P-256");
     const host = peer.replace(/:\d+$/, "");
     if ((pending.get(host) ?? 0) >= maxPending)
       return call.end(grpcStatus.resourceExhausted, "too many tokens from this address are being checked");
-    count(host, 1);
+    adjustPending(host, 1);
     try {
       const owner = await reviewToken(api, namespace, request.token);
       if (owner.kind === "refused") return refuse(grpcStatus.permissionDenied, owner.message);
@@ -51,11 +51,11 @@ export function certificateMethods({ api, identity, namespace, logger }: Certifi
     } catch (error) {
       refuse(grpcStatus.internal, messageOf(error));
     } finally {
-      count(host, -1);
+      adjustPending(host, -1);
     }
   }
 
-  function count(host: string, change: number): void {
+  function adjustPending(host: string, change: number): void {
     const sum = (pending.get(host) ?? 0) + change;
     if (sum === 0) pending.delete(host);
     else pending.set(host, sum);
@@ -63,20 +63,20 @@ export function certificateMethods({ api, identity, namespace, logger }: Certifi
 
   return {
     [certificateMethod]: (call: GrpcCall): CallHandlers => {
-      let isAsked = false;
+      let hasRequest = false;
       return {
         onMessage: (message) => {
-          if (!isAsked) void respond(call, message);
-          isAsked = true;
+          if (!hasRequest) void respond(call, message);
+          hasRequest = true;
         },
         onEnd: () => undefined,
-        answersLater: () => isAsked,
+        answersLater: () => hasRequest,
       };
     },
   };
 }
 
-function parseKey(pem: string): KeyObject | undefined {
+function parseP256PublicKey(pem: string): KeyObject | undefined {
   try {
     const key = createPublicKey(pem);
     return key.asymmetricKeyDetails?.namedCurve === "prime256v1" ? key : undefined;

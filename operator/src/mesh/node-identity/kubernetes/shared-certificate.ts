@@ -7,7 +7,7 @@ import type { LeaderElection } from "../../../cluster/lease/index.ts";
 import {
   controllerAnnotation,
   deepEqual,
-  isDue,
+  isRenewalDue,
   type Logger,
   messageOf,
   systemClock,
@@ -77,7 +77,7 @@ export function keepSharedCertificate(options: SharedCertificateOptions, namespa
       }
     },
     renew: () => {
-      if (validity !== undefined && isDue(validity, Date.now())) update();
+      if (validity !== undefined && isRenewalDue(validity, Date.now())) update();
     },
     close: () => {
       isClosed = true;

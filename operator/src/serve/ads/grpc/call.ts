@@ -2,8 +2,8 @@
 import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import { type PeerCertificate, TLSSocket } from "node:tls";
 import { Deframer } from "./framing.ts";
-import { silenceOf } from "./keepalive.ts";
-import { encodeDetails, grpcStatus, type GrpcStatus } from "./status.ts";
+import { unansweredPingMs } from "./keepalive.ts";
+import { encodeGrpcMessage, grpcStatus, type GrpcStatus } from "./status.ts";
 
 /** The other end of a connection. */
 export type GrpcPeer = {
@@ -39,7 +39,7 @@ export type CallHandlers = {
 };
 
 /** Messages are written in pieces, since TLS keeps a buffer as large as a connection's largest write. */
-const pieceBytes = 16 * 1024;
+const writeChunkBytes = 16 * 1024;
 
 type Outgoing = { readonly bytes: Buffer; readonly onTaken: (bytes: number) => void };
 
@@ -51,23 +51,23 @@ export function createCall(
 ): void {
   const outgoing: Outgoing[] = [];
   const deframer = new Deframer(maxReceiveBytes);
-  let at = 0;
+  let writeOffset = 0;
   let isWriting = false;
   let isOver = false;
-  let ending: { readonly code: GrpcStatus; readonly details: string } | undefined;
+  let finalStatus: { readonly code: GrpcStatus; readonly details: string } | undefined;
 
   function write(): void {
     const [next] = outgoing;
     if (isWriting || stream.destroyed) return;
     if (next === undefined) {
-      if (ending !== undefined) stream.end();
+      if (finalStatus !== undefined) stream.end();
       return;
     }
-    const piece = next.bytes.subarray(at, at + pieceBytes);
-    at += piece.length;
-    if (at >= next.bytes.length) {
+    const piece = next.bytes.subarray(writeOffset, writeOffset + writeChunkBytes);
+    writeOffset += piece.length;
+    if (writeOffset >= next.bytes.length) {
       outgoing.shift();
-      at = 0;
+      writeOffset = 0;
     }
     isWriting = true;
     stream.write(piece, (error) => {
@@ -85,8 +85,8 @@ export function createCall(
   }
 
   function end(code: GrpcStatus, details: string, { closesConnection } = { closesConnection: false }): void {
-    if (ending !== undefined || stream.destroyed) return;
-    ending = { code, details };
+    if (finalStatus !== undefined || stream.destroyed) return;
+    finalStatus = { code, details };
     notifyEnd(details);
     if (closesConnection) stream.session?.close();
     stream.resume();
@@ -120,11 +120,11 @@ export function createCall(
       notifyEnd("disconnected");
       stream.session?.destroy();
     },
-    silentMs: () => silenceOf(stream.session),
+    silentMs: () => unansweredPingMs(stream.session),
   };
   stream.on("wantTrailers", () => {
-    const { code, details } = ending ?? { code: grpcStatus.ok, details: "" };
-    stream.sendTrailers({ "grpc-status": String(code), "grpc-message": encodeDetails(details) });
+    const { code, details } = finalStatus ?? { code: grpcStatus.ok, details: "" };
+    stream.sendTrailers({ "grpc-status": String(code), "grpc-message": encodeGrpcMessage(details) });
     // Discard whatever the client still sends.
     setImmediate(() => stream.close(constants.NGHTTP2_NO_ERROR));
   });
@@ -145,7 +145,7 @@ export function createCall(
     setImmediate(() => {
       if (isOver || stream.destroyed || handlers.answersLater?.() === true) return;
       notifyEnd("the client closed the stream");
-      ending ??= { code: grpcStatus.ok, details: "" };
+      finalStatus ??= { code: grpcStatus.ok, details: "" };
       outgoing.length = 0;
       write();
     });
@@ -159,7 +159,7 @@ export function refuseCall(stream: ServerHttp2Stream, code: GrpcStatus, details:
       ":status": 200,
       "content-type": "application/grpc",
       "grpc-status": String(code),
-      "grpc-message": encodeDetails(details),
+      "grpc-message": encodeGrpcMessage(details),
     },
     { endStream: true },
   );

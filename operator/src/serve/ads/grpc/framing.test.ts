@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { Deframer, frameMessage } from "./framing.ts";
-import { encodeDetails } from "./status.ts";
+import { encodeGrpcMessage } from "./status.ts";
 
 const messages = ["", "a", "some more", "x".repeat(300)];
 const wire = Buffer.concat(messages.map((text) => frameMessage(Buffer.from(text))));
@@ -34,8 +34,8 @@ describe("gRPC framing", () => {
 describe("gRPC status details", () => {
   it("can contain any text", () => {
     for (const text of ["plain: text!", "50 %", "ä\n€ 😀", "%41"])
-      assert.equal(decodeURIComponent(encodeDetails(text)), text);
-    assert.equal(encodeDetails("a b~!%"), "a b~!%25");
-    assert.equal(encodeDetails("\uD800"), "?");
+      assert.equal(decodeURIComponent(encodeGrpcMessage(text)), text);
+    assert.equal(encodeGrpcMessage("a b~!%"), "a b~!%25");
+    assert.equal(encodeGrpcMessage("\uD800"), "?");
   });
 });

@@ -4,15 +4,15 @@ import type { Http2Session } from "node:http2";
 const pingedAt = new WeakMap<Http2Session, number>();
 
 /** How long a connection's ping has been unanswered; 0 if none is. */
-export function silenceOf(session: Http2Session | undefined): number {
+export function unansweredPingMs(session: Http2Session | undefined): number {
   const atMs = session && pingedAt.get(session);
   return atMs === undefined ? 0 : performance.now() - atMs;
 }
 
 /**
  * Pings the client, and destroys the connection if no reply comes in time. Returns a function that stops it. Pings are
- * more frequent than the timeout, so that `silenceOf` soon shows a dead connection, while an Envoy that is only busy
- * keeps its connection.
+ * more frequent than the timeout, so that `unansweredPingMs` soon shows a dead connection, while an Envoy that is only
+ * busy keeps its connection.
  */
 export function keepAlive(session: Http2Session, timeoutMs: number): () => void {
   let deadline: NodeJS.Timeout | undefined;

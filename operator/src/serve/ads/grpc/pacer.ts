@@ -4,16 +4,16 @@ import type { Socket } from "node:net";
  * Connections accepted in one turn of the event loop. A TLS handshake takes a millisecond of CPU, so a thousand at once
  * would block everything else for a second.
  */
-const perRound = 4;
+const acceptsPerTurn = 4;
 
 /** Accepts paused connections a few at a time. */
-export class Pacer {
-  readonly #take: (socket: Socket) => void;
+export class AcceptPacer {
+  readonly #accept: (socket: Socket) => void;
   readonly #waiting = new Set<Socket>();
   #isScheduled = false;
 
-  constructor(take: (socket: Socket) => void) {
-    this.#take = take;
+  constructor(accept: (socket: Socket) => void) {
+    this.#accept = accept;
   }
 
   add(socket: Socket): void {
@@ -32,17 +32,17 @@ export class Pacer {
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    setImmediate(() => this.#round());
+    setImmediate(() => this.#acceptBatch());
   }
 
-  #round(): void {
+  #acceptBatch(): void {
     this.#isScheduled = false;
     let taken = 0;
     for (const socket of this.#waiting) {
-      if (taken++ === perRound) return this.#schedule();
+      if (taken++ === acceptsPerTurn) return this.#schedule();
       this.#waiting.delete(socket);
       if (socket.destroyed) continue;
-      this.#take(socket);
+      this.#accept(socket);
       socket.resume();
     }
   }

@@ -16,7 +16,7 @@ import { type CallHandlers, createCall, type GrpcCall, refuseCall } from "./call
 import type { TlsCredentials } from "./credentials.ts";
 import { type HandshakeFailure, handshakeFailureOf } from "./handshake-failure.ts";
 import { keepAlive } from "./keepalive.ts";
-import { Pacer } from "./pacer.ts";
+import { AcceptPacer } from "./pacer.ts";
 import { type FindFile, sendFile } from "./send-file.ts";
 import { grpcStatus } from "./status.ts";
 
@@ -114,7 +114,7 @@ export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
     listen: (address, credentials) => {
       const server = createHttpServer(credentials);
       serveOn(server);
-      const pacer = new Pacer((socket) => server.emit("connection", track(socket)));
+      const pacer = new AcceptPacer((socket) => server.emit("connection", track(socket)));
       const listener = createSocketServer({ pauseOnConnect: true, noDelay: true }, (socket) => pacer.add(socket));
       closers.push(() => {
         listener.close();

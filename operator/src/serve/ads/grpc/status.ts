@@ -16,5 +16,5 @@ export type GrpcStatus = (typeof grpcStatus)[keyof typeof grpcStatus];
  * Percent-encodes for trailers: `%` and everything outside printable ASCII.
  * https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md
  */
-export const encodeDetails = (details: string): string =>
+export const encodeGrpcMessage = (details: string): string =>
   details.replaceAll(/[^ -$&-~]/gu, (character) => (character.isWellFormed() ? encodeURIComponent(character) : "?"));

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { DeltaRequest, SotwRequest, XdsProtocol } from "../request.ts";
-import { perType, type ResourceType, typeTraits } from "../resource-types.ts";
+import { byResourceType, type ResourceType, typeTraits } from "../resource-types.ts";
 import { routeTableOf } from "../snapshot.ts";
 import { readContent, type TestContent } from "./content.ts";
 
@@ -44,7 +44,7 @@ type Interest = {
 export class FakeEnvoy {
   readonly protocol: XdsProtocol;
   /** The active configuration. */
-  readonly config = perType(() => new Map<string, Held>());
+  readonly config = byResourceType(() => new Map<string, Held>());
   /** What the client has applied of rejected responses. It does not list these on a new stream. */
   readonly strays = new Set<string>();
   /** How often each content was sent, by `type name content`. */
@@ -53,8 +53,8 @@ export class FakeEnvoy {
   /** Whether to assert that the clusters of all routes exist. Off for tests in which clusters are rejected. */
   checksRoutes = true;
   nacks = 0;
-  responses: Record<ResourceType, number> = { ...perType(() => 0) };
-  readonly #interest = perType(
+  responses: Record<ResourceType, number> = { ...byResourceType(() => 0) };
+  readonly #interest = byResourceType(
     (): Interest => ({
       versions: new Map(),
       names: new Set(),
@@ -72,7 +72,7 @@ export class FakeEnvoy {
   readonly #cold = new Set<string>();
   #heldAcks: (() => void)[] = [];
   /** How often a resource may be sent again although the client has it. */
-  readonly #mayRepeat = perType(() => new Map<string, number>());
+  readonly #mayRepeat = byResourceType(() => new Map<string, number>());
   /** Route tables that are kept until the connections of a removed listener have drained. */
   readonly #draining = new Set<string>();
   /** Resources that it unsubscribed from on this stream; a response with them may have been on its way. */
@@ -137,7 +137,7 @@ export class FakeEnvoy {
     this.#warming.clear();
     this.#cold.clear();
     this.#draining.clear();
-    this.responses = { ...perType(() => 0) };
+    this.responses = { ...byResourceType(() => 0) };
   }
 
   /** The connections of removed or changed listeners have ended. */

@@ -5,7 +5,7 @@ import { RejectedResources } from "../rejections.ts";
 import type { DeltaRequest, SotwRequest, XdsProtocol } from "../request.ts";
 import type { ResourceChange, XdsResource } from "../resource.ts";
 import { type ResourceType, typeTraits } from "../resource-types.ts";
-import { Searches } from "../searches.ts";
+import { BisectionCoordinator } from "../searches.ts";
 import { Snapshot } from "../snapshot.ts";
 import { AdsStream } from "../stream.ts";
 import type { ResponseContent } from "../type-session.ts";
@@ -58,7 +58,7 @@ export class Loopback {
       protocol: this.envoy.protocol,
       snapshot,
       rejections,
-      searches: new Searches(clock, this.#stepTimeoutMs, () => undefined),
+      searches: new BisectionCoordinator(clock, this.#stepTimeoutMs, () => undefined),
       publications: this.#publications.open(),
       clock,
       logger: silentLogger,

@@ -3,7 +3,7 @@ import { PublicationQueue } from "../publications.ts";
 import { RejectedResources } from "../rejections.ts";
 import type { ResourceChange, XdsResource } from "../resource.ts";
 import { type ResourceType, typeTraits } from "../resource-types.ts";
-import { Searches } from "../searches.ts";
+import { BisectionCoordinator } from "../searches.ts";
 import { Snapshot } from "../snapshot.ts";
 import { AdsStream, type AdsStreamOptions } from "../stream.ts";
 import { type XdsProtocol } from "../request.ts";
@@ -23,7 +23,7 @@ export class ScriptedProxy {
   readonly clock = createManualClock();
   readonly publications = new PublicationQueue();
   readonly streams: ScriptedStream[] = [];
-  readonly searches = new Searches(this.clock, stepTimeoutMs, () => this.run());
+  readonly searches = new BisectionCoordinator(this.clock, stepTimeoutMs, () => this.run());
 
   publish(...changes: readonly ResourceChange[]): void {
     this.publications.add(this.snapshot.apply(changes));

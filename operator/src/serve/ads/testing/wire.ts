@@ -8,7 +8,7 @@ import {
 import { type ClientDuplexStream, Client, credentials, type StatusObject } from "@grpc/grpc-js";
 import assert from "node:assert/strict";
 import { type DeltaRequest, methodPaths, type SotwRequest, type XdsProtocol } from "../request.ts";
-import { typeOfUrl } from "../resource-types.ts";
+import { resourceTypeOfUrl } from "../resource-types.ts";
 import type { FakeEnvoy, WireResponse } from "./fake-envoy.ts";
 
 export type WireNode = {
@@ -119,7 +119,7 @@ function nameIn(body: Uint8Array): string {
 }
 
 function typeOf(typeUrl: string) {
-  const type = typeOfUrl(typeUrl);
+  const type = resourceTypeOfUrl(typeUrl);
   assert.ok(type !== undefined, `${typeUrl} is not a supported type`);
   return type;
 }

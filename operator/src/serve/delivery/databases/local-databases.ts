@@ -16,7 +16,10 @@ import type { EnvoyDatabases } from "../../relay/index.ts";
 
 /** Gets the databases of one Gateway from the operator. */
 export type DatabaseSupply = {
-  /** The operator's current database of this kind. Undefined while it has none. */
+  /**
+   * Returns the hash and fetch time (an offer) of the operator's current database of this kind. Undefined while it has
+   * none.
+   */
   readonly offer: (kind: DatabaseKind, signal: AbortSignal) => Promise<DatabaseOffer | undefined>;
   /** Whether the operator's fetch has failed, so that there is no point in waiting for the first database. */
   readonly hasFailed?: (kind: DatabaseKind) => boolean;
@@ -27,7 +30,7 @@ export type DatabaseSupply = {
 export type LocalDatabases = EnvoyDatabases & { readonly close: () => Promise<void> };
 
 /** How long routes wait for the first download. */
-const lateMs = 10_000;
+const firstDownloadWaitMs = 10_000;
 const firstPollMs = 250;
 
 /**
@@ -44,64 +47,66 @@ export function createLocalDatabases(options: {
   const closed = new AbortController();
   const { signal } = closed;
   const store = createFetchStore(systemClock);
-  const wanted = new Map<string, DatabaseKind>();
+  const requestedKinds = new Map<string, DatabaseKind>();
   /** The waits for first downloads. Each ends when its file has arrived. */
-  const waits = new Map<DatabaseKind, { readonly end: () => void; readonly over: Promise<unknown> }>();
+  const firstDownloadWaits = new Map<DatabaseKind, { readonly end: () => void; readonly over: Promise<unknown> }>();
   const fileOf = (kind: DatabaseKind) => join(folder, `${kind}.mmdb`);
 
   async function install(kind: DatabaseKind, offer: DatabaseOffer): Promise<void> {
-    const [path, part] = [fileOf(kind), `${fileOf(kind)}.part`];
+    const [path, tempPath] = [fileOf(kind), `${fileOf(kind)}.part`];
     await mkdir(folder, { recursive: true });
     try {
-      await supply.save(kind, offer, part, signal);
-      await rename(part, path);
+      await supply.save(kind, offer, tempPath, signal);
+      await rename(tempPath, path);
     } finally {
-      await rm(part, { force: true });
+      await rm(tempPath, { force: true });
     }
     logger.debug({ database: kind, sha256: offer.sha256 }, "Envoy has the database");
-    waits.get(kind)?.end();
+    firstDownloadWaits.get(kind)?.end();
     store.notify();
   }
 
   function createJob(kind: DatabaseKind): FetchJob {
     let installed: DatabaseOffer | undefined;
-    let failure = "";
+    let lastProblem = "";
     const attempt = async () => {
       try {
         const offer = await supply.offer(kind, signal);
-        const isLost = !existsSync(fileOf(kind));
-        if (offer !== undefined && (isLost || offer.fetchedAtMs > (installed?.fetchedAtMs ?? 0))) {
-          if (isLost || offer.sha256 !== installed?.sha256) await install(kind, offer);
+        const isFileMissing = !existsSync(fileOf(kind));
+        if (offer !== undefined && (isFileMissing || offer.fetchedAtMs > (installed?.fetchedAtMs ?? 0))) {
+          if (isFileMissing || offer.sha256 !== installed?.sha256) await install(kind, offer);
           installed = offer;
         }
-        if (supply.hasFailed?.(kind)) waits.get(kind)?.end();
-        failure = "";
+        if (supply.hasFailed?.(kind)) firstDownloadWaits.get(kind)?.end();
+        lastProblem = "";
       } catch (error) {
         const problem = messageOf(error);
-        if (problem !== failure && !signal.aborted)
+        if (problem !== lastProblem && !signal.aborted)
           logger.warn({ database: kind, problem }, "the database cannot be delivered to Envoy");
-        failure = problem;
+        lastProblem = problem;
       }
-      return { withinMs: waits.has(kind) ? firstPollMs : pollMs };
+      return { withinMs: firstDownloadWaits.has(kind) ? firstPollMs : pollMs };
     };
     return { attempt };
   }
 
   function pathOf(kind: DatabaseKind): string | undefined {
     const path = existsSync(fileOf(kind)) ? fileOf(kind) : undefined;
-    if (wanted.has(kind) || signal.aborted) return path;
+    if (requestedKinds.has(kind) || signal.aborted) return path;
     if (path === undefined) {
       const arrived = new AbortController();
-      const over = sleep(lateMs, AbortSignal.any([signal, arrived.signal])).then(() => waits.delete(kind));
-      waits.set(kind, { end: () => arrived.abort(), over });
+      const over = sleep(firstDownloadWaitMs, AbortSignal.any([signal, arrived.signal])).then(() =>
+        firstDownloadWaits.delete(kind),
+      );
+      firstDownloadWaits.set(kind, { end: () => arrived.abort(), over });
     }
-    store.want(wanted.set(kind, kind), createJob);
+    store.want(requestedKinds.set(kind, kind), createJob);
     return path;
   }
 
   return {
     pathOf,
-    arrival: (kind) => waits.get(kind)?.over,
+    arrival: (kind) => firstDownloadWaits.get(kind)?.over,
     onArrival: store.onChange,
     close: () => {
       closed.abort();

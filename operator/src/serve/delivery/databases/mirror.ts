@@ -21,7 +21,7 @@ export type MirrorAccess = {
 };
 
 /** The file for a GET request. An agent may get the databases of its GatewayClass, and a replica the whole cache. */
-export async function findDatabase(
+export async function findDatabaseFile(
   path: string,
   peer: GrpcPeer,
   store: RunningDatabaseStore,
@@ -32,33 +32,33 @@ export async function findDatabase(
     const cached = await store.cache.find(key);
     return cached && (part === "file" ? cached.path : store.cache.recordPath(key));
   }
-  const [, nodeCluster, name, wanted] = /^\/databases\/(.+)\/(\w+)\/(\w+)$/.exec(path) ?? [];
+  const [, nodeCluster, name, offerOrHash] = /^\/databases\/(.+)\/(\w+)\/(\w+)$/.exec(path) ?? [];
   const kind = databaseKinds.find((each) => each === name);
   if (nodeCluster === undefined || kind === undefined) return undefined;
   const authorization = authorize({ nodeId: "", nodeCluster, peer });
   const database = authorization.kind === "proxy" ? store.find(gatewayOf(authorization.key), kind) : undefined;
-  if (wanted === "offer") return database?.offerPath;
-  return wanted === database?.sha256 ? database?.path : undefined;
+  if (offerOrHash === "offer") return database?.offerPath;
+  return offerOrHash === database?.sha256 ? database?.path : undefined;
 }
 
-const what = "the operator's database";
+const downloadDescription = "the operator's database";
 
 /** Gets databases from the operator over HTTP. `nodeCluster` gives the `node.cluster` of the agent's Envoy. */
-export function mirrorSupply(access: () => OperatorAccess, nodeCluster: () => string): DatabaseSupply {
+export function createMirrorDatabaseSupply(access: () => OperatorAccess, nodeCluster: () => string): DatabaseSupply {
   const get = (kind: DatabaseKind, part: string, signal: AbortSignal) =>
     getFromMirror(access(), `/databases/${nodeCluster()}/${kind}/${part}`, signal);
   return {
     offer: async (kind, signal) => {
       const response = await get(kind, "offer", signal);
       if (response.status === 404) return void response.body.resume();
-      const body = await readLimitedBody(await expectOk(response, what), 1024, what);
+      const body = await readLimitedBody(await expectOk(response, downloadDescription), 1024, downloadDescription);
       const { sha256, fetchedAtMs } = fieldsOf(parseJson(body.toString()));
       return { sha256: textOf(sha256), fetchedAtMs: Number(fetchedAtMs) };
     },
     save: async (kind, { sha256 }, path, signal) => {
-      const response = await expectOk(await get(kind, sha256, signal), what);
-      if ((await downloadToFile(response, { path, maxBytes: maxDatabaseBytes, what })) !== sha256)
-        throw new Error(`${what} does not have the sha256 ${sha256}`);
+      const response = await expectOk(await get(kind, sha256, signal), downloadDescription);
+      if ((await downloadToFile(response, { path, maxBytes: maxDatabaseBytes, what: downloadDescription })) !== sha256)
+        throw new Error(`${downloadDescription} does not have the sha256 ${sha256}`);
       // Envoy may run as another user.
       await chmod(path, 0o644);
     },

@@ -7,7 +7,7 @@ import { createDatabaseStore, type DatabaseStore, type ModuleStoreOptions } from
 import type { AdsServerOptions } from "../../ads/index.ts";
 import type { EnvoyDatabases } from "../../relay/index.ts";
 import { createLocalDatabases, type DatabaseSupply, type LocalDatabases } from "./local-databases.ts";
-import { findDatabase, type MirrorAccess } from "./mirror.ts";
+import { findDatabaseFile, type MirrorAccess } from "./mirror.ts";
 
 type ModuleDelivery = {
   readonly serving: Required<Pick<AdsServerOptions, "findFile">>;
@@ -18,15 +18,15 @@ type ModuleDelivery = {
  * Adds GeoIP databases to the operator's delivery of files to Envoys. With `sharesDisk`, it also copies them to where
  * each Envoy reads them, as the agent (Envoy's sidecar) would.
  */
-export function servingDatabases<D extends ModuleDelivery>(
-  deliver: (databasesOf?: (proxy: string) => EnvoyDatabases) => D,
+export function withDatabaseDelivery<D extends ModuleDelivery>(
+  createModuleDelivery: (databasesOf?: (proxy: string) => EnvoyDatabases) => D,
   options: ModuleStoreOptions & MirrorAccess & { readonly sharesDisk?: boolean },
 ): D & { readonly databases: DatabaseStore } {
   const store = createDatabaseStore(options);
   const folder = join(options.cacheFolder, `in-use-${randomUUID()}`);
   const byGateway = new Map<string, LocalDatabases>();
 
-  function localFor(proxy: string): LocalDatabases {
+  function localDatabasesFor(proxy: string): LocalDatabases {
     const gateway = gatewayOf(proxy);
     const supply: DatabaseSupply = {
       // With a shared disk there are no other replicas to compare with. So each offer gets the current time, and always
@@ -42,15 +42,15 @@ export function servingDatabases<D extends ModuleDelivery>(
         await copyFile(database.path, path);
       },
     };
-    const own = { folder: join(folder, hash("sha256", gateway)), supply, pollMs: 500, logger: options.logger };
-    const local = byGateway.get(gateway) ?? createLocalDatabases(own);
+    const localOptions = { folder: join(folder, hash("sha256", gateway)), supply, pollMs: 500, logger: options.logger };
+    const local = byGateway.get(gateway) ?? createLocalDatabases(localOptions);
     byGateway.set(gateway, local);
     return local;
   }
 
-  const delivery = deliver(options.sharesDisk ? localFor : undefined);
+  const delivery = createModuleDelivery(options.sharesDisk ? localDatabasesFor : undefined);
   const findFile: ModuleDelivery["serving"]["findFile"] = async (path, peer) =>
-    (await delivery.serving.findFile(path, peer)) ?? findDatabase(path, peer, store, options);
+    (await delivery.serving.findFile(path, peer)) ?? findDatabaseFile(path, peer, store, options);
   return {
     ...delivery,
     databases: store,

@@ -8,18 +8,18 @@
 // be a user's copy.
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import { type DesiredObject, fieldOf, fieldsOf } from "../../../../core/lib/index.ts";
-import { fieldManager, gatewayLabel, isAppliedByUs, managedBy, type OwnObject } from "./object.ts";
+import { fieldManager, gatewayLabel, isAppliedByUs, managedBy, type ManagedObject } from "./object.ts";
 
 /**
  * Whether an object has no owner, but has the labels that we would give it for the same Gateway, as after a restore
  * from a backup.
  */
-export function isOrphanOf(desired: DesiredObject, { metadata }: OwnObject): boolean {
+export function isOrphanOf(desired: DesiredObject, { metadata }: ManagedObject): boolean {
   const { labels = {}, ownerReferences = [] } = metadata;
-  const { labels: wanted = {} }: ObjectMeta = desired.metadata;
+  const { labels: desiredLabels = {} }: ObjectMeta = desired.metadata;
   return (
     ownerReferences.length === 0 &&
-    [managedBy.name, gatewayLabel].every((name) => labels[name] !== undefined && labels[name] === wanted[name])
+    [managedBy.name, gatewayLabel].every((name) => labels[name] !== undefined && labels[name] === desiredLabels[name])
   );
 }
 
@@ -28,14 +28,14 @@ export function isOrphanOf(desired: DesiredObject, { metadata }: OwnObject): boo
  * managers. The tool that restored an object manages all of its fields, so without the patch a port would stay when its
  * listener is removed. https://kubernetes.io/docs/reference/using-api/server-side-apply/#field-management
  */
-export function managedFieldsPatch(desired: DesiredObject, orphan: OwnObject): object | undefined {
+export function managedFieldsPatch(desired: DesiredObject, orphan: ManagedObject): object | undefined {
   if (isAppliedByUs(orphan)) return undefined;
   const { managedFields = [], resourceVersion } = orphan.metadata;
-  const [theirs, ofStatus] = [
+  const [mainEntries, subresourceEntries] = [
     managedFields.filter(({ subresource = "" }) => subresource === ""),
     managedFields.filter(({ subresource = "" }) => subresource !== ""),
   ];
-  const all = theirs.map(({ fieldsV1 }) => fieldsOf(fieldsV1)).reduce(union, {});
+  const all = mainEntries.map(({ fieldsV1 }) => fieldsOf(fieldsV1)).reduce(mergeFieldSets, {});
   // The next apply request removes each field that we claim but do not set. So we claim only what we set, since others
   // may have set more, such as a load balancer's class.
   const spec = Object.entries(fieldsOf(all["f:spec"])).filter(
@@ -47,13 +47,16 @@ export function managedFieldsPatch(desired: DesiredObject, orphan: OwnObject): o
     ...("f:data" in all && { "f:data": all["f:data"] }),
   };
   const { apiVersion } = desired;
-  const ours = { manager: fieldManager, operation: "Apply", apiVersion, fieldsType: "FieldsV1", fieldsV1 };
-  return { metadata: { resourceVersion, managedFields: [ours, ...ofStatus] } };
+  const ourEntry = { manager: fieldManager, operation: "Apply", apiVersion, fieldsType: "FieldsV1", fieldsV1 };
+  return { metadata: { resourceVersion, managedFields: [ourEntry, ...subresourceEntries] } };
 }
 
 type FieldSet = Readonly<Record<string, unknown>>;
 
-const union = (left: FieldSet, right: FieldSet): FieldSet =>
+const mergeFieldSets = (left: FieldSet, right: FieldSet): FieldSet =>
   Object.fromEntries(
-    Object.keys({ ...left, ...right }).map((name) => [name, union(fieldsOf(left[name]), fieldsOf(right[name]))]),
+    Object.keys({ ...left, ...right }).map((name) => [
+      name,
+      mergeFieldSets(fieldsOf(left[name]), fieldsOf(right[name])),
+    ]),
   );

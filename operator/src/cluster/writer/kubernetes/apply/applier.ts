@@ -28,16 +28,16 @@ import {
   creatingController,
   fieldManager,
   isCreatedFor,
-  isOwnObject,
+  isManagedObject,
   managedBy,
-  type OwnKind,
-  type OwnObject,
-  ownObjectPath,
-  ownObjectRef,
+  type ManagedObject,
+  type ManagedObjectKind,
+  managedPath,
+  managedRef,
   toApplyBody,
 } from "./object.ts";
 import { createObservedProxies } from "../observed/proxy-parts.ts";
-import { awaitsReplacement } from "./handover.ts";
+import { createKeepOldWorkloadTest } from "./handover.ts";
 import { fetchOwnerState } from "./owner.ts";
 import { createApplyQueue } from "./queue.ts";
 import { type ApplyResult, asAddressFailure, done, failedApplyResult } from "./result.ts";
@@ -56,7 +56,7 @@ export type ApplierOptions = {
   /** Whether a GatewayClass is ours. `label` is the value of an object's `gateway-class-name` label. */
   readonly isOwnClass: (label: string) => boolean;
   /** The kinds of all objects that are created. */
-  readonly kinds: readonly OwnKind[];
+  readonly kinds: readonly ManagedObjectKind[];
   /** Checked before every write: only the leader writes. */
   readonly isLeader: () => boolean;
   /** Ports that listeners cannot use, with the reason. */
@@ -95,7 +95,7 @@ export type DesiredProxyObjects =
       readonly kind: "objects";
       readonly objects: readonly DesiredObject[];
       /**
-       * For the name of each Service that provides a requested address, the `requestKey` of that address. If the
+       * For the name of each Service that provides a requested address, the `requestedAddressKey` of that address. If the
        * cluster rejects the Service, only this address is missing.
        */
       readonly addressServices?: ReadonlyMap<string, string>;
@@ -153,29 +153,29 @@ export function createApplier(options: ApplierOptions): Applier {
   const byKind = new Map(kinds.map((kind) => [kind.kind, kind]));
   const desiredByGateway = new Map<string, DesiredProxyObjects>();
   const problems = new Map<string, string>();
-  /** Rejected addresses with the reason, by Gateway and `requestKey`. */
-  const rejected = new Map<string, ReadonlyMap<string, string>>();
+  /** Rejected addresses with the reason, by Gateway and `requestedAddressKey`. */
+  const rejectedAddresses = new Map<string, ReadonlyMap<string, string>>();
   const lastReported = new Map<string, { readonly placement: Placement; readonly state: ProxyState }>();
   /**
    * What this process has applied, by object reference, and which of its fields the API server changed when it stored
    * them.
    */
   const applied = new Map<string, AppliedState>();
-  /** The Gateway that needs the name of each foreign object, by that object's `ownObjectRef`. */
+  /** The Gateway that needs the name of each foreign object, by that object's `managedRef`. */
   const blockedNames = new Map<string, string>();
-  const withSecret = new Set<string>();
+  const gatewaysWithSecret = new Set<string>();
   const revertBackoff = createRevertBackoff(now);
   const writes: Record<string, number> = {};
   let corrections = 0;
   let isSynced = false;
-  let isComplete = false;
+  let allGatewaysKnown = false;
 
   const observed = createObservedProxies(
     controllerName,
     (gateway) => {
-      if (observed.partsOf(gateway).secret !== undefined) withSecret.add(gateway);
-      else if (withSecret.delete(gateway)) options.onSecretDeleted?.(gateway);
-      wake(gateway);
+      if (observed.partsOf(gateway).secret !== undefined) gatewaysWithSecret.add(gateway);
+      else if (gatewaysWithSecret.delete(gateway)) options.onSecretDeleted?.(gateway);
+      enqueueGateway(gateway);
       reportState(gateway);
     },
     invalidate,
@@ -194,7 +194,7 @@ export function createApplier(options: ApplierOptions): Applier {
   }
 
   /** Queues a Gateway's objects for the leader to check, and forgets a Gateway of which nothing is left. */
-  function wake(gateway: string): void {
+  function enqueueGateway(gateway: string): void {
     queue.wake(gateway);
     if (exists(gateway)) return;
     for (const [ref, owner] of applied) if (owner.gateway === gateway) applied.delete(ref);
@@ -207,7 +207,7 @@ export function createApplier(options: ApplierOptions): Applier {
     if (!desiredByGateway.has(gateway)) return;
     const { services, strayServices, workloads, troubles, readyPods, envoys, mountPaths } = observed.partsOf(gateway);
     const before = lastReported.get(gateway);
-    const unusableAddresses = rejected.get(gateway);
+    const unusableAddresses = rejectedAddresses.get(gateway);
     const hasHostPorts = workloads.some((each) => each.hasHostPorts);
     const needsNodes = hasHostPorts || services.some(({ spec }) => spec?.type === "NodePort");
     const nodeAddresses = needsNodes ? nodes.current() : new Map();
@@ -235,10 +235,10 @@ export function createApplier(options: ApplierOptions): Applier {
   }
 
   function recordRejectedAddresses(gateway: string, next: ReadonlyMap<string, string>): void {
-    const before = rejected.get(gateway) ?? new Map<string, string>();
+    const before = rejectedAddresses.get(gateway) ?? new Map<string, string>();
     if (deepEqual([...before], [...next])) return;
-    if (next.size === 0) rejected.delete(gateway);
-    else rejected.set(gateway, next);
+    if (next.size === 0) rejectedAddresses.delete(gateway);
+    else rejectedAddresses.set(gateway, next);
     for (const [request, message] of next) if (before.get(request) !== message) logger.warn({ gateway }, message);
     reportState(gateway);
   }
@@ -246,10 +246,10 @@ export function createApplier(options: ApplierOptions): Applier {
   // Changes in the cluster.
 
   async function reconcileGateway(gateway: string): Promise<number | undefined> {
-    const want = desiredByGateway.get(gateway);
-    if (want?.kind === "keep") return undefined;
-    if (want === undefined && (!isComplete || options.isOurs(gateway))) return undefined;
-    const { objects = [], addressServices, heldKinds = new Map<string, string>() } = want ?? {};
+    const desiredObjects = desiredByGateway.get(gateway);
+    if (desiredObjects?.kind === "keep") return undefined;
+    if (desiredObjects === undefined && (!allGatewaysKnown || options.isOurs(gateway))) return undefined;
+    const { objects = [], addressServices, heldKinds = new Map<string, string>() } = desiredObjects ?? {};
     const results = [...new Set(heldKinds.values())].map((message): ApplyResult => ({ kind: "failed", message }));
     for (const object of objects.filter(({ kind }) => !heldKinds.has(kind))) {
       const result = asAddressFailure(addressServices, object, await reconcileObject(gateway, object));
@@ -259,12 +259,12 @@ export function createApplier(options: ApplierOptions): Applier {
       // The server is unavailable: stop here.
       if (result.kind === "failed" && result.message === undefined) return finishAttempt(gateway, results);
     }
-    const wanted = new Set(objects.map(({ kind, metadata }) => ownObjectRef(kind, metadata.namespace, metadata.name)));
+    const wanted = new Set(objects.map(({ kind, metadata }) => managedRef(kind, metadata.namespace, metadata.name)));
     // After a switch between Deployment and DaemonSet, the old workload stays until the new one has enough pods. That
     // needs no retry, because the watch reports when the pods are there.
-    const kept = awaitsReplacement(objects, observed.partsOf(gateway).workloads);
+    const isKeptUntilReplaced = createKeepOldWorkloadTest(objects, observed.partsOf(gateway).workloads);
     for (const ref of observed.ownedBy(gateway))
-      if (!wanted.has(ref) && !kept(ref)) results.push(await remove(gateway, ref));
+      if (!wanted.has(ref) && !isKeptUntilReplaced(ref)) results.push(await remove(gateway, ref));
     for (const [ref, owner] of applied) if (owner.gateway === gateway && !wanted.has(ref)) applied.delete(ref);
     return finishAttempt(gateway, results);
   }
@@ -283,8 +283,8 @@ export function createApplier(options: ApplierOptions): Applier {
     if (messages.length > 0) recordProblem(gateway, messages.join("; "));
     else if (failures.length === 0) recordProblem(gateway, undefined);
     if (failures.length > 0) {
-      const asked = Math.max(0, ...failures.map(({ retryAfterMs = 0 }) => retryAfterMs));
-      return Math.max(asked, queue.nextRetryMs(gateway, messages.length > 0));
+      const retryAfterHeaderMs = Math.max(0, ...failures.map(({ retryAfterMs = 0 }) => retryAfterMs));
+      return Math.max(retryAfterHeaderMs, queue.nextRetryMs(gateway, messages.length > 0));
     }
     // Keep retrying, because the address may become free.
     if (results.some(({ kind }) => kind === "unaddressed")) return queue.nextRetryMs(gateway, true);
@@ -293,9 +293,9 @@ export function createApplier(options: ApplierOptions): Applier {
   }
 
   async function reconcileObject(gateway: string, desired: DesiredObject): Promise<ApplyResult> {
-    const ref = ownObjectRef(desired.kind, desired.metadata.namespace, desired.metadata.name);
-    const current = observed.get(ref) ?? (await find(desired));
-    if (current !== undefined && !isOwnObject(current)) return current;
+    const ref = managedRef(desired.kind, desired.metadata.namespace, desired.metadata.name);
+    const current = observed.get(ref) ?? (await fetchUnwatchedObject(desired));
+    if (current !== undefined && !isManagedObject(current)) return current;
     if (current !== undefined && !isCreatedFor(current, gateway)) return adopt(gateway, desired, current);
     blockedNames.delete(ref);
     // This object is being deleted, so skip it. When it is gone, the watch starts another attempt, which creates it.
@@ -308,7 +308,7 @@ export function createApplier(options: ApplierOptions): Applier {
       if (owner.kind === "unavailable") return failedApplyResult("the Gateway cannot be read", owner);
     }
     if (current !== undefined && appliedContentHash(current) === content && observed.get(ref) !== undefined) {
-      const changed = changesOf(desired, current).filter((path) => !before?.tolerated.has(path));
+      const changed = driftOf(desired, current).filter((path) => !before?.tolerated.has(path));
       if (changed.length === 0) return done;
       return revertDrift(gateway, desired, current, changed.join(", "));
     }
@@ -317,8 +317,8 @@ export function createApplier(options: ApplierOptions): Applier {
   }
 
   /** Makes the Gateway the owner of an existing object, unless that object is somebody else's. */
-  async function adopt(gateway: string, desired: DesiredObject, found: OwnObject): Promise<ApplyResult> {
-    const ref = ownObjectRef(desired.kind, desired.metadata.namespace, desired.metadata.name);
+  async function adopt(gateway: string, desired: DesiredObject, found: ManagedObject): Promise<ApplyResult> {
+    const ref = managedRef(desired.kind, desired.metadata.namespace, desired.metadata.name);
     if (!isOrphanOf(desired, found) || !isOfController(found)) {
       blockedNames.set(ref, gateway);
       return {
@@ -331,9 +331,9 @@ export function createApplier(options: ApplierOptions): Applier {
     if (owner.kind === "going") return owner;
     if (owner.kind === "unavailable") return failedApplyResult("the Gateway cannot be read", owner);
     const body = managedFieldsPatch(desired, found);
-    const path = ownObjectPath(kindOf(desired), desired.metadata);
-    const claim = body && (await write({ method: "PATCH", path, contentType: "application/merge-patch+json", body }));
-    if (claim !== undefined && claim.kind !== "done") return failedApplyResult(`${ref} cannot be adopted`, claim);
+    const path = managedPath(kindOf(desired), desired.metadata);
+    const patched = body && (await write({ method: "PATCH", path, contentType: "application/merge-patch+json", body }));
+    if (patched !== undefined && patched.kind !== "done") return failedApplyResult(`${ref} cannot be adopted`, patched);
     logger.info({ object: ref }, "adopting an object without an owner");
     return apply(gateway, desired, found);
   }
@@ -342,10 +342,10 @@ export function createApplier(options: ApplierOptions): Applier {
   async function revertDrift(
     gateway: string,
     desired: DesiredObject,
-    current: OwnObject | undefined,
+    current: ManagedObject | undefined,
     what: string,
   ): Promise<ApplyResult> {
-    const ref = ownObjectRef(desired.kind, desired.metadata.namespace, desired.metadata.name);
+    const ref = managedRef(desired.kind, desired.metadata.namespace, desired.metadata.name);
     const delayMs = revertBackoff.delayOf(ref);
     if (delayMs > 0) return { kind: "wait", delayMs };
     const version = current?.metadata.resourceVersion;
@@ -360,19 +360,19 @@ export function createApplier(options: ApplierOptions): Applier {
   }
 
   /** Looks for an object that the watch does not show: it does not exist or lacks our label. */
-  async function find(desired: DesiredObject): Promise<OwnObject | ApplyResult | undefined> {
+  async function fetchUnwatchedObject(desired: DesiredObject): Promise<ManagedObject | ApplyResult | undefined> {
     const kind = kindOf(desired);
-    const outcome = await classifyResponse(api.request({ method: "GET", path: ownObjectPath(kind, desired.metadata) }));
+    const outcome = await classifyResponse(api.request({ method: "GET", path: managedPath(kind, desired.metadata) }));
     if (outcome.kind === "gone") return undefined;
     if (outcome.kind !== "done") return failedApplyResult(`${desired.kind} cannot be read`, outcome);
-    return isOwnObject(outcome.object) ? outcome.object : undefined;
+    return isManagedObject(outcome.object) ? outcome.object : undefined;
   }
 
-  async function apply(gateway: string, desired: DesiredObject, current: OwnObject | undefined): Promise<ApplyResult> {
-    const ref = ownObjectRef(desired.kind, desired.metadata.namespace, desired.metadata.name);
+  async function apply(gateway: string, desired: DesiredObject, current?: ManagedObject): Promise<ApplyResult> {
+    const ref = managedRef(desired.kind, desired.metadata.namespace, desired.metadata.name);
     const outcome = await write({
       method: "PATCH",
-      path: ownObjectPath(kindOf(desired), desired.metadata),
+      path: managedPath(kindOf(desired), desired.metadata),
       query: { fieldManager, force: true },
       contentType: "application/apply-patch+yaml",
       body: toApplyBody(desired, current),
@@ -384,8 +384,8 @@ export function createApplier(options: ApplierOptions): Applier {
       return failedApplyResult(`${ref} cannot be applied`, outcome);
     }
     const { object } = outcome;
-    applied.set(ref, { gateway, content: contentHash(desired), tolerated: new Set(changesOf(desired, object)) });
-    if (isOwnObject(object)) observed.takeResponse(desired.kind, object);
+    applied.set(ref, { gateway, content: contentHash(desired), tolerated: new Set(driftOf(desired, object)) });
+    if (isManagedObject(object)) observed.takeResponse(desired.kind, object);
     const creator = current && creatingController(current);
     if (creator !== undefined && creator !== controllerName)
       logger.info(
@@ -398,9 +398,9 @@ export function createApplier(options: ApplierOptions): Applier {
 
   /** Reads an object again that has changed since the watch last reported it. */
   async function refetch(ref: string, desired: DesiredObject): Promise<void> {
-    const found = await find(desired);
+    const found = await fetchUnwatchedObject(desired);
     if (found === undefined) observed.forget(ref);
-    else if (isOwnObject(found)) observed.takeResponse(desired.kind, found);
+    else if (isManagedObject(found)) observed.takeResponse(desired.kind, found);
   }
 
   async function remove(gateway: string, ref: string): Promise<ApplyResult> {
@@ -412,7 +412,7 @@ export function createApplier(options: ApplierOptions): Applier {
     if (deletionTimestamp !== undefined) return done;
     const outcome = await write({
       method: "DELETE",
-      path: ownObjectPath(kind, object.metadata),
+      path: managedPath(kind, object.metadata),
       // The preconditions make the deletion fail if another controller has just taken over the Gateway and this object.
       body: { propagationPolicy: "Background", preconditions: { uid, resourceVersion } },
     });
@@ -428,7 +428,7 @@ export function createApplier(options: ApplierOptions): Applier {
   /**
    * Whether an object belongs to this controller. One without the annotation belongs to the controller of its class.
    */
-  function isOfController(object: OwnObject): boolean {
+  function isOfController(object: ManagedObject): boolean {
     const controller = creatingController(object);
     return controller === undefined ? options.isOwnClass(classLabelOf(object) ?? "") : controller === controllerName;
   }
@@ -441,7 +441,7 @@ export function createApplier(options: ApplierOptions): Applier {
     return outcome;
   }
 
-  function kindOf({ kind }: DesiredObject): OwnKind {
+  function kindOf({ kind }: DesiredObject): ManagedObjectKind {
     const found = byKind.get(kind);
     if (found === undefined) throw new Error(`${kind} is not among the kinds that are watched`);
     return found;
@@ -463,9 +463,10 @@ export function createApplier(options: ApplierOptions): Applier {
   let resolveSynced: () => void;
   const synced = new Promise<void>((resolve) => (resolveSynced = resolve));
   // These watches linger in a namespace that is no longer watched, so that we can still delete our objects there.
-  const watchOwn = (given: ListWatchOptions) => options.namespaces?.watch({ ...given, lingers: true }) ?? watch(given);
+  const watchManaged = (given: ListWatchOptions) =>
+    options.namespaces?.watch({ ...given, lingers: true }) ?? watch(given);
   const watches = kinds.map((kind) =>
-    watchOwn({
+    watchManaged({
       api,
       logger,
       clock,
@@ -473,10 +474,10 @@ export function createApplier(options: ApplierOptions): Applier {
       path: resourcePath({ group: kind.group, version: kind.version, plural: kind.plural }),
       name: kind.kind,
       onEvents: (events, origin) => observed.take(kind, events, origin),
-      onState: noteLists,
+      onState: checkSynced,
     }),
   );
-  const pods = watchOwn({
+  const pods = watchManaged({
     api,
     logger,
     clock,
@@ -494,7 +495,7 @@ export function createApplier(options: ApplierOptions): Applier {
     watches[kinds.findIndex((each) => each.kind === kind)]?.doubt?.(key);
   }
 
-  function noteLists(): void {
+  function checkSynced(): void {
     if (isSynced || !watches.every((each) => each.state().isListed)) return;
     isSynced = true;
     for (const gateway of desiredByGateway.keys()) {
@@ -511,7 +512,7 @@ export function createApplier(options: ApplierOptions): Applier {
       if (wanted === undefined) {
         desiredByGateway.delete(gateway);
         problems.delete(gateway);
-        rejected.delete(gateway);
+        rejectedAddresses.delete(gateway);
         if (lastReported.delete(gateway)) {
           options.onPlacement(gateway, undefined);
           options.onState(gateway, undefined);
@@ -520,10 +521,10 @@ export function createApplier(options: ApplierOptions): Applier {
         desiredByGateway.set(gateway, wanted);
         if (isSynced) reportState(gateway);
       }
-      wake(gateway);
+      enqueueGateway(gateway);
     },
     compareAll: () => {
-      isComplete = true;
+      allGatewaysKnown = true;
       for (const gateway of new Set([...desiredByGateway.keys(), ...observed.gateways()])) queue.wake(gateway);
     },
     noteGone: (kind, key) => {
@@ -546,7 +547,7 @@ export function createApplier(options: ApplierOptions): Applier {
  * How a stored object differs from the desired one. `apiVersion` and `kind` are not compared, since the items of a list
  * lack them.
  */
-const changesOf = (desired: DesiredObject, object: unknown): readonly string[] =>
+const driftOf = (desired: DesiredObject, object: unknown): readonly string[] =>
   driftedPaths({ ...desired, apiVersion: undefined, kind: undefined }, object);
 
 const samePlacement = (left: Placement, right: Placement): boolean =>
@@ -560,7 +561,7 @@ const samePlacement = (left: Placement, right: Placement): boolean =>
   deepEqual(left.bind(1), right.bind(1));
 
 /** The last client that changed the object, except for us and for writers of its status. */
-function lastManager(object: OwnObject | undefined): string | undefined {
+function lastManager(object: ManagedObject | undefined): string | undefined {
   const entries: NonNullable<ObjectMeta["managedFields"]> = object?.metadata.managedFields ?? [];
   return entries
     .filter(({ manager, subresource = "" }) => manager !== fieldManager && subresource === "")

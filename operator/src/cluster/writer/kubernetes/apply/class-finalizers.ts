@@ -29,43 +29,43 @@ export function createClassFinalizers(options: ClassFinalizersOptions): ClassFin
   const { api, controllerName, isLeader, logger, clock } = options;
   const classes = new Map<string, GatewayClass>();
   /** The class of each Gateway, and the number of Gateways of each class. */
-  const classOf = new Map<string, string>();
-  const uses = new Map<string, number>();
+  const classByGateway = new Map<string, string>();
+  const gatewayCountByClass = new Map<string, number>();
   /** Whether all Gateways are known. Until then, any class may be in use. */
-  let isComplete = false;
+  let allGatewaysKnown = false;
   let hasWarned = false;
   const queue = createApplyQueue({
     clock,
     maxInFlight: 1,
-    mayRun: () => isComplete && isLeader(),
+    mayRun: () => allGatewaysKnown && isLeader(),
     exists: (name) => classes.has(name),
     work: reconcileClass,
     onError: (gatewayClass, error) =>
       logger.error({ gatewayClass, err: error }, "failed to write the finalizer; this is a bug"),
   });
 
-  function count(name: string | undefined, by: number): void {
+  function adjustGatewayCount(name: string | undefined, by: number): void {
     if (name === undefined) return;
-    const next = (uses.get(name) ?? 0) + by;
-    if (next === 0) uses.delete(name);
-    else uses.set(name, next);
+    const next = (gatewayCountByClass.get(name) ?? 0) + by;
+    if (next === 0) gatewayCountByClass.delete(name);
+    else gatewayCountByClass.set(name, next);
     if (next === 0 || (next === 1 && by > 0)) queue.wake(name);
   }
 
   function noteGateway(key: string, name: string | undefined): void {
-    const before = classOf.get(key);
+    const before = classByGateway.get(key);
     if (before === name) return;
-    if (name === undefined) classOf.delete(key);
-    else classOf.set(key, name);
-    count(before, -1);
-    count(name, 1);
+    if (name === undefined) classByGateway.delete(key);
+    else classByGateway.set(key, name);
+    adjustGatewayCount(before, -1);
+    adjustGatewayCount(name, 1);
   }
 
   async function reconcileClass(name: string): Promise<number | undefined> {
-    const found = classes.get(name);
-    if (found?.spec.controllerName !== controllerName) return undefined;
-    const { finalizers = [], resourceVersion, deletionTimestamp } = found.metadata;
-    const isInUse = uses.has(name);
+    const gatewayClassObject = classes.get(name);
+    if (gatewayClassObject?.spec.controllerName !== controllerName) return undefined;
+    const { finalizers = [], resourceVersion, deletionTimestamp } = gatewayClassObject.metadata;
+    const isInUse = gatewayCountByClass.has(name);
     // An object that is being deleted takes no new finalizers.
     if (finalizers.includes(finalizer) === isInUse || (isInUse && deletionTimestamp !== undefined)) return undefined;
     const others = finalizers.filter((each) => each !== finalizer);
@@ -101,7 +101,7 @@ export function createClassFinalizers(options: ClassFinalizersOptions): ClassFin
       }
     },
     compareAll: () => {
-      isComplete = true;
+      allGatewaysKnown = true;
       for (const name of classes.keys()) queue.wake(name);
     },
     settled: queue.settled,

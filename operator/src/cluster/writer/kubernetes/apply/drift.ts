@@ -5,25 +5,25 @@ import { parseQuantity } from "../../../../core/lib/index.ts";
  * items are matched by name if they have one, otherwise by index.
  */
 export function driftedPaths(desired: unknown, observed: unknown, path = ""): readonly string[] {
-  if (Array.isArray(desired)) return differencesOfLists(desired, observed, path);
+  if (Array.isArray(desired)) return driftedPathsInList(desired, observed, path);
   if (typeof desired === "object" && desired !== null) {
     if (typeof observed !== "object" || observed === null) return [path];
     return Object.entries(desired).flatMap(([name, value]) =>
       driftedPaths(value, Reflect.get(observed, name), path === "" ? name : `${path}.${name}`),
     );
   }
-  return desired === undefined || Object.is(desired, observed) || isSameAmount(desired, observed, path) ? [] : [path];
+  return desired === undefined || Object.is(desired, observed) || isSameQuantity(desired, observed, path) ? [] : [path];
 }
 
 /** Whether two values are the same resource quantity. The API server normalizes quantities: `0.5` becomes `500m`. */
-function isSameAmount(desired: unknown, observed: unknown, path: string): boolean {
+function isSameQuantity(desired: unknown, observed: unknown, path: string): boolean {
   if (typeof desired !== "string" || typeof observed !== "string" || !/\.(requests|limits)\.[^.]+$/.test(path))
     return false;
   const amount = parseQuantity(desired);
   return amount !== undefined && amount === parseQuantity(observed);
 }
 
-function differencesOfLists(desired: readonly unknown[], observed: unknown, path: string): readonly string[] {
+function driftedPathsInList(desired: readonly unknown[], observed: unknown, path: string): readonly string[] {
   if (!Array.isArray(observed)) return [path];
   const list: readonly unknown[] = observed;
   // Platforms add tolerations and spread constraints of their own. We accept those, since removing them would restart

@@ -5,15 +5,15 @@ import { resourcePath } from "../../../kubernetes/index.ts";
 import { compareText, controllerAnnotation, type DesiredObject, fieldOf } from "../../../../core/lib/index.ts";
 
 /** A kind of object that we create. */
-export type OwnKind = {
+export type ManagedObjectKind = {
   readonly group: string;
   readonly version: string;
   readonly kind: string;
   readonly plural: string;
 };
 
-/** Such an object, as the cluster has it. */
-export type OwnObject = {
+/** An object that we create, as the cluster has it. */
+export type ManagedObject = {
   readonly [field: string]: unknown;
   readonly metadata: ObjectMeta & {
     readonly namespace: string;
@@ -36,14 +36,14 @@ const classLabel = "gateway.networking.k8s.io/gateway-class-name";
 /** The annotation with the hash of the applied content, so that a new process knows whether anything has changed. */
 const contentAnnotation = "gatewright.dev/content";
 
-export const ownObjectRef = (kind: string, namespace: string, name: string): string => `${kind} ${namespace}/${name}`;
+export const managedRef = (kind: string, namespace: string, name: string): string => `${kind} ${namespace}/${name}`;
 
-export const ownObjectPath = (
-  { group, version, plural }: OwnKind,
+export const managedPath = (
+  { group, version, plural }: ManagedObjectKind,
   { namespace, name }: DesiredObject["metadata"],
 ): string => resourcePath({ group, version, plural, namespace, name });
 
-export function isOwnObject(value: unknown): value is OwnObject {
+export function isManagedObject(value: unknown): value is ManagedObject {
   if (typeof value !== "object" || value === null || !("metadata" in value)) return false;
   const { metadata } = value;
   if (typeof metadata !== "object" || metadata === null) return false;
@@ -54,35 +54,41 @@ export function isOwnObject(value: unknown): value is OwnObject {
 
 const ownerGroup = "gateway.networking.k8s.io";
 
-/** As `namespace/name`. The uid is ignored, so a new Gateway takes over from an earlier one of the same name. */
-export function owningGateway({ metadata }: OwnObject): string | undefined {
+/**
+ * Returns the Gateway that owns an object, as `namespace/name`. The uid is ignored, so a new Gateway takes over from an
+ * earlier one of the same name.
+ */
+export function owningGateway({ metadata }: ManagedObject): string | undefined {
   const owner = metadata.ownerReferences?.find(
     ({ apiVersion, kind }) => kind === "Gateway" && apiVersion.startsWith(`${ownerGroup}/`),
   );
   return owner && `${metadata.namespace}/${owner.name}`;
 }
 
-/** Other controllers may also create objects that a Gateway owns, even with the same name. */
-export function isCreatedFor(object: OwnObject, gateway: string): boolean {
-  const isMarked = object.metadata.labels?.[managedBy.name] === managedBy.value || isAppliedByUs(object);
-  return isMarked && owningGateway(object) === gateway;
+/**
+ * Whether we created an object for this Gateway. The owner alone does not tell: other controllers may also create
+ * objects that a Gateway owns, even with the same name.
+ */
+export function isCreatedFor(object: ManagedObject, gateway: string): boolean {
+  const isManagedByUs = object.metadata.labels?.[managedBy.name] === managedBy.value || isAppliedByUs(object);
+  return isManagedByUs && owningGateway(object) === gateway;
 }
 
-export const isAppliedByUs = ({ metadata: { managedFields = [] } }: OwnObject): boolean =>
+export const isAppliedByUs = ({ metadata: { managedFields = [] } }: ManagedObject): boolean =>
   managedFields.some(({ manager, operation }) => manager === fieldManager && operation === "Apply");
 
 /** The controller that created an object; undefined if it has no annotation. */
-export const creatingController = ({ metadata }: OwnObject): string | undefined =>
+export const creatingController = ({ metadata }: ManagedObject): string | undefined =>
   metadata.annotations?.[controllerAnnotation];
 
 /** The class of the object's Gateway, as a label value. */
-export const classLabelOf = ({ metadata }: OwnObject): string | undefined => metadata.labels?.[classLabel];
+export const classLabelOf = ({ metadata }: ManagedObject): string | undefined => metadata.labels?.[classLabel];
 
 /** A hash of the desired content. */
 export const contentHash = (desired: DesiredObject): string =>
-  createHash("sha256").update(JSON.stringify(desired, sorted)).digest("hex").slice(0, 16);
+  createHash("sha256").update(JSON.stringify(desired, sortKeysReplacer)).digest("hex").slice(0, 16);
 
-const sorted = (_: string, value: unknown): unknown =>
+const sortKeysReplacer = (_: string, value: unknown): unknown =>
   typeof value === "object" && value !== null && !Array.isArray(value)
     ? Object.fromEntries(Object.entries(value).sort(([left], [right]) => compareText(left, right)))
     : value;
@@ -91,7 +97,7 @@ const sorted = (_: string, value: unknown): unknown =>
  * The body of an apply request: the desired object, annotated with the hash of its content. If the object exists, the
  * body has its uid, so that the request fails if another object has taken its name.
  */
-export function toApplyBody(desired: DesiredObject, current: OwnObject | undefined): DesiredObject {
+export function toApplyBody(desired: DesiredObject, current: ManagedObject | undefined): DesiredObject {
   const { annotations = {} }: ObjectMeta = desired.metadata;
   return {
     ...withCarriedReplicas(desired, current),
@@ -103,7 +109,7 @@ export function toApplyBody(desired: DesiredObject, current: OwnObject | undefin
   } as DesiredObject;
 }
 
-export const appliedContentHash = ({ metadata }: OwnObject): string | undefined =>
+export const appliedContentHash = ({ metadata }: ManagedObject): string | undefined =>
   metadata.annotations?.[contentAnnotation];
 
 /**
@@ -111,14 +117,16 @@ export const appliedContentHash = ({ metadata }: OwnObject): string | undefined 
  * Omitting the field earlier would reset it to 1.
  * https://kubernetes.io/docs/reference/using-api/server-side-apply/#transferring-ownership
  */
-function withCarriedReplicas(desired: DesiredObject, current: OwnObject | undefined): DesiredObject {
-  const wanted = fieldOf(desired, "spec");
+function withCarriedReplicas(desired: DesiredObject, current: ManagedObject | undefined): DesiredObject {
+  const desiredSpec = fieldOf(desired, "spec");
   const replicas = fieldOf(fieldOf(current, "spec"), "replicas");
-  if (desired.kind !== "Deployment" || fieldOf(wanted, "replicas") !== undefined || typeof replicas !== "number")
+  if (desired.kind !== "Deployment" || fieldOf(desiredSpec, "replicas") !== undefined || typeof replicas !== "number")
     return desired;
-  const isStillOurs = current?.metadata.managedFields?.some(
+  const ownsReplicasField = current?.metadata.managedFields?.some(
     ({ manager, fieldsV1 }) =>
       manager === fieldManager && fieldOf(fieldOf(fieldsV1, "f:spec"), "f:replicas") !== undefined,
   );
-  return isStillOurs ? Object.assign({}, desired, { spec: Object.assign({}, wanted, { replicas }) }) : desired;
+  return ownsReplicasField
+    ? Object.assign({}, desired, { spec: Object.assign({}, desiredSpec, { replicas }) })
+    : desired;
 }

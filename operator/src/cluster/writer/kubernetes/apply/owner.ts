@@ -23,9 +23,10 @@ export async function fetchOwnerState(api: ApiServer, { metadata }: DesiredObjec
   const outcome = await classifyResponse(api.request({ method: "GET", path }));
   switch (outcome.kind) {
     case "done": {
-      const found = fieldOf(outcome.object, "metadata");
-      const isIt = fieldOf(found, "uid") === owner.uid && fieldOf(found, "deletionTimestamp") === undefined;
-      return { kind: isIt ? "there" : "going" };
+      const liveMetadata = fieldOf(outcome.object, "metadata");
+      const isSameLiveOwner =
+        fieldOf(liveMetadata, "uid") === owner.uid && fieldOf(liveMetadata, "deletionTimestamp") === undefined;
+      return { kind: isSameLiveOwner ? "there" : "going" };
     }
     case "gone":
       return { kind: "going" };

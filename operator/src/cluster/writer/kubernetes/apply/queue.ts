@@ -24,7 +24,7 @@ export type ApplyQueue = {
    * Returns a retry delay that doubles with each consecutive failure of a key. It is longer if only a user can fix the
    * cause.
    */
-  readonly nextRetryMs: (key: string, needsHelp: boolean) => number;
+  readonly nextRetryMs: (key: string, isUserError: boolean) => number;
   readonly settled: () => Promise<void>;
   readonly close: () => Promise<void>;
 };
@@ -34,33 +34,33 @@ const userErrorBackoff = { firstMs: 5_000, maxMs: 300_000 };
 
 export function createApplyQueue(options: ApplyQueueOptions): ApplyQueue {
   const { clock, maxInFlight, mayRun, exists = () => true, work, onError } = options;
-  const due = new Set<string>();
+  const dueKeys = new Set<string>();
   const running = new Map<string, Promise<void>>();
   const timers = new Map<string, () => void>();
   const failures = new Map<string, number>();
   let isClosed = false;
-  let idle: (() => void)[] = [];
+  let idleWaiters: (() => void)[] = [];
 
   function wake(key: string): void {
     // A replica that does not lead would otherwise keep the key of every object that was ever deleted.
-    if (mayRun() || exists(key)) due.add(key);
-    else for (const keys of [due, failures]) keys.delete(key);
-    pump();
+    if (mayRun() || exists(key)) dueKeys.add(key);
+    else for (const keys of [dueKeys, failures]) keys.delete(key);
+    startDueWork();
   }
 
-  function pump(): void {
+  function startDueWork(): void {
     if (!isClosed && mayRun())
-      for (const key of due) {
+      for (const key of dueKeys) {
         if (running.size >= maxInFlight) break;
-        if (!running.has(key)) begin(key);
+        if (!running.has(key)) startWork(key);
       }
     if (running.size > 0) return;
-    for (const resolve of idle) resolve();
-    idle = [];
+    for (const resolve of idleWaiters) resolve();
+    idleWaiters = [];
   }
 
-  function begin(key: string): void {
-    due.delete(key);
+  function startWork(key: string): void {
+    dueKeys.delete(key);
     timers.get(key)?.();
     timers.delete(key);
     // Asynchronous, so that a caller can wake several keys first.
@@ -68,22 +68,22 @@ export function createApplyQueue(options: ApplyQueueOptions): ApplyQueue {
     running.set(
       key,
       turn.then(
-        (delayMs) => conclude(key, delayMs),
+        (delayMs) => finishWork(key, delayMs),
         (error: unknown) => fail(key, error),
       ),
     );
   }
 
-  function conclude(key: string, delayMs: number | undefined): void {
+  function finishWork(key: string, delayMs: number | undefined): void {
     if (delayMs === undefined) failures.delete(key);
     else schedule(key, delayMs);
     running.delete(key);
-    pump();
+    startDueWork();
   }
 
   function fail(key: string, error: unknown): void {
     onError(key, error);
-    conclude(key, nextRetryMs(key, true));
+    finishWork(key, nextRetryMs(key, true));
   }
 
   function schedule(key: string, delayMs: number): void {
@@ -98,23 +98,23 @@ export function createApplyQueue(options: ApplyQueueOptions): ApplyQueue {
     );
   }
 
-  function nextRetryMs(key: string, needsHelp: boolean): number {
+  function nextRetryMs(key: string, isUserError: boolean): number {
     const count = failures.get(key) ?? 0;
     failures.set(key, count + 1);
-    return backoffDelay(count, needsHelp ? userErrorBackoff : retryBackoff);
+    return backoffDelay(count, isUserError ? userErrorBackoff : retryBackoff);
   }
 
   return {
     wake,
-    resume: pump,
+    resume: startDueWork,
     nextRetryMs,
     settled: () =>
-      running.size === 0 && (due.size === 0 || !mayRun())
+      running.size === 0 && (dueKeys.size === 0 || !mayRun())
         ? Promise.resolve()
-        : new Promise((resolve) => idle.push(resolve)),
+        : new Promise((resolve) => idleWaiters.push(resolve)),
     close: async () => {
       isClosed = true;
-      due.clear();
+      dueKeys.clear();
       for (const cancel of timers.values()) cancel();
       timers.clear();
       await Promise.all(running.values());

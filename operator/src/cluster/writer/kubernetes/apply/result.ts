@@ -16,7 +16,7 @@ export const done: ApplyResult = { kind: "done" };
 
 /**
  * Reports a failed Service as a missing address instead, if the Service exists only for that address. `services` maps
- * the names of such Services to their `requestKey`.
+ * the names of such Services to their `requestedAddressKey`.
  */
 export function asAddressFailure(
   services: ReadonlyMap<string, string> | undefined,
@@ -30,7 +30,7 @@ export function asAddressFailure(
 
 /** The result of a write that has failed. A failure without a message is the server's fault, not the user's. */
 export function failedApplyResult(
-  what: string,
+  attemptedAction: string,
   outcome: Exclude<RequestResult, { readonly kind: "done" }>,
 ): ApplyResult {
   switch (outcome.kind) {
@@ -42,10 +42,10 @@ export function failedApplyResult(
     case "conflict":
       return { kind: "failed" };
     case "gone":
-      return { kind: "failed", message: `${what}: its namespace or its kind does not exist` };
+      return { kind: "failed", message: `${attemptedAction}: its namespace or its kind does not exist` };
     case "forbidden":
     case "refused":
     case "failed":
-      return { kind: "failed", message: `${what}: ${outcome.message}` };
+      return { kind: "failed", message: `${attemptedAction}: ${outcome.message}` };
   }
 }

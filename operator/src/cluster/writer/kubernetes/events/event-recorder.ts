@@ -35,12 +35,14 @@ export type EventRecorderOptions = {
 export type EventRecorder = {
   readonly record: (write: StatusWrite) => void;
   /** Records an event that does not come from a change of status. */
-  readonly tell: (object: Regarding, content: EventContent) => void;
+  readonly tell: (object: EventRegarding, content: EventContent) => void;
   readonly stats: () => EventRecorderStats;
   readonly close: () => Promise<void>;
 };
 
-export type Regarding = Pick<StatusWrite, "apiVersion" | "key" | "uid" | "resourceVersion"> & { readonly kind: string };
+export type EventRegarding = Pick<StatusWrite, "apiVersion" | "key" | "uid" | "resourceVersion"> & {
+  readonly kind: string;
+};
 
 export type EventRecorderStats = {
   readonly written: number;
@@ -50,18 +52,18 @@ export type EventRecorderStats = {
 };
 
 /** A repeated event only increases the count of the existing one, which is updated this often. */
-const seriesMs = 300_000;
+const seriesUpdateMs = 300_000;
 /** The rate limit for all events: a burst, then one every `refillMs`. */
-const burst = 50;
+const rateLimitBurst = 50;
 const refillMs = 500;
-const maxWaiting = 200;
+const maxQueuedRequests = 200;
 /** How long we write no events in a namespace after a 403, whose cause may be a policy of that namespace alone. */
 const forbiddenBackoffMs = 300_000;
 const requestTimeoutMs = 10_000;
 const maxNameLength = 253;
 
 /** A written event with the count of its repetitions. */
-type Series = {
+type EventSeries = {
   readonly namespace: string;
   readonly path: string;
   count: number;
@@ -77,13 +79,13 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
   const { api, controllerName, isLeader, logger, clock } = options;
   const monotonicMs = options.monotonicMs ?? (() => performance.now());
   const reportingController = qualifiedName(controllerName);
-  const series = new Map<string, Series>();
-  const waiting = new FairQueue<EventRequest>(maxWaiting);
+  const series = new Map<string, EventSeries>();
+  const requestQueue = new FairQueue<EventRequest>(maxQueuedRequests);
   /** When the backoff of each namespace ends. */
   const blockedUntilMs = new Map<string, number>();
   let work: Promise<void> | undefined;
   let cancelRefill: (() => void) | undefined;
-  let tokens = burst;
+  let tokens = rateLimitBurst;
   let filledMs = monotonicMs();
   let loggedProblem = "";
   let loggedDropAtMs = -Infinity;
@@ -94,17 +96,17 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
       recordEvent(write, each);
   }
 
-  function recordEvent(object: Regarding, content: EventContent): void {
+  function recordEvent(object: EventRegarding, content: EventContent): void {
     if (!isLeader()) return;
     const key = JSON.stringify([object.uid, content.type, content.action, content.reason, content.note]);
     const known = series.get(key);
-    if (known === undefined) return begin(key, object, content);
+    if (known === undefined) return startSeries(key, object, content);
     known.count++;
     known.last = options.now();
   }
 
-  function begin(key: string, object: Regarding, content: EventContent): void {
-    const event = eventOf(object, content);
+  function startSeries(key: string, object: EventRegarding, content: EventContent): void {
+    const event = buildEvent(object, content);
     const { namespace, name } = event.metadata;
     const collection = { group: "events.k8s.io", version: "v1", plural: "events", namespace };
     series.set(key, {
@@ -113,16 +115,16 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
       count: 1,
       writtenCount: 1,
       last: options.now(),
-      cancel: clock.after(seriesMs, () => writeSeriesCount(key)),
+      cancel: clock.after(seriesUpdateMs, () => writeSeriesCount(key)),
     });
-    send({
+    enqueueRequest({
       namespace,
       request: { method: "POST", path: resourcePath(collection), body: event },
-      giveUp: () => end(key),
+      giveUp: () => endSeries(key),
     });
   }
 
-  function end(key: string): void {
+  function endSeries(key: string): void {
     series.get(key)?.cancel();
     series.delete(key);
   }
@@ -130,19 +132,19 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
   function writeSeriesCount(key: string): void {
     const known = series.get(key);
     if (known === undefined) return;
-    if (known.count === known.writtenCount) return end(key);
+    if (known.count === known.writtenCount) return endSeries(key);
     const { namespace, path, count, last } = known;
     known.writtenCount = count;
-    known.cancel = clock.after(seriesMs, () => writeSeriesCount(key));
+    known.cancel = clock.after(seriesUpdateMs, () => writeSeriesCount(key));
     const body = { series: { count, lastObservedTime: formatMicroTime(last) } };
-    send({
+    enqueueRequest({
       namespace,
       request: { method: "PATCH", path, contentType: "application/merge-patch+json", body },
-      giveUp: () => end(key),
+      giveUp: () => endSeries(key),
     });
   }
 
-  function eventOf({ apiVersion, kind, key, uid, resourceVersion }: Regarding, content: EventContent) {
+  function buildEvent({ apiVersion, kind, key, uid, resourceVersion }: EventRegarding, content: EventContent) {
     const slash = key.indexOf("/");
     const name = key.slice(slash + 1);
     const namespace = slash === -1 ? undefined : key.slice(0, slash);
@@ -166,10 +168,10 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
     };
   }
 
-  function send(job: EventRequest): void {
+  function enqueueRequest(job: EventRequest): void {
     if (monotonicMs() < (blockedUntilMs.get(job.namespace) ?? -Infinity)) return job.giveUp();
     blockedUntilMs.delete(job.namespace);
-    const dropped = waiting.add(job);
+    const dropped = requestQueue.add(job);
     if (dropped === undefined) return wake();
     dropped.giveUp();
     stats.dropped++;
@@ -186,14 +188,14 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
       .finally(() => {
         work = undefined;
         // Continue later with events that exceed the rate limit.
-        if (waiting.size > 0) cancelRefill = clock.after(refillMs, wake);
+        if (requestQueue.size > 0) cancelRefill = clock.after(refillMs, wake);
       });
   }
 
   async function drain(): Promise<void> {
     for (;;) {
-      if (!isLeader()) for (const { giveUp } of waiting.clear()) giveUp();
-      const next = waiting.size > 0 && takeToken() ? waiting.take() : undefined;
+      if (!isLeader()) for (const { giveUp } of requestQueue.clear()) giveUp();
+      const next = requestQueue.size > 0 && takeToken() ? requestQueue.take() : undefined;
       if (next === undefined) return;
       if (!(await trySend(next))) next.giveUp();
     }
@@ -207,7 +209,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
         loggedProblem = "";
         return true;
       }
-      refused(namespace, response);
+      handleRejection(namespace, response);
     } catch (error) {
       if (!(error instanceof ApiUnreachableError)) throw error;
       failed("unreachable", error.message);
@@ -215,13 +217,13 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
     return false;
   }
 
-  function refused(namespace: string, response: ApiResponse): void {
+  function handleRejection(namespace: string, response: ApiResponse): void {
     const message = apiFailure(response);
     // The namespace is being deleted, or the event has expired.
     if (response.status === 404 || isNamespaceTerminating(response)) return;
     if (response.status !== 403) return failed(`${response.status}`, message);
     blockedUntilMs.set(namespace, monotonicMs() + forbiddenBackoffMs);
-    for (const { giveUp } of waiting.clear(namespace)) giveUp();
+    for (const { giveUp } of requestQueue.clear(namespace)) giveUp();
     failed("403", `${message}; a ClusterRole must allow create and patch on events in events.k8s.io`);
   }
 
@@ -233,7 +235,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
 
   function takeToken(): boolean {
     const now = monotonicMs();
-    tokens = Math.min(burst, tokens + (now - filledMs) / refillMs);
+    tokens = Math.min(rateLimitBurst, tokens + (now - filledMs) / refillMs);
     filledMs = now;
     if (tokens < 1) return false;
     tokens--;
@@ -245,7 +247,7 @@ export function createEventRecorder(options: EventRecorderOptions): EventRecorde
     tell: recordEvent,
     stats: () => ({ ...stats }),
     close: async () => {
-      waiting.clear();
+      requestQueue.clear();
       await work;
       cancelRefill?.();
       for (const { cancel } of series.values()) cancel();
@@ -265,10 +267,10 @@ export function qualifiedName(controllerName: string): string {
   const slash = controllerName.indexOf("/");
   const path = controllerName.slice(slash + 1);
   const name = path.replaceAll(/[^-\w.]+/g, "-").replaceAll(/^[^a-z\d]+|[^a-z\d]+$/gi, "");
-  return `${controllerName.slice(0, slash + 1)}${name !== "" && name.length <= maxQualifiedLength ? name : shortened(name, path)}`;
+  return `${controllerName.slice(0, slash + 1)}${name !== "" && name.length <= maxQualifiedLength ? name : truncateWithHash(name, path)}`;
 }
 
-function shortened(name: string, path: string): string {
+function truncateWithHash(name: string, path: string): string {
   const hash = createHash("sha256").update(path).digest("hex").slice(0, 8);
   return `${name.slice(0, maxQualifiedLength - hash.length - 1)}-${hash}`.replace(/^-/, "");
 }

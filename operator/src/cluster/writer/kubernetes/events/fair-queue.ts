@@ -18,13 +18,15 @@ export class FairQueue<Item extends { readonly namespace: string }> {
    * most.
    */
   add(item: Item): Item | undefined {
-    const own = this.#lists.get(item.namespace) ?? [];
-    own.push(item);
-    this.#lists.set(item.namespace, own);
+    const namespaceItems = this.#lists.get(item.namespace) ?? [];
+    namespaceItems.push(item);
+    this.#lists.set(item.namespace, namespaceItems);
     if (++this.#size <= this.#maxSize) return undefined;
-    const longest = this.#lists.values().reduce((most, list) => (list.length > most.length ? list : most), own);
+    const longest = this.#lists
+      .values()
+      .reduce((most, list) => (list.length > most.length ? list : most), namespaceItems);
     const dropped = longest.pop();
-    if (own.length === 0) this.#lists.delete(item.namespace);
+    if (namespaceItems.length === 0) this.#lists.delete(item.namespace);
     this.#size--;
     return dropped;
   }

@@ -2,7 +2,7 @@
 import { deepEqual } from "../../../../core/lib/index.ts";
 import { describeProblem, type Problem } from "../../../../gatewayapi/index.ts";
 import { ownConditionsIn, type StoredCondition, type StoredStatus, type SubjectCondition } from "../../merge.ts";
-import { faultConditions } from "../../own-conditions.ts";
+import { negativePolarityTypes } from "../../own-conditions.ts";
 
 /** A change of a status that deserves an event. */
 export type EventContent = {
@@ -17,18 +17,18 @@ export type EventContent = {
 /** The API's limit for the note of an event. */
 const maxNoteBytes = 1_024;
 
-const onFirstEnvoy = "OnFirstEnvoy";
+const canaryReason = "OnFirstEnvoy";
 
 /** Reasons that only mean that something is not finished yet. */
-const waitingReasons: ReadonlySet<string> = new Set([
+const inProgressReasons: ReadonlySet<string> = new Set([
   "Pending",
   "AddressNotAssigned",
   "Waiting",
   "Leaving",
-  onFirstEnvoy,
+  canaryReason,
 ]);
 
-const actions: ReadonlyMap<string, string> = new Map([
+const actionByConditionType: ReadonlyMap<string, string> = new Map([
   ["Accepted", "Accept"],
   ["AddressesAssigned", "AssignAddresses"],
   ["EnvoysBehind", "Program"],
@@ -55,55 +55,55 @@ export function eventsForStatusChange(
 ): readonly EventContent[] {
   const oldConditions = ownConditionsIn(before, controllerName);
   const newConditions = ownConditionsIn(after, controllerName);
-  const previousOf = (now: SubjectCondition) => oldConditions.find((old) => isSame(now, old))?.condition;
-  const begun = newConditions.flatMap((now) => {
+  const previousOf = (now: SubjectCondition) => oldConditions.find((old) => isSameCondition(now, old))?.condition;
+  const newFailureEvents = newConditions.flatMap((now) => {
     const old = previousOf(now);
     const isNew = !isFailure(old) || old.reason !== now.condition.reason || old.message !== now.condition.message;
     return isFailure(now.condition) && isNew ? [warningEvent(now)] : [];
   });
-  const ended = oldConditions.flatMap((old) => {
+  const recoveryEvents = oldConditions.flatMap((old) => {
     if (!isFailure(old.condition)) return [];
-    const now = newConditions.find((candidate) => isSame(candidate, old));
-    if (now !== undefined) return isFault(now.condition) ? [] : [recoveryEvent(old, now.condition.reason)];
+    const now = newConditions.find((candidate) => isSameCondition(candidate, old));
+    if (now !== undefined) return isUnhealthy(now.condition) ? [] : [recoveryEvent(old, now.condition.reason)];
     // A condition that reports a fault is removed when the fault ends. That counts as a recovery only if the listener
     // or parent that had the condition is still in the status.
-    const isThere = newConditions.some(({ subject }) => deepEqual(subject, old.subject));
-    return faultConditions.has(old.condition.type) && isThere
+    const subjectStillExists = newConditions.some(({ subject }) => deepEqual(subject, old.subject));
+    return negativePolarityTypes.has(old.condition.type) && subjectStillExists
       ? [recoveryEvent(old, recoveryReasons.get(old.condition.type) ?? old.condition.reason)]
       : [];
   });
-  const reported = [...oldConditions, ...newConditions.filter(({ condition }) => isFault(condition))];
+  const reported = [...oldConditions, ...newConditions.filter(({ condition }) => isUnhealthy(condition))];
   const warnings = problems.filter(
     ({ isWarning, message }) => isWarning && !reported.some(({ condition }) => condition.message?.includes(message)),
   );
   const steps = newConditions.flatMap((now) => rolloutEvents(previousOf(now), now.condition));
-  return combineSimilar([...begun, ...warnings.map(warning), ...ended, ...steps]);
+  return combineSimilar([...newFailureEvents, ...warnings.map(problemEvent), ...recoveryEvents, ...steps]);
 }
 
-/** The events for a module that has reached its first Envoys, or has gone on from them to all others. */
+/** The events for a module that has reached its canary Envoys, or has gone on from them to all others. */
 function rolloutEvents(old: StoredCondition | undefined, now: StoredCondition): readonly EventContent[] {
   const step = { type: "Normal", action: actionOf(now), note: now.message ?? "" } as const;
-  const wasFirst = old?.reason === onFirstEnvoy;
-  if (now.reason !== onFirstEnvoy) return wasFirst && !isFault(now) ? [{ ...step, reason: "OnAllEnvoys" }] : [];
-  return wasFirst && old.message === now.message ? [] : [{ ...step, reason: onFirstEnvoy }];
+  const wasOnCanary = old?.reason === canaryReason;
+  if (now.reason !== canaryReason) return wasOnCanary && !isUnhealthy(now) ? [{ ...step, reason: "OnAllEnvoys" }] : [];
+  return wasOnCanary && old.message === now.message ? [] : [{ ...step, reason: canaryReason }];
 }
 
 /** The Warning event for a problem. Its reason is converted to UpperCamelCase, as is usual for events. */
-const warning = (problem: Problem): EventContent => ({
+const problemEvent = (problem: Problem): EventContent => ({
   type: "Warning",
   action: "Translate",
   reason: problem.reason.replaceAll(/(?:^|-)(\w)/g, (_, letter: string) => letter.toUpperCase()),
   note: describeProblem(problem),
 });
 
-const isSame = (left: SubjectCondition, right: SubjectCondition): boolean =>
+const isSameCondition = (left: SubjectCondition, right: SubjectCondition): boolean =>
   left.condition.type === right.condition.type && deepEqual(left.subject, right.subject);
 
-const isFault = ({ type, status }: StoredCondition): boolean =>
-  status === (faultConditions.has(type) ? "True" : "False");
+const isUnhealthy = ({ type, status }: StoredCondition): boolean =>
+  status === (negativePolarityTypes.has(type) ? "True" : "False");
 
 const isFailure = (condition: StoredCondition | undefined): condition is StoredCondition =>
-  condition !== undefined && isFault(condition) && !waitingReasons.has(condition.reason ?? "");
+  condition !== undefined && isUnhealthy(condition) && !inProgressReasons.has(condition.reason ?? "");
 
 function warningEvent({ subject, condition }: SubjectCondition): EventContent {
   const { type, status, reason = type, message = "" } = condition;
@@ -113,11 +113,11 @@ function warningEvent({ subject, condition }: SubjectCondition): EventContent {
 
 function recoveryEvent({ subject, condition }: SubjectCondition, reason = condition.type): EventContent {
   const { type } = condition;
-  const note = `${describeSubject(subject)}${type} is ${faultConditions.has(type) ? "no longer True" : "no longer False"}`;
+  const note = `${describeSubject(subject)}${type} is ${negativePolarityTypes.has(type) ? "no longer True" : "no longer False"}`;
   return { type: "Normal", action: actionOf(condition), reason, note };
 }
 
-const actionOf = ({ type }: StoredCondition): string => actions.get(type) ?? "Translate";
+const actionOf = ({ type }: StoredCondition): string => actionByConditionType.get(type) ?? "Translate";
 
 function describeSubject(subject: unknown): string {
   if (typeof subject === "string") return `listener ${subject}: `;
@@ -146,10 +146,10 @@ function combinedNote(first: EventContent, others: readonly EventContent[]): str
     text += `; ${note}`;
     left--;
   }
-  return cut(text, andSimilar(left));
+  return truncateNote(text, andSimilar(left));
 }
 
-function cut(text: string, end: string): string {
+function truncateNote(text: string, end: string): string {
   const room = maxNoteBytes - Buffer.byteLength(end);
   if (Buffer.byteLength(text) <= room) return `${text}${end}`;
   // Remove a character that was split at the end.

@@ -41,11 +41,12 @@ export function createNodeAddresses({
   let addresses: ReadonlyMap<string, readonly string[]> = new Map();
   let watching: Pick<ListWatch, "close"> | undefined;
 
-  function take(events: readonly ObjectEvent[]): void {
+  function applyWatchEvents(events: readonly ObjectEvent[]): void {
     for (const event of events)
-      if (event.kind === "present") nodes.set(event.key, isNode(event.object) ? factsOf(event.object) : nothing);
+      if (event.kind === "present")
+        nodes.set(event.key, isNode(event.object) ? nodeFactsOf(event.object) : unreadyNode);
       else nodes.delete(event.key);
-    const next = addressesOf(nodes);
+    const next = readyNodeAddresses(nodes);
     if (JSON.stringify([...next]) === JSON.stringify([...addresses])) return;
     addresses = next;
     onChange();
@@ -57,7 +58,7 @@ export function createNodeAddresses({
         ...options,
         path: resourcePath({ group: "", version: "v1", plural: "nodes" }),
         name: "Node",
-        onEvents: take,
+        onEvents: applyWatchEvents,
       });
       return addresses;
     },
@@ -65,23 +66,26 @@ export function createNodeAddresses({
   };
 }
 
-function addressesOf(nodes: ReadonlyMap<string, NodeFacts>): ReadonlyMap<string, readonly string[]> {
+function readyNodeAddresses(nodes: ReadonlyMap<string, NodeFacts>): ReadonlyMap<string, readonly string[]> {
   const sorted = [...nodes].toSorted(([left], [right]) => compareText(left, right));
   return new Map(sorted.flatMap(([name, { isReady, addresses }]) => (isReady ? [[name, addresses]] : [])));
 }
 
-const nothing: NodeFacts = { isReady: false, addresses: [] };
+const unreadyNode: NodeFacts = { isReady: false, addresses: [] };
 
 // Only narrows the type: the API server has already validated its objects.
 const isNode = (object: RawObject): object is RawObject & Node => "status" in object;
 
 /** Prefers external addresses, which clients outside of the network can reach. */
-function factsOf({ status }: Node): NodeFacts {
+function nodeFactsOf({ status }: Node): NodeFacts {
   const ofType = (wanted: string) =>
     (status?.addresses ?? []).flatMap(({ type, address }) => (type === wanted && isIP(address) !== 0 ? [address] : []));
-  const outside = ofType("ExternalIP");
+  const externalIPs = ofType("ExternalIP");
   return {
-    isReady: status?.conditions?.some(({ type, status: isSo }) => type === "Ready" && isSo === "True") === true,
-    addresses: outside.length > 0 ? outside : ofType("InternalIP"),
+    isReady:
+      status?.conditions?.some(
+        ({ type, status: conditionStatus }) => type === "Ready" && conditionStatus === "True",
+      ) === true,
+    addresses: externalIPs.length > 0 ? externalIPs : ofType("InternalIP"),
   };
 }

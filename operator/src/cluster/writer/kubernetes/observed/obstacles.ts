@@ -28,9 +28,9 @@ export type ObservedEnvoys = {
 };
 
 /** Covers one failed pull or one restart, which the kubelet repeats after ten seconds. */
-const retryMs = 20_000;
+const usualRetryMs = 20_000;
 /** Covers a new node, the pull of the image, and Envoy's start with a large configuration. */
-const startMs = 180_000;
+const usualStartupMs = 180_000;
 
 export function envoyPodStateOf(key: string, pod: Pod): EnvoyPodState | undefined {
   const { metadata, status } = pod;
@@ -38,14 +38,14 @@ export function envoyPodStateOf(key: string, pod: Pod): EnvoyPodState | undefine
     return undefined;
   const ready = status?.conditions?.find(({ type }) => type === "Ready");
   if (ready?.status === "True") return { key, obstacle: undefined };
-  const { reason, message, usualMs = retryMs } = causeIn(pod);
+  const { reason, message, usualMs = usualRetryMs } = diagnosePod(pod);
   const since = ready?.lastTransitionTime ?? metadata.creationTimestamp;
   return { key, obstacle: { reason, message: `pod ${metadata.name} ${message}`, since, usualMs } };
 }
 
 type ObstacleCause = Pick<RolloutObstacle, "reason" | "message"> & { readonly usualMs?: number };
 
-function causeIn({ spec, status }: Pod): ObstacleCause {
+function diagnosePod({ spec, status }: Pod): ObstacleCause {
   const scheduled = status?.conditions?.find(({ type }) => type === "PodScheduled");
   if (scheduled?.status === "False") {
     // A pod that needs ports of a node waits while the pod that it replaces drains.
@@ -54,18 +54,18 @@ function causeIn({ spec, status }: Pod): ObstacleCause {
     );
     const drainMs = hasHostPorts ? (spec?.terminationGracePeriodSeconds ?? 0) * 1000 : 0;
     const message = `cannot be scheduled: ${scheduled.message ?? scheduled.reason}`;
-    return { reason: "Unschedulable", message, usualMs: retryMs + drainMs };
+    return { reason: "Unschedulable", message, usualMs: usualRetryMs + drainMs };
   }
   const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
-  const failure = containers.map(causeInContainer).find((cause) => cause !== undefined);
+  const failure = containers.map(diagnoseContainer).find((cause) => cause !== undefined);
   const message =
     status?.phase === "Running"
       ? "runs, but is not ready; its Envoy may be unable to reach the operator"
       : "does not start; its events may say why";
-  return failure ?? { reason: "NotReady", message, usualMs: startMs };
+  return failure ?? { reason: "NotReady", message, usualMs: usualStartupMs };
 }
 
-const pullFailures: ReadonlySet<string> = new Set([
+const imagePullFailureReasons: ReadonlySet<string> = new Set([
   "ErrImagePull",
   "ImagePullBackOff",
   "ErrImageNeverPull",
@@ -78,28 +78,32 @@ const pullFailures: ReadonlySet<string> = new Set([
 /** Every container has one of these reasons before it starts. */
 export const normalWaitingReasons: ReadonlySet<string> = new Set(["ContainerCreating", "PodInitializing"]);
 
-function causeInContainer({ name, image, ready, state, lastState }: ContainerStatus): ObstacleCause | undefined {
-  const { reason: waitsFor, message: words } = state?.waiting ?? {};
+function diagnoseContainer({ name, image, ready, state, lastState }: ContainerStatus): ObstacleCause | undefined {
+  const { reason: waitingReason, message: waitingMessage } = state?.waiting ?? {};
   // The kubelet's own words are left out, because they alternate between the error and "Back-off".
-  if (pullFailures.has(waitsFor ?? "")) return { reason: "ImagePullFailed", message: `cannot pull the image ${image}` };
+  if (imagePullFailureReasons.has(waitingReason ?? ""))
+    return { reason: "ImagePullFailed", message: `cannot pull the image ${image}` };
   const ended = state?.terminated ?? lastState?.terminated;
   if (!ready && ended !== undefined) {
     const how = `exit code ${ended.exitCode}${ended.reason === undefined ? "" : ` (${ended.reason})`}`;
     return { reason: "ContainerFailed", message: `does not stay up: its container ${name} has ended with ${how}` };
   }
-  if (waitsFor === undefined || normalWaitingReasons.has(waitsFor)) return undefined;
-  return { reason: "ContainerFailed", message: `cannot start its container ${name}: ${words ?? waitsFor}` };
+  if (waitingReason === undefined || normalWaitingReasons.has(waitingReason)) return undefined;
+  return {
+    reason: "ContainerFailed",
+    message: `cannot start its container ${name}: ${waitingMessage ?? waitingReason}`,
+  };
 }
 
 /** Why a Deployment cannot create pods, such as a quota or a policy. */
 export const obstaclesOfDeployment = ({ status }: Deployment): readonly RolloutObstacle[] =>
   (status?.conditions ?? [])
-    .filter(({ type, status: isSo }) => type === "ReplicaFailure" && isSo === "True")
+    .filter(({ type, status: conditionStatus }) => type === "ReplicaFailure" && conditionStatus === "True")
     .map(({ message, lastTransitionTime: since }) => ({
       reason: "PodsRefused",
       message: `the Deployment cannot create a pod: ${message}`,
       since,
-      usualMs: retryMs,
+      usualMs: usualRetryMs,
     }));
 
 /** A DaemonSet has no condition for pods that the API server rejects, so we can only see that they are missing. */
@@ -107,5 +111,5 @@ export function obstaclesOfDaemonSet({ metadata, spec, status }: DaemonSet): rea
   if (status === undefined || status.currentNumberScheduled >= status.desiredNumberScheduled) return [];
   const message = `the DaemonSet ${metadata.name} cannot create a pod for each node; its events say why`;
   const drainMs = (spec?.template.spec?.terminationGracePeriodSeconds ?? 0) * 1000;
-  return [{ reason: "PodsRefused", message, since: undefined, usualMs: retryMs + drainMs }];
+  return [{ reason: "PodsRefused", message, since: undefined, usualMs: usualRetryMs + drainMs }];
 }

@@ -6,11 +6,11 @@ import { compareText, deepEqual, selectorMismatch } from "../../../../core/lib/i
 import {
   creatingController,
   gatewayLabel,
-  isOwnObject,
+  isManagedObject,
+  type ManagedObject,
+  type ManagedObjectKind,
+  managedRef,
   owningGateway,
-  type OwnKind,
-  type OwnObject,
-  ownObjectRef,
 } from "../apply/object.ts";
 import {
   type EnvoyPodState,
@@ -23,7 +23,7 @@ import { podFailure } from "./proxy-state.ts";
 import { daemonSetState, deploymentState, hostPortsOf, isWorkloadKind, type Workload } from "./workload.ts";
 
 export type ObservedProxies = {
-  readonly get: (ref: string) => OwnObject | undefined;
+  readonly get: (ref: string) => ManagedObject | undefined;
   /** A Service, by `namespace/name`. */
   readonly service: (key: string) => Service | undefined;
   /** References of the objects that a Gateway owns. */
@@ -33,8 +33,8 @@ export type ObservedProxies = {
   readonly partsOf: (gateway: string) => ProxyParts;
   readonly podSpecOf: (gateway: string) => PodSpec | undefined;
   /** Processes events of a list or a watch. Calls `onChange` for each affected Gateway. */
-  readonly take: (kind: OwnKind, events: readonly ObjectEvent[], origin?: "watch") => void;
-  readonly takeResponse: (kind: string, object: OwnObject) => void;
+  readonly take: (kind: ManagedObjectKind, events: readonly ObjectEvent[], origin?: "watch") => void;
+  readonly takeResponse: (kind: string, object: ManagedObject) => void;
   readonly forget: (ref: string) => void;
   readonly takePods: (events: readonly ObjectEvent[]) => void;
 };
@@ -89,57 +89,60 @@ const readyPodOf = ({ spec }: Pod): ReadyPod => ({
 });
 
 const isReady = ({ status }: Pod): boolean =>
-  status?.conditions?.some(({ type, status: isSo }) => type === "Ready" && isSo === "True") === true;
+  status?.conditions?.some(({ type, status: conditionStatus }) => type === "Ready" && conditionStatus === "True") ===
+  true;
 
-/** Ignores objects of other controllers. `onAhead` gets each object for which a response was ahead of the watch. */
+/**
+ * Ignores objects of other controllers. `onAheadOfWatch` gets each object for which a response was ahead of the watch.
+ */
 export function createObservedProxies(
   controllerName: string,
   onChange: (gateway: string) => void,
-  onAhead: (ref: string) => void,
+  onAheadOfWatch: (ref: string) => void,
 ): ObservedProxies {
-  const objects = new Map<string, OwnObject>();
+  const objects = new Map<string, ManagedObject>();
   /** Keyed by Gateway. */
-  const owned = new Map<string, Set<string>>();
+  const refsByGateway = new Map<string, Set<string>>();
   /**
-   * Keyed by `groupOf` the pod, then by the pod's key. The Gateway does not own its pods, so we find them by the label
-   * that they share with its workload.
+   * Keyed by `podGroupKeyOf` the pod, then by the pod's key. The Gateway does not own its pods, so we find them by the
+   * label that they share with its workload.
    */
   const pods = new Map<string, Map<string, PodFacts>>();
   const gatewayOfGroup = new Map<string, string>();
 
-  const isForeign = (object: OwnObject | undefined): boolean =>
+  const isOfOtherController = (object: ManagedObject | undefined): boolean =>
     object !== undefined && (creatingController(object) ?? controllerName) !== controllerName;
 
-  function put(ref: string, found: OwnObject | undefined): void {
+  function storeObject(ref: string, found: ManagedObject | undefined): void {
     const before = objects.get(ref);
-    const object = isForeign(found) ? undefined : found;
+    const object = isOfOtherController(found) ? undefined : found;
     if (object === undefined) objects.delete(ref);
     else objects.set(ref, object);
     const [previous, next] = [before && owningGateway(before), object && owningGateway(object)];
-    if (previous !== undefined && previous !== next) removeFrom(owned, previous, ref);
-    if (next !== undefined) owned.set(next, (owned.get(next) ?? new Set()).add(ref));
-    const group = groupOf(object);
+    if (previous !== undefined && previous !== next) removeFromGroup(refsByGateway, previous, ref);
+    if (next !== undefined) refsByGateway.set(next, (refsByGateway.get(next) ?? new Set()).add(ref));
+    const group = podGroupKeyOf(object);
     if (next !== undefined && group !== undefined && isWorkloadKind(ref.slice(0, ref.indexOf(" "))))
       gatewayOfGroup.set(group, next);
-    dropIfUnused(groupOf(before));
+    dropGroupIfUnused(podGroupKeyOf(before));
     for (const gateway of new Set([previous, next])) if (gateway !== undefined) onChange(gateway);
   }
 
   /** Whether we know a later version, as when the watch lags behind a response, or a response behind the watch. */
-  function isOutdated(ref: string, { metadata }: OwnObject): boolean {
+  function isOutdated(ref: string, { metadata }: ManagedObject): boolean {
     const known = objects.get(ref)?.metadata;
     return metadata.uid === known?.uid && isOlderVersion(metadata.resourceVersion, known?.resourceVersion) === true;
   }
 
-  function dropIfUnused(group = ""): void {
-    if (!owned.has(gatewayOfGroup.get(group) ?? "")) gatewayOfGroup.delete(group);
+  function dropGroupIfUnused(group = ""): void {
+    if (!refsByGateway.has(gatewayOfGroup.get(group) ?? "")) gatewayOfGroup.delete(group);
   }
 
-  function putPod(key: string, pod: Pod | undefined): void {
-    const group = groupOf(pod);
+  function storePod(key: string, pod: Pod | undefined): void {
+    const group = podGroupKeyOf(pod);
     for (const [other, members] of pods)
       if (other !== group && members.has(key)) {
-        removeFrom(pods, other, key);
+        removeFromGroup(pods, other, key);
         notifyGroup(other);
       }
     if (pod === undefined || group === undefined) return;
@@ -164,7 +167,7 @@ export function createObservedProxies(
 
   function partsOf(gateway: string): ProxyParts {
     const parts = (kind: string) =>
-      [...(owned.get(gateway) ?? [])]
+      [...(refsByGateway.get(gateway) ?? [])]
         .filter((each) => each.startsWith(`${kind} `))
         .toSorted()
         .map((ref) => objects.get(ref));
@@ -173,7 +176,7 @@ export function createObservedProxies(
       parts("DaemonSet").filter(isDaemonSet),
     ];
     const [secret] = parts("Secret");
-    const members = [...(pods.get(groupOf(deployments[0] ?? daemonSets[0]) ?? "")?.values() ?? [])];
+    const members = [...(pods.get(podGroupKeyOf(deployments[0] ?? daemonSets[0]) ?? "")?.values() ?? [])];
     const services = parts("Service").filter(isService);
     const readyLabels = members.flatMap(({ ready, labels }) => (ready ? [labels] : []));
     return {
@@ -202,42 +205,42 @@ export function createObservedProxies(
       const service = objects.get(`Service ${key}`);
       return isService(service) ? service : undefined;
     },
-    ownedBy: (gateway) => [...(owned.get(gateway) ?? [])],
-    gateways: () => owned.keys(),
+    ownedBy: (gateway) => [...(refsByGateway.get(gateway) ?? [])],
+    gateways: () => refsByGateway.keys(),
     partsOf,
     podSpecOf: (gateway) => {
       const workload = objects.get(
-        [...(owned.get(gateway) ?? [])].find((ref) => /^(Deployment|DaemonSet) /.test(ref)) ?? "",
+        [...(refsByGateway.get(gateway) ?? [])].find((ref) => /^(Deployment|DaemonSet) /.test(ref)) ?? "",
       );
       return isDeployment(workload) ? workload.spec?.template?.spec : undefined;
     },
     take: ({ kind }, events, origin) => {
       for (const event of events) {
         const ref = `${kind} ${event.key}`;
-        const object = event.kind === "present" && isOwnObject(event.object) ? event.object : undefined;
+        const object = event.kind === "present" && isManagedObject(event.object) ? event.object : undefined;
         // A list always counts: after a restore of etcd, it brings objects with lower versions than we know.
-        if (object === undefined || origin !== "watch" || !isOutdated(ref, object)) put(ref, object);
-        else onAhead(ref);
+        if (object === undefined || origin !== "watch" || !isOutdated(ref, object)) storeObject(ref, object);
+        else onAheadOfWatch(ref);
       }
     },
     takeResponse: (kind, object) => {
-      const ref = ownObjectRef(kind, object.metadata.namespace, object.metadata.name);
+      const ref = managedRef(kind, object.metadata.namespace, object.metadata.name);
       if (isOutdated(ref, object)) return;
-      onAhead(ref);
-      put(ref, object);
+      onAheadOfWatch(ref);
+      storeObject(ref, object);
     },
     forget: (ref) => {
-      if (objects.has(ref)) onAhead(ref);
-      put(ref, undefined);
+      if (objects.has(ref)) onAheadOfWatch(ref);
+      storeObject(ref, undefined);
     },
     takePods: (events) => {
       for (const event of events)
-        putPod(event.key, event.kind === "present" && isPod(event.object) ? event.object : undefined);
+        storePod(event.key, event.kind === "present" && isPod(event.object) ? event.object : undefined);
     },
   };
 }
 
-function removeFrom(
+function removeFromGroup(
   groups: Map<string, { delete: (key: string) => boolean; size: number }>,
   group: string,
   key: string,
@@ -248,17 +251,17 @@ function removeFrom(
 }
 
 // Only narrows the type: the API server has already validated its objects, and their path determines the kind.
-const isService = (object: OwnObject | undefined): object is OwnObject & Service => object !== undefined;
-const isDeployment = (object: OwnObject | undefined): object is OwnObject & Deployment => object !== undefined;
-const isDaemonSet = (object: OwnObject | undefined): object is OwnObject & DaemonSet => object !== undefined;
-const isSecret = (object: OwnObject | undefined): object is OwnObject & Secret => object !== undefined;
+const isService = (object: ManagedObject | undefined): object is ManagedObject & Service => object !== undefined;
+const isDeployment = (object: ManagedObject | undefined): object is ManagedObject & Deployment => object !== undefined;
+const isDaemonSet = (object: ManagedObject | undefined): object is ManagedObject & DaemonSet => object !== undefined;
+const isSecret = (object: ManagedObject | undefined): object is ManagedObject & Secret => object !== undefined;
 const isPod = (object: RawObject): object is RawObject & Pod => "status" in object;
 
 /**
  * The key that links a workload to its pods: `namespace/` and the value of their label with the Gateway's name. It may
  * differ from the Gateway's key, since long names are shortened in labels.
  */
-const groupOf = (object: OwnObject | Pod | undefined): string | undefined => {
+const podGroupKeyOf = (object: ManagedObject | Pod | undefined): string | undefined => {
   const { namespace, labels } = object?.metadata ?? {};
   return labels?.[gatewayLabel] === undefined ? undefined : `${namespace}/${labels[gatewayLabel]}`;
 };

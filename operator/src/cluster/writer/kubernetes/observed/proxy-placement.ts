@@ -35,14 +35,14 @@ export function observedPlacement({
   const hosts = nodes.readyPods.filter(({ hostPorts }) => hostPorts.length > 0);
   const external =
     serviceAddresses.length > 0 ? serviceAddresses : addressesOfNodes(services[0]?.spec, nodes.nodeAddresses, hosts);
-  const boundPorts = boundPortsOf(nodes.readyPods);
+  const boundPorts = commonHostNetworkPorts(nodes.readyPods);
   // If no Service has an external address but the pods have host ports, clients use those, so we report no problem of a
   // load balancer.
   const balancerProblem = serviceAddresses.length === 0 && hasHostPorts ? undefined : balancerProblemOf(services);
   return {
     ...(balancerProblem !== undefined && { balancerProblem }),
-    addresses: distinct(isExternal ? external : internal),
-    ...(isExternal && internal.length > 0 && { furtherAddresses: distinct(internal) }),
+    addresses: distinctAddresses(isExternal ? external : internal),
+    ...(isExternal && internal.length > 0 && { furtherAddresses: distinctAddresses(internal) }),
     // Bind a dual-stack socket only if a Service has IPv6. Then the pods have IPv6 too; otherwise binding might fail.
     bind: (port) => (hasIPv6 ? { address: "::", port, ipv4Compat: true } : { address: "0.0.0.0", port }),
     unavailablePorts: reservedPorts,
@@ -54,7 +54,7 @@ export function observedPlacement({
  * The ports that all pods in the host's network have reserved. An Envoy there may bind only these, since another
  * Gateway may have the others.
  */
-function boundPortsOf(pods: readonly ReadyPod[]): readonly number[] | undefined {
+function commonHostNetworkPorts(pods: readonly ReadyPod[]): readonly number[] | undefined {
   const lists = pods.filter(({ hostNetwork }) => hostNetwork).map(({ hostPorts }) => hostPorts);
   return lists[0]?.filter((port) => lists.every((list) => list.includes(port)));
 }
@@ -62,8 +62,10 @@ function boundPortsOf(pods: readonly ReadyPod[]): readonly number[] | undefined 
 const isClusterInternal = ({ spec }: Service): boolean => spec?.type !== "LoadBalancer" && spec?.type !== "NodePort";
 
 function clusterAddresses({ spec }: Service): readonly PlacedAddress[] {
-  const own = spec?.clusterIPs ?? [spec?.clusterIP ?? ""];
-  return own.filter((ip) => isIP(ip) !== 0).map((value) => ({ type: "IPAddress", value, routability: "Cluster" }));
+  const clusterIPs = spec?.clusterIPs ?? [spec?.clusterIP ?? ""];
+  return clusterIPs
+    .filter((ip) => isIP(ip) !== 0)
+    .map((value) => ({ type: "IPAddress", value, routability: "Cluster" }));
 }
 
 type NodesAndPods = Pick<ProxyNetworkState, "nodeAddresses" | "readyPods">;
@@ -98,7 +100,7 @@ function addressesOfNodes(
 }
 
 /** Removes duplicates, since two Services may share the address of a load balancer. */
-const distinct = (addresses: readonly PlacedAddress[]): readonly PlacedAddress[] => [
+const distinctAddresses = (addresses: readonly PlacedAddress[]): readonly PlacedAddress[] => [
   ...new Map(addresses.map((address) => [`${address.type} ${address.value}`, address])).values(),
 ];
 
@@ -108,7 +110,7 @@ export function balancerProblemOf(services: readonly Service[]): string | undefi
   const served = new Set(balancers.filter(hasAddress).flatMap(protocolsOf));
   const problems = balancers.flatMap((service) => {
     const protocols = protocolsOf(service);
-    const errors = errorsOf(service);
+    const errors = loadBalancerErrorsOf(service);
     const isMixed = protocols.length > 1;
     // Most cloud providers report a refused protocol only in an event, so we infer the refusal when no load balancer
     // with an address has that protocol. If none has an address yet, one with a single protocol is probably just
@@ -116,12 +118,12 @@ export function balancerProblemOf(services: readonly Service[]): string | undefi
     const isUnserved = protocols.some((protocol) => !served.has(protocol)) && (isMixed || served.size > 0);
     if (errors.length === 0 && !isUnserved) return awsProblemsOf(service);
     const what = errors.length > 0 ? `reports ${errors.join(", ")}` : "has no address yet (see its events)";
-    return [`the load balancer of Service ${service.metadata.name} ${what}${isMixed ? mixedHint : ""}`];
+    return [`the load balancer of Service ${service.metadata.name} ${what}${isMixed ? mixedProtocolHint : ""}`];
   });
   return problems.length === 0 ? undefined : problems.join("; ");
 }
 
-const mixedHint = "; if it cannot combine TCP and UDP, set spec.proxy.service.udp in a MeshConfig";
+const mixedProtocolHint = "; if it cannot combine TCP and UDP, set spec.proxy.service.udp in a MeshConfig";
 
 const hasAddress = ({ status }: Service): boolean =>
   (status?.loadBalancer?.ingress ?? []).some(({ ip = "", hostname = "" }) => ip !== "" || hostname !== "");
@@ -134,9 +136,9 @@ const protocolsOf = ({ spec }: Service): readonly string[] => [
  * The errors that a load balancer reports in its Service's status:
  * https://github.com/kubernetes/enhancements/tree/master/keps/sig-network/1435-mixed-protocol-lb
  */
-function errorsOf({ status }: Service): readonly string[] {
+function loadBalancerErrorsOf({ status }: Service): readonly string[] {
   const ofConditions = (status?.conditions ?? [])
-    .filter(({ type, status: isSo }) => type === "LoadBalancerPortsError" && isSo === "True")
+    .filter(({ type, status: conditionStatus }) => type === "LoadBalancerPortsError" && conditionStatus === "True")
     .map(({ reason, message }) => (message === "" ? reason : `${reason} (${message})`));
   const ofPorts = (status?.loadBalancer?.ingress ?? [])
     .flatMap(({ ports = [] }) => ports)

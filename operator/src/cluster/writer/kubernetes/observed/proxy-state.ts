@@ -4,24 +4,27 @@ import type { ProxyState } from "../../../../gatewayapi/index.ts";
 import { normalWaitingReasons } from "./obstacles.ts";
 import type { Workload } from "./workload.ts";
 
-const maxLength = 400;
+const maxMessageLength = 400;
 
-/** `workloads` are oldest first. `troubles` come from `podFailure`; `problem` is about applying an object. */
+/**
+ * Returns whether a Gateway's proxies are ready or pending. `workloads` are oldest first. `podFailures` come from
+ * `podFailure`; `problem` is an error in applying an object.
+ */
 export function proxyStateOf(
   workloads: readonly Workload[],
-  troubles: readonly string[],
+  podFailures: readonly string[],
   problem?: string,
 ): ProxyState {
   const envoys = workloads.some(({ ready }) => ready > 0) && ({ hasReadyEnvoy: true } as const);
-  const pending = (message: string): ProxyState => ({ kind: "pending", message: cut(message), ...envoys });
+  const pending = (message: string): ProxyState => ({ kind: "pending", message: truncateMessage(message), ...envoys });
   if (problem !== undefined) return pending(problem);
   const [newest, previous] = workloads.toReversed();
   if (newest?.wanted === undefined && previous === undefined) return pending("the proxies are being deployed");
   const { kind, wanted = 0, ready = 0, failures = [] } = newest ?? {};
-  const why = [...new Set([...failures, ...troubles])];
-  const count = `${ready} of ${wanted} proxies are ready${why.length === 0 ? "" : `: ${why.join("; ")}`}`;
+  const causes = [...new Set([...failures, ...podFailures])];
+  const count = `${ready} of ${wanted} proxies are ready${causes.length === 0 ? "" : `: ${causes.join("; ")}`}`;
   if (previous !== undefined && previous.ready > 0)
-    return why.length === 0
+    return causes.length === 0
       ? { kind: "ready" }
       : pending(`the ${previous.kind} serves until the ${kind} can replace it, or you delete it; ${count}`);
   if (kind === "Deployment" && wanted === 0) return pending("there are no proxies: replicas is 0");
@@ -31,8 +34,10 @@ export function proxyStateOf(
 /** Why a pod is not ready; undefined if nothing is wrong or the pod is being deleted. */
 export function podFailure({ metadata, status }: Pod): string | undefined {
   if (metadata.deletionTimestamp !== undefined) return undefined;
-  const unscheduled = status?.conditions?.find(({ type, status: isSo }) => type === "PodScheduled" && isSo === "False");
-  if (unscheduled !== undefined) return sentence(unscheduled.reason ?? "Unschedulable", unscheduled.message);
+  const unscheduled = status?.conditions?.find(
+    ({ type, status: conditionStatus }) => type === "PodScheduled" && conditionStatus === "False",
+  );
+  if (unscheduled !== undefined) return formatReason(unscheduled.reason ?? "Unschedulable", unscheduled.message);
   const containers = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   return containers.map(containerFailure).find((trouble) => trouble !== undefined);
 }
@@ -43,9 +48,10 @@ function containerFailure({ state, lastState }: ContainerStatus): string | undef
   const ended = lastState?.terminated;
   const message =
     ended === undefined ? waiting.message : `it exited with ${ended.reason ?? "exit code"} ${ended.exitCode}`;
-  return sentence(waiting.reason, message);
+  return formatReason(waiting.reason, message);
 }
 
-const sentence = (reason: string, message = ""): string => (message === "" ? reason : `${reason}: ${message}`);
+const formatReason = (reason: string, message = ""): string => (message === "" ? reason : `${reason}: ${message}`);
 
-const cut = (text: string): string => (text.length > maxLength ? `${text.slice(0, maxLength)}…` : text);
+const truncateMessage = (text: string): string =>
+  text.length > maxMessageLength ? `${text.slice(0, maxMessageLength)}…` : text;

@@ -5,7 +5,7 @@ import type { PodSpec } from "@gatewright/crd-types/core/v1";
 export type Workload = {
   readonly kind: "Deployment" | "DaemonSet";
   readonly createdAt: string;
-  /** The number of pods. Undefined until a DaemonSet's controller has counted the nodes. */
+  /** The desired number of pods. Undefined until a DaemonSet's controller has counted the nodes. */
   readonly wanted: number | undefined;
   readonly ready: number;
   /** The number of pods that have been ready for `minReadySeconds`. */
@@ -23,8 +23,8 @@ export const deploymentState = ({ metadata, spec, status }: Deployment): Workloa
   wanted: spec?.replicas ?? 1,
   ready: status?.readyReplicas ?? 0,
   available: status?.availableReplicas ?? 0,
-  failures: (status?.conditions ?? []).flatMap(({ type, status: isSo, message = "" }) =>
-    type === "ReplicaFailure" && isSo === "True" && message !== "" ? [message] : [],
+  failures: (status?.conditions ?? []).flatMap(({ type, status: conditionStatus, message = "" }) =>
+    type === "ReplicaFailure" && conditionStatus === "True" && message !== "" ? [message] : [],
   ),
   hasHostPorts: hostPortsOf(spec?.template?.spec).length > 0,
 });

@@ -20,24 +20,24 @@ export type StatusFailureLog = {
 
 export function createStatusFailureLog(logger: Logger): StatusFailureLog {
   /** Logged problems that are not over, with the affected objects. */
-  const logged = new Map<string, Set<string>>();
+  const activeProblems = new Map<string, Set<string>>();
 
-  function once(scope: string, key: string, say: () => void): void {
-    const keys = logged.get(scope);
+  function logOnce(scope: string, key: string, log: () => void): void {
+    const keys = activeProblems.get(scope);
     if (keys !== undefined) {
       keys.add(key);
       return;
     }
-    logged.set(scope, new Set([key]));
-    say();
+    activeProblems.set(scope, new Set([key]));
+    log();
   }
 
   /** A problem is over when no object is affected any more. */
-  function resolve(scope: string, key: string, say: () => void = () => undefined): void {
-    const keys = logged.get(scope);
+  function markResolved(scope: string, key: string, log: () => void = () => undefined): void {
+    const keys = activeProblems.get(scope);
     if (keys?.delete(key) !== true || keys.size > 0) return;
-    logged.delete(scope);
-    say();
+    activeProblems.delete(scope);
+    log();
   }
 
   const scopesOf = ({ kind, key }: Pick<StatusResource, "kind" | "key">) => ({
@@ -52,11 +52,13 @@ export function createStatusFailureLog(logger: Logger): StatusFailureLog {
       const scopes = scopesOf(resource);
       switch (outcome.kind) {
         case "unavailable":
-          once(server, server, () => logger.warn({ err: outcome.message }, "statuses cannot be written; retrying"));
+          logOnce(apiServerScope, apiServerScope, () =>
+            logger.warn({ err: outcome.message }, "statuses cannot be written; retrying"),
+          );
           break;
         // A missing permission affects all objects of the kind, so it is logged once.
         case "forbidden":
-          once(scopes.forbidden, key, () =>
+          logOnce(scopes.forbidden, key, () =>
             logger.error(
               { kind, key, err: outcome.message },
               `no permission to write statuses of ${kind}: a ClusterRole must allow patch on ${plural}/status and get on ${plural} in ${group}; retrying`,
@@ -64,12 +66,12 @@ export function createStatusFailureLog(logger: Logger): StatusFailureLog {
           );
           break;
         case "failed":
-          once(scopes.failed, key, () =>
+          logOnce(scopes.failed, key, () =>
             logger.warn({ kind, key, err: outcome.message }, `a status of ${kind} could not be written; retrying`),
           );
           break;
         case "refused":
-          once(scopes.refused, key, () =>
+          logOnce(scopes.refused, key, () =>
             logger.error(
               { kind, key, err: outcome.message },
               `the API server rejects the status of ${kind} ${key}; retrying`,
@@ -82,7 +84,7 @@ export function createStatusFailureLog(logger: Logger): StatusFailureLog {
       }
     },
     notKept: (kind, fields) =>
-      once(`fields ${kind} ${fields.join(" ")}`, "", () =>
+      logOnce(`fields ${kind} ${fields.join(" ")}`, "", () =>
         logger.warn(
           { kind, fields },
           `the cluster drops a part of status.${fields.join(", status.")} of ${kind}: its CRD is older than this operator's`,
@@ -91,15 +93,15 @@ export function createStatusFailureLog(logger: Logger): StatusFailureLog {
     written: (resource) => {
       const { kind, key } = resource;
       const scopes = scopesOf(resource);
-      resolve(server, server, () => logger.info({}, "statuses can be written again"));
+      markResolved(apiServerScope, apiServerScope, () => logger.info({}, "statuses can be written again"));
       for (const scope of [scopes.forbidden, scopes.failed])
-        resolve(scope, key, () => logger.info({ kind }, `statuses of ${kind} can be written again`));
-      resolve(scopes.refused, key, () => logger.info({ kind, key }, `the status of ${kind} ${key} is written`));
+        markResolved(scope, key, () => logger.info({ kind }, `statuses of ${kind} can be written again`));
+      markResolved(scopes.refused, key, () => logger.info({ kind, key }, `the status of ${kind} ${key} is written`));
     },
     forget: (resource) => {
-      for (const scope of Object.values(scopesOf(resource))) resolve(scope, resource.key);
+      for (const scope of Object.values(scopesOf(resource))) markResolved(scope, resource.key);
     },
   };
 }
 
-const server = "server";
+const apiServerScope = "server";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { applyJsonPatch } from "../../../kubernetes/testing/index.ts";
-import { itemPatch } from "./items.ts";
+import { itemwiseJsonPatch } from "./items.ts";
 import type { ObservedStatus } from "./plan.ts";
 
 const observed = (status: object | undefined): ObservedStatus => ({
@@ -11,10 +11,12 @@ const observed = (status: object | undefined): ObservedStatus => ({
   status: status as ObservedStatus["status"],
 });
 const applied = (object: object, before: object | undefined, after: object) =>
-  applyJsonPatch({ metadata: { uid: "u" }, ...object }, itemPatch(observed(before), after as never))?.["status"];
+  applyJsonPatch({ metadata: { uid: "u" }, ...object }, itemwiseJsonPatch(observed(before), after as never))?.[
+    "status"
+  ];
 const item = (name: string, value = 0) => ({ parentRef: { name }, controllerName: "c", value });
 
-describe("itemPatch()", () => {
+describe("itemwiseJsonPatch()", () => {
   it("converts any status to any other", () => {
     const name = fc.constantFrom("a", "b", "c", "d", "e");
     const list = fc.uniqueArray(fc.record({ name, value: fc.nat({ max: 2 }) }, { noNullPrototype: true }), {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type ApiResponse, ApiUnreachableError } from "../../../kubernetes/index.ts";
 import { failure, failureOfEndingNamespace } from "../../../kubernetes/testing/index.ts";
-import { classifyResponse, isFailedTest } from "./outcome.ts";
+import { classifyResponse, isFailedPatchTest } from "./outcome.ts";
 
 describe("outcomeOf()", () => {
   it("classifies responses", async () => {
@@ -51,8 +51,8 @@ describe("outcomeOf()", () => {
 
   it("distinguishes a failed test of a patch from a rejected status", async () => {
     const of = (message: string) => classifyResponse(Promise.resolve(failure(422, "Invalid", message)));
-    assert.ok(isFailedTest(await of("the server rejected our request due to an error in our request")));
-    assert.ok(!isFailedTest(await of('HTTPRoute "r" is invalid: status.parents: Too many: 33')));
+    assert.ok(isFailedPatchTest(await of("the server rejected our request due to an error in our request")));
+    assert.ok(!isFailedPatchTest(await of('HTTPRoute "r" is invalid: status.parents: Too many: 33')));
   });
 
   it("is unavailable without a response, and rethrows bugs", async () => {

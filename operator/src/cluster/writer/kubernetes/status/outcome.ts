@@ -58,6 +58,6 @@ export async function classifyResponse(request: Promise<ApiResponse>): Promise<R
 }
 
 /** Whether a JSON patch failed because of one of its tests, which the server reports only with this message. */
-export const isFailedTest = (outcome: RequestResult): boolean =>
+export const isFailedPatchTest = (outcome: RequestResult): boolean =>
   outcome.kind === "refused" &&
   /^422 .*the server rejected our request due to an error in our request/.test(outcome.message);

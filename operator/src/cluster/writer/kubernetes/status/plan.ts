@@ -43,7 +43,7 @@ export type StatusPlanOptions = {
 export function planStatus(desired: DesiredStatus | undefined, options: StatusPlanOptions): StatusPlan {
   const { seen, base, controllerName } = options;
   if (desired !== undefined && isOutdated(desired, seen, base, controllerName)) return { kind: "outdated" };
-  const status = desired === undefined ? releasedStatus(options) : statusToStore(desired, options);
+  const status = desired === undefined ? statusWithoutOurs(options) : statusToStore(desired, options);
   const patch = statusPatch(base.status, status);
   return patch === undefined ? { kind: "unchanged", status } : { kind: "write", base, status, patch };
 }
@@ -59,17 +59,19 @@ function statusToStore(desired: DesiredStatus, { base, controllerName, now }: St
  * The status of an object that is no longer ours. A route or policy loses our entries. The conditions of a Gateway or
  * ListenerSet do not name their controller, so we reset them only if no other controller can have written them.
  */
-function releasedStatus(options: StatusPlanOptions): StoredStatus {
+function statusWithoutOurs(options: StatusPlanOptions): StoredStatus {
   const { base, former, controllerName, now } = options;
   const { status = {}, generation } = base;
   if (former === undefined) return withoutEntriesOf(controllerName, status);
-  const wanted = statusToStore(former, options);
-  const unwritten = statusPatch(status, wanted);
-  // Counts of routes are written late, so our own status may still lack the last ones.
-  const isAsWanted =
-    unwritten === undefined || changesOnlyRouteCounts({ kind: "write", base, status: wanted, patch: unwritten });
+  const lastDesiredStatus = statusToStore(former, options);
+  const pendingPatch = statusPatch(status, lastDesiredStatus);
+  // Route counts are written at most once a second, so the stored status may be ours and still lack the latest counts.
+  const matchesLastDesired =
+    pendingPatch === undefined ||
+    changesOnlyRouteCounts({ kind: "write", base, status: lastDesiredStatus, patch: pendingPatch });
   const isOurs =
-    observedGenerationOf(status, controllerName) <= former.generation && (former.generation < generation || isAsWanted);
+    observedGenerationOf(status, controllerName) <= former.generation &&
+    (former.generation < generation || matchesLastDesired);
   if (!isOurs) return status;
   // The conditions go back to the default that the CRDs give a new object.
   const waiting = { status: "Unknown", reason: "Pending", message: "Waiting for controller" };

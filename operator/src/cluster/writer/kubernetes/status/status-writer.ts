@@ -10,13 +10,13 @@ import {
 } from "../../../kubernetes/index.ts";
 import { backoffDelay, type Clock, type Logger, type Table } from "../../../../core/lib/index.ts";
 import { isStoredKind, type Store, type StoredKind, storedKinds } from "../../../../core/store/index.ts";
-import { entriesWithoutRoom, type StoredStatus } from "../../merge.ts";
+import { countOmittedEntries, type StoredStatus } from "../../merge.ts";
 import { formatTime } from "../../time.ts";
 import { createStatusFailureLog } from "./failure-log.ts";
 import { createBackoffGate } from "./backoff-gate.ts";
 import { createWriteThrottle } from "./write-throttle.ts";
-import { itemPatch } from "./items.ts";
-import { classifyResponse, isFailedTest, type RequestResult } from "./outcome.ts";
+import { itemwiseJsonPatch } from "./items.ts";
+import { classifyResponse, isFailedPatchTest, type RequestResult } from "./outcome.ts";
 import {
   changesOnlyRouteCounts,
   isNewerVersion,
@@ -120,7 +120,7 @@ const conflictBackoff = { firstMs: 20, maxMs: 500 };
 const failureBackoff = { firstMs: 1_000, maxMs: 60_000 };
 const requestTimeoutMs = 15_000;
 /** How long comparing may block the event loop. */
-const sliceMs = 8;
+const maxBlockingMs = 8;
 /** After this many consecutive reverts, another client is probably doing it on purpose. */
 const revertsBeforeWarning = 3;
 
@@ -142,23 +142,22 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   const queue = createStatusQueue();
   const states = createWriteStates(clock, () => createWriteThrottle(monotonicMs, random));
   const failureLog = createStatusFailureLog(logger);
-  const gate = createBackoffGate({ clock, monotonicMs, random }, pump);
+  const backoffGate = createBackoffGate({ clock, monotonicMs, random }, processQueue);
   const watches = statusKinds.map((kind) => [kind, store.objects[kind].watch()] as const);
   const counts = new Map<string, StatusWriterStats["writes"][number]>();
   let reads = 0;
   /** Objects with a running request, and whether to compare them again afterwards. */
   const inFlight = new Map<string, boolean>();
   /** Objects without a desired status after a complete round. During a round, a missing status means nothing. */
-  const toWithdraw = new Set<string>();
+  const statusesToRemove = new Set<string>();
   /** The last desired status of each Gateway and ListenerSet: what to remove when one stops being ours. */
   const lastDesired = new Map<string, DesiredStatus>();
   /**
-   * The last versions of the objects in namespaces that are no longer watched, kept so that we can withdraw our
-   * statuses.
+   * The last versions of the objects in namespaces that are no longer watched, kept so that we can remove our statuses.
    */
-  const unwatched = new Map<string, unknown>();
-  const departures = new Set<() => void>();
-  let isSlicing = false;
+  const unwatchedObjects = new Map<string, unknown>();
+  const cleanupTimers = new Set<() => void>();
+  let isYielding = false;
   let isClosed = false;
   let waiters: (() => void)[] = [];
 
@@ -167,74 +166,74 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     for (const keys of [changed, edited])
       for (const key of keys) {
         const desired = statuses.get(key);
-        if (desired === undefined) recordDeparture(key);
+        if (desired === undefined) queueStatusRemoval(key);
         else if (desired.kind === "Gateway" || desired.kind === "ListenerSet") lastDesired.set(key, desired);
         if (isLeader()) queue.add(key, keys === edited);
       }
-    pump();
+    processQueue();
   }
 
-  /** A deleted object has no status to withdraw. Forget it now, since a replica that does not lead compares nothing. */
-  function recordDeparture(key: string): void {
-    if (objectOf(key) !== undefined || inFlight.has(key)) toWithdraw.add(key);
+  /** A deleted object has no status to remove. Forget it now, since a replica that does not lead compares nothing. */
+  function queueStatusRemoval(key: string): void {
+    if (objectOf(key) !== undefined || inFlight.has(key)) statusesToRemove.add(key);
     else forget(key);
   }
 
   function compareAll(): void {
-    for (const keys of [toWithdraw, statuses.keys()]) for (const key of keys) queue.add(key, false);
-    pump();
+    for (const keys of [statusesToRemove, statuses.keys()]) for (const key of keys) queue.add(key, false);
+    processQueue();
   }
 
-  function leave(namespace: string): void {
+  function leaveNamespace(namespace: string): void {
     const keys = [...statuses.keys()].filter((key) => key.includes(` ${namespace}/`));
-    for (const key of keys) unwatched.set(key, objectOf(key));
+    for (const key of keys) unwatchedObjects.set(key, objectOf(key));
     const cancel = clock.after(lingerMs, () => {
-      departures.delete(cancel);
+      cleanupTimers.delete(cancel);
       for (const key of keys) {
-        unwatched.delete(key);
+        unwatchedObjects.delete(key);
         if (objectOf(key) === undefined) forget(key);
       }
     });
-    departures.add(cancel);
+    cleanupTimers.add(cancel);
   }
 
   function objectOf(key: string): unknown {
     const { kind, objectKey } = parseKey(key);
-    return isStoredKind(kind) ? (store.objects[kind].get(objectKey) ?? unwatched.get(key)) : undefined;
+    return isStoredKind(kind) ? (store.objects[kind].get(objectKey) ?? unwatchedObjects.get(key)) : undefined;
   }
 
-  function pump(): void {
-    if (isSlicing) return;
+  function processQueue(): void {
+    if (isYielding) return;
     const started = monotonicMs();
     for (;;) {
-      const key = takeDue();
+      const key = takeNextKey();
       if (key === undefined) break;
-      compare(key);
-      if (monotonicMs() - started < sliceMs) continue;
-      isSlicing = true;
+      reconcileStatus(key);
+      if (monotonicMs() - started < maxBlockingMs) continue;
+      isYielding = true;
       setImmediate(() => {
-        isSlicing = false;
-        pump();
+        isYielding = false;
+        processQueue();
       });
       return;
     }
-    release();
+    resolveIdleWaiters();
   }
 
-  function takeDue(): string | undefined {
+  function takeNextKey(): string | undefined {
     // A replica that does not lead can drop its queue, because each new leader compares everything.
     if (isClosed || !isLeader()) queue.clear();
-    return gate.isOpen() && inFlight.size < maxInFlight ? queue.take() : undefined;
+    return backoffGate.isOpen() && inFlight.size < maxInFlight ? queue.take() : undefined;
   }
 
-  function release(): void {
-    if (inFlight.size > 0 || (gate.isOpen() && queue.size() > 0)) return;
+  function resolveIdleWaiters(): void {
+    if (inFlight.size > 0 || (backoffGate.isOpen() && queue.size() > 0)) return;
     const released = waiters;
     waiters = [];
     for (const waiter of released) waiter();
   }
 
-  function compare(key: string): void {
+  function reconcileStatus(key: string): void {
     if (inFlight.has(key)) {
       inFlight.set(key, true);
       return;
@@ -242,16 +241,16 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     const target = targetOf(key);
     if (target === undefined) return forget(key);
     const state = states.get(key);
-    if (state?.reread === true) return start(target, () => readAndWrite(target));
+    if (state?.reread === true) return startRequest(target, () => readAndWrite(target));
     // After repeated conflicts, the watch's version is probably outdated too, so wait for the scheduled read.
     if (state?.wait !== undefined && state.conflicts > conflictsBeforeRead) return;
-    const write = planFor(target);
-    if (write !== undefined) start(target, () => perform(target, write));
+    const write = planWrite(target);
+    if (write !== undefined) startRequest(target, () => sendPatch(target, write));
   }
 
   function forget(key: string): void {
     states.forget(key);
-    toWithdraw.delete(key);
+    statusesToRemove.delete(key);
     lastDesired.delete(key);
     const { kind, objectKey } = parseKey(key);
     failureLog.forget({ kind, key: objectKey });
@@ -269,12 +268,12 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   }
 
   /** The write that an object needs now, if any. Writes that have to wait are scheduled. */
-  function planFor({ key }: StatusTarget): PlannedWrite | undefined {
+  function planWrite({ key }: StatusTarget): PlannedWrite | undefined {
     const seen = readObservedStatus(objectOf(key));
     const state = states.get(key);
     const base = newestObserved(state, seen);
     const desired = statuses.get(key);
-    if (desired !== undefined) toWithdraw.delete(key);
+    if (desired !== undefined) statusesToRemove.delete(key);
     const plan = planStatus(desired, {
       seen,
       base,
@@ -285,7 +284,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     if (plan.kind === "outdated") return undefined;
     warnIfListFull(key, desired, plan.status);
     if (plan.kind === "unchanged") {
-      if (desired === undefined && state?.ahead === undefined) toWithdraw.delete(key);
+      if (desired === undefined && state?.ahead === undefined) statusesToRemove.delete(key);
       if (desired === undefined) lastDesired.delete(key);
       if (state !== undefined) resetRetries(state);
       return undefined;
@@ -311,7 +310,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
 
   function requeue(key: string): void {
     queue.add(key, true);
-    pump();
+    processQueue();
   }
 
   function requeueWithRead(key: string): void {
@@ -319,11 +318,11 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     requeue(key);
   }
 
-  function advance(key: string, object: ObservedStatus): void {
+  function recordNewerVersion(key: string, object: ObservedStatus): void {
     states.advance(states.ensure(key), object, () => requeueWithRead(key));
   }
 
-  function start({ key }: StatusTarget, work: () => Promise<void>): void {
+  function startRequest({ key }: StatusTarget, work: () => Promise<void>): void {
     inFlight.set(key, false);
     const state = states.ensure(key);
     state.wait?.();
@@ -331,10 +330,10 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     void work()
       .catch((error: unknown) => logger.error({ key, err: error }, "failed to write a status; this is a bug"))
       .finally(() => {
-        const isToCompare = inFlight.get(key) === true;
+        const needsRecheck = inFlight.get(key) === true;
         inFlight.delete(key);
-        if (isToCompare) queue.add(key, true);
-        pump();
+        if (needsRecheck) queue.add(key, true);
+        processQueue();
       });
   }
 
@@ -343,23 +342,23 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     const state = states.ensure(target.key);
     state.reread = false;
     // Restart the timer that distrusts the version ahead of the watch, in case this read fails.
-    if (state.ahead !== undefined) advance(target.key, state.ahead.object);
+    if (state.ahead !== undefined) recordNewerVersion(target.key, state.ahead.object);
     const outcome = await send(target, { method: "GET", path: pathOf(target) });
-    if (outcome.kind !== "done") return fail(target, statuses.get(target.key), outcome);
+    if (outcome.kind !== "done") return handleFailure(target, statuses.get(target.key), outcome);
     const read = readObservedStatus(outcome.object);
     if (read.resourceVersion === state.stale) {
       // The server rejects its own newest version as outdated: treat it as a failure and wait.
       Object.assign(state, { stale: undefined, conflicts: 0 });
-      return fail(target, statuses.get(target.key), { kind: "failed", message: "409 for the newest version" });
+      return handleFailure(target, statuses.get(target.key), { kind: "failed", message: "409 for the newest version" });
     }
     // After a restore of etcd, the version may be lower than the one that caused the conflict.
     state.stale = undefined;
-    advance(target.key, read);
-    const write = planFor(target);
-    if (write !== undefined && isLeader() && !isClosed) await perform(target, write);
+    recordNewerVersion(target.key, read);
+    const write = planWrite(target);
+    if (write !== undefined && isLeader() && !isClosed) await sendPatch(target, write);
   }
 
-  async function perform(target: StatusTarget, write: PlannedWrite): Promise<void> {
+  async function sendPatch(target: StatusTarget, write: PlannedWrite): Promise<void> {
     const { base, status, patch } = write;
     // After repeated conflicts, send a JSON patch that tests only the items that it changes, not the resourceVersion.
     const isByItem = (states.get(target.key)?.conflicts ?? 0) > conflictsBeforeRead;
@@ -369,25 +368,25 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
       query: { fieldManager },
       parse: parseSkippingManagedFields,
       ...(isByItem
-        ? { contentType: "application/json-patch+json", body: itemPatch(base, status) }
+        ? { contentType: "application/json-patch+json", body: itemwiseJsonPatch(base, status) }
         : {
             contentType: "application/merge-patch+json",
             body: { metadata: { resourceVersion: base.resourceVersion }, status: patch },
           }),
     });
-    if (outcome.kind === "done") await succeed(target, write, outcome.object);
-    else if (outcome.kind === "conflict") conflict(target, base.resourceVersion);
-    else fail(target, write.desired, outcome);
+    if (outcome.kind === "done") await handleSuccess(target, write, outcome.object);
+    else if (outcome.kind === "conflict") handleConflict(target, base.resourceVersion);
+    else handleFailure(target, write.desired, outcome);
   }
 
   async function send({ kind }: StatusTarget, request: ApiRequest): Promise<RequestResult> {
     const beganMs = monotonicMs();
     const response = await classifyResponse(api.request({ ...request, timeoutMs: requestTimeoutMs }));
-    const outcome: RequestResult = isFailedTest(response) ? { kind: "conflict" } : response;
+    const outcome: RequestResult = isFailedPatchTest(response) ? { kind: "conflict" } : response;
     if (request.method === "GET") reads++;
     else count(kind, outcome.kind);
-    if (outcome.kind === "unavailable") gate.failed(beganMs, outcome.retryAfterMs);
-    else gate.succeeded();
+    if (outcome.kind === "unavailable") backoffGate.failed(beganMs, outcome.retryAfterMs);
+    else backoffGate.succeeded();
     return outcome;
   }
 
@@ -396,7 +395,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     counts.set(name, { kind, outcome, count: (counts.get(name)?.count ?? 0) + 1 });
   }
 
-  async function succeed(
+  async function handleSuccess(
     target: StatusTarget,
     { base, patch, desired, effect }: PlannedWrite,
     object: unknown,
@@ -405,11 +404,11 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     const stored = readObservedStatus(object);
     const state = states.ensure(key);
     resetRetries(state);
-    advance(key, stored);
+    recordNewerVersion(key, stored);
     failureLog.written(resourceOf(target));
     logger.debug({ kind, key: objectKey, fields: Object.keys(patch) }, "status written");
     const reverts = state.throttle.written(effect);
-    state.ineffective = ineffectiveIn(target, desired, object);
+    state.ineffective = findDroppedPatchHash(target, desired, object);
     const problems = [...(desired?.problems ?? []), ...(desired?.notices ?? [])];
     options.onWritten?.({
       apiVersion: `${kinds[kind].group}/${version}`,
@@ -428,7 +427,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
    * Checks whether the server has dropped part of the status that we just wrote, as it does if an older CRD lacks a
    * field. If so, logs that and returns the `patchHash` of the remaining patch, which is useless to send.
    */
-  function ineffectiveIn(
+  function findDroppedPatchHash(
     { kind }: StatusTarget,
     desired: DesiredStatus | undefined,
     object: unknown,
@@ -440,17 +439,17 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     return patchHash(plan.patch);
   }
 
-  function conflict({ key }: StatusTarget, resourceVersion: string): void {
+  function handleConflict({ key }: StatusTarget, resourceVersion: string): void {
     const state = states.ensure(key);
     state.conflicts++;
     state.stale = resourceVersion;
-    const growing = backoffDelay(state.conflicts - conflictsBeforeRead, conflictBackoff) * random();
-    states.wait(state, state.conflicts <= conflictsBeforeRead ? watchWaitMs : growing, () => requeueWithRead(key));
+    const backoffMs = backoffDelay(state.conflicts - conflictsBeforeRead, conflictBackoff) * random();
+    states.wait(state, state.conflicts <= conflictsBeforeRead ? watchWaitMs : backoffMs, () => requeueWithRead(key));
     // Compare the object again right after this request, since the watch may already have the new version.
     if (state.conflicts <= conflictsBeforeRead) inFlight.set(key, true);
   }
 
-  function fail(target: StatusTarget, desired: DesiredStatus | undefined, outcome: RequestResult): void {
+  function handleFailure(target: StatusTarget, desired: DesiredStatus | undefined, outcome: RequestResult): void {
     const { key } = target;
     if (outcome.kind === "gone") return forget(key);
     failureLog.failed(resourceOf(target), outcome);
@@ -465,7 +464,7 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
 
   function warnIfListFull(key: string, desired: DesiredStatus | undefined, status: StoredStatus): void {
     if (desired === undefined) return;
-    const missing = entriesWithoutRoom(desired.status, status, controllerName);
+    const missing = countOmittedEntries(desired.status, status, controllerName);
     const state = missing > 0 ? states.ensure(key) : states.get(key);
     if (state === undefined) return;
     if (missing > 0 && state.crowded !== true)
@@ -500,13 +499,13 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
   const settled = () =>
     new Promise<void>((resolve) => {
       waiters.push(resolve);
-      if (!isSlicing) release();
+      if (!isYielding) resolveIdleWaiters();
     });
 
   return {
     update,
     compareAll,
-    leave,
+    leave: leaveNamespace,
     settled,
     stats: () => ({
       writes: [...counts.values()],
@@ -518,8 +517,8 @@ export function createStatusWriter(options: StatusWriterOptions): StatusWriter {
     close: async () => {
       isClosed = true;
       queue.clear();
-      gate.close();
-      for (const cancel of departures) cancel();
+      backoffGate.close();
+      for (const cancel of cleanupTimers) cancel();
       await settled();
       states.close();
     },

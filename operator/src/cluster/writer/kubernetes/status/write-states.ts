@@ -5,7 +5,10 @@ import { isNewerVersion, type ObservedStatus } from "./plan.ts";
 
 export type WriteState = {
   readonly throttle: WriteThrottle;
-  /** A newer version than the watch has reported. */
+  /**
+   * A version from a response that is newer than the watch has reported. `cancelDoubt` cancels the timer that reports
+   * the watch as late.
+   */
   ahead?: { readonly object: ObservedStatus; readonly cancelDoubt: () => void } | undefined;
   /** A version that caused a conflict: do not base a write on it. */
   stale?: string | undefined;
@@ -50,7 +53,7 @@ export function createWriteStates(clock: Clock, createThrottle: () => WriteThrot
     });
   }
 
-  function stop(state: WriteState | undefined): void {
+  function cancelTimers(state: WriteState | undefined): void {
     state?.wait?.();
     state?.ahead?.cancelDoubt();
   }
@@ -63,7 +66,7 @@ export function createWriteStates(clock: Clock, createThrottle: () => WriteThrot
       return state;
     },
     forget: (key) => {
-      stop(states.get(key));
+      cancelTimers(states.get(key));
       states.delete(key);
     },
     wait,
@@ -73,18 +76,18 @@ export function createWriteStates(clock: Clock, createThrottle: () => WriteThrot
     },
     waiting: () => [...states.values()].filter((state) => state.wait !== undefined).length,
     close: () => {
-      for (const state of states.values()) stop(state);
+      for (const state of states.values()) cancelTimers(state);
       states.clear();
     },
   };
 }
 
 /** The newest known state of an object. Forgets a state that the watch has caught up with. */
-export function newestObserved(state: WriteState | undefined, seen: ObservedStatus): ObservedStatus {
-  if (state?.ahead === undefined) return seen;
+export function newestObserved(state: WriteState | undefined, fromWatch: ObservedStatus): ObservedStatus {
+  if (state?.ahead === undefined) return fromWatch;
   const { object, cancelDoubt } = state.ahead;
-  if (object.uid === seen.uid && isNewerVersion(object.resourceVersion, seen.resourceVersion)) return object;
+  if (object.uid === fromWatch.uid && isNewerVersion(object.resourceVersion, fromWatch.resourceVersion)) return object;
   cancelDoubt();
   state.ahead = undefined;
-  return seen;
+  return fromWatch;
 }

@@ -9,9 +9,9 @@ export type WriteThrottle = {
    * How long to wait before a write; 0 if it may start at once. `effect` is the hash of its patch, from `patchHash`. A
    * write with `isMinor` always waits until a second has passed since the last write.
    */
-  readonly delayMs: (effect: string, isMinor?: boolean) => number;
+  readonly delayMs: (hashOfPatch: string, isMinor?: boolean) => number;
   /** Records a write with this effect. Returns how often in a row another client has reverted it. */
-  readonly written: (effect: string) => number;
+  readonly written: (hashOfPatch: string) => number;
 };
 
 /** The rate limit for one object: a burst, then one write per second. */
@@ -27,37 +27,39 @@ const revertWindowMs = 900_000;
 export function createWriteThrottle(nowMs: () => number, random: () => number): WriteThrottle {
   let tokens = burst;
   let filledMs = nowMs();
-  let last:
+  let lastWrite:
     | { readonly effect: string; readonly atMs: number; readonly undone: number; readonly backoffMs: number }
     | undefined;
 
-  function revertCount(effect: string): number {
-    const isRepeated = last?.effect === effect && nowMs() - last.atMs < Math.max(revertWindowMs, 2 * last.backoffMs);
-    return isRepeated && last !== undefined ? last.undone + 1 : 0;
+  function revertCount(hashOfPatch: string): number {
+    const isRepeated =
+      lastWrite?.effect === hashOfPatch && nowMs() - lastWrite.atMs < Math.max(revertWindowMs, 2 * lastWrite.backoffMs);
+    return isRepeated && lastWrite !== undefined ? lastWrite.undone + 1 : 0;
   }
 
-  function fill(): void {
+  function refillTokens(): void {
     const now = nowMs();
     tokens = Math.min(burst, tokens + (now - filledMs) / refillMs);
     filledMs = now;
   }
 
   return {
-    delayMs: (effect, isMinor = false) => {
-      fill();
+    delayMs: (hashOfPatch, isMinor = false) => {
+      refillTokens();
       const tokenDelayMs = tokens >= 1 ? 0 : (1 - tokens) * refillMs;
-      const revertDelayMs = revertCount(effect) > 0 && last !== undefined ? last.atMs + last.backoffMs - nowMs() : 0;
-      const minorDelayMs = isMinor && last !== undefined ? last.atMs + refillMs - nowMs() : 0;
+      const revertDelayMs =
+        revertCount(hashOfPatch) > 0 && lastWrite !== undefined ? lastWrite.atMs + lastWrite.backoffMs - nowMs() : 0;
+      const minorDelayMs = isMinor && lastWrite !== undefined ? lastWrite.atMs + refillMs - nowMs() : 0;
       return Math.ceil(Math.max(0, tokenDelayMs, revertDelayMs, minorDelayMs));
     },
-    written: (effect) => {
-      fill();
+    written: (hashOfPatch) => {
+      refillTokens();
       tokens = Math.max(0, tokens - 1);
-      const undone = revertCount(effect);
+      const reverts = revertCount(hashOfPatch);
       // The first revert may be an accident and is repaired at once.
-      const backoffMs = undone === 0 ? 0 : backoffDelay(undone - 1, revertBackoff) * (0.75 + random() / 2);
-      last = { effect, atMs: nowMs(), undone, backoffMs: backoffMs };
-      return undone;
+      const backoffMs = reverts === 0 ? 0 : backoffDelay(reverts - 1, revertBackoff) * (0.75 + random() / 2);
+      lastWrite = { effect: hashOfPatch, atMs: nowMs(), undone: reverts, backoffMs: backoffMs };
+      return reverts;
     },
   };
 }

@@ -1,19 +1,19 @@
-import { backend, envoyProxy, httpRouteFilter } from "./others.ts";
+import { backendCatalog, envoyProxyCatalog, httpRouteFilterCatalog } from "./others.ts";
 import type { FieldCatalog } from "./rows.ts";
-import { envoyExtensionPolicy, securityPolicy } from "./security.ts";
-import { backendTrafficPolicy, clientTrafficPolicy } from "./traffic.ts";
+import { extensionPolicyCatalog, securityPolicyCatalog } from "./security.ts";
+import { backendTrafficCatalog, clientTrafficCatalog } from "./traffic.ts";
 
 export { type CatalogRow, convertPlainSettings, type FieldCatalog, fieldsOfRow } from "./rows.ts";
 
 /** The kinds of Envoy Gateway 1.10 that are converted. */
-export const catalogs: ReadonlyMap<string, FieldCatalog> = new Map([
-  ["SecurityPolicy", securityPolicy],
-  ["BackendTrafficPolicy", backendTrafficPolicy],
-  ["ClientTrafficPolicy", clientTrafficPolicy],
-  ["EnvoyExtensionPolicy", envoyExtensionPolicy],
-  ["EnvoyProxy", envoyProxy],
-  ["HTTPRouteFilter", httpRouteFilter],
-  ["Backend", backend],
+export const fieldCatalogsByKind: ReadonlyMap<string, FieldCatalog> = new Map([
+  ["SecurityPolicy", securityPolicyCatalog],
+  ["BackendTrafficPolicy", backendTrafficCatalog],
+  ["ClientTrafficPolicy", clientTrafficCatalog],
+  ["EnvoyExtensionPolicy", extensionPolicyCatalog],
+  ["EnvoyProxy", envoyProxyCatalog],
+  ["HTTPRouteFilter", httpRouteFilterCatalog],
+  ["Backend", backendCatalog],
 ]);
 
 /** How all Gateways differ from those of Envoy Gateway, whatever their policies. */

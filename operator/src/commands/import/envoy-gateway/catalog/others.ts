@@ -9,20 +9,20 @@ import {
   differs,
   dropField,
   failClosedOrDrop,
+  mapByTable,
   needsConfirmation,
   noEffect,
-  oneOf,
   same,
   settingRow,
 } from "./rows.ts";
-import { reference } from "./security.ts";
+import { objectRefFields } from "./security.ts";
 
-const kubernetes = "provider.kubernetes";
-const workload = `${kubernetes}.{envoyDeployment,envoyDaemonSet}`;
-const service = `${kubernetes}.envoyService`;
-const tracing = "telemetry.tracing";
+const kubernetesPath = "provider.kubernetes";
+const workloadPath = `${kubernetesPath}.{envoyDeployment,envoyDaemonSet}`;
+const servicePath = `${kubernetesPath}.envoyService`;
+const tracingPath = "telemetry.tracing";
 
-function utilization({ value }: SpecField): unknown {
+function convertUtilizationTargets({ value }: SpecField): unknown {
   const targetOf = (name: string) =>
     dig(
       listOf(value).find((metric) => dig(metric, "resource", "name") === name),
@@ -34,73 +34,73 @@ function utilization({ value }: SpecField): unknown {
 }
 
 /** `provider` is a guard, since it can keep the load balancer private. In the catalogs below, all fields are. */
-export const envoyProxy = createFieldCatalog(/^(provider|preserveRouteOrder|filterOrder)$/, [
+export const envoyProxyCatalog = createFieldCatalog(/^(provider|preserveRouteOrder|filterOrder)$/, [
   same("mergeType=Replace|StrategicMerge|JSONMerge provider.type=Kubernetes", "the Gateway's MeshConfig"),
   noEffect("provider.{type=Host,host.*}", "gatewright standalone runs Envoy without a cluster"),
-  settingRow(`${kubernetes}.envoyDeployment.replicas concurrency`, "proxy."),
-  settingRow(`${workload}.container.resources.*`, "proxy."),
-  settingRow(`${workload}.pod.annotations.*`, "proxy.podAnnotations"),
-  settingRow(`${workload}.pod.labels.*`, "proxy.podLabels"),
+  settingRow(`${kubernetesPath}.envoyDeployment.replicas concurrency`, "proxy."),
+  settingRow(`${workloadPath}.container.resources.*`, "proxy."),
+  settingRow(`${workloadPath}.pod.annotations.*`, "proxy.podAnnotations"),
+  settingRow(`${workloadPath}.pod.labels.*`, "proxy.podLabels"),
   settingRow(
-    `${workload}.pod.{affinity,nodeSelector,tolerations,topologySpreadConstraints,priorityClassName}.*`,
+    `${workloadPath}.pod.{affinity,nodeSelector,tolerations,topologySpreadConstraints,priorityClassName}.*`,
     "proxy.scheduling.",
     undefined,
     "selectors for the labels of Envoy Gateway's pods do not match the new pods",
   ),
-  settingRow(`${workload}.strategy.rollingUpdate.*`, "proxy."),
+  settingRow(`${workloadPath}.strategy.rollingUpdate.*`, "proxy."),
   noEffect(
-    `${workload}.{name,strategy.type=RollingUpdate} ${kubernetes}.{envoyService,envoyHpa,envoyPDB}.name`,
+    `${workloadPath}.{name,strategy.type=RollingUpdate} ${kubernetesPath}.{envoyService,envoyHpa,envoyPDB}.name`,
     "Gatewright's default applies",
   ),
   differs(
-    `${workload}.{container.{image,imageRepository},pod.imagePullSecrets.*}`,
+    `${workloadPath}.{container.{image,imageRepository},pod.imagePullSecrets.*}`,
     "the image is the one that Gatewright is tested with",
   ),
   differs(
-    `${workload}.{container,pod}.securityContext.*`,
+    `${workloadPath}.{container,pod}.securityContext.*`,
     "the pods meet the Pod Security level restricted; proxy.patches of the class's MeshConfig can change that",
   ),
   dropField(
-    `${workload}.{container.volumeMounts.*,pod.volumes.*,initContainers.*} ${kubernetes}.envoyServiceAccount.*`,
+    `${workloadPath}.{container.volumeMounts.*,pod.volumes.*,initContainers.*} ${kubernetesPath}.envoyServiceAccount.*`,
     "this gives the pods privileges, so set the equivalent in proxy of the class's MeshConfig",
   ),
   dropField(
-    `${workload}.container.env.*`,
+    `${workloadPath}.container.env.*`,
     "set plain values in proxy.env, and others by proxy.patches of the class's MeshConfig",
   ),
   dropField(
-    `${kubernetes}.useListenerPortAsContainerPort`,
+    `${kubernetesPath}.useListenerPortAsContainerPort`,
     "Envoy always binds the port of the listener; to use host ports, set proxy.network",
   ),
-  settingRow(`${kubernetes}.envoyHpa.{minReplicas,maxReplicas,behavior.*}`, "proxy.autoscaling."),
+  settingRow(`${kubernetesPath}.envoyHpa.{minReplicas,maxReplicas,behavior.*}`, "proxy.autoscaling."),
   settingRow(
-    `${kubernetes}.envoyHpa.metrics.*`,
+    `${kubernetesPath}.envoyHpa.metrics.*`,
     "proxy.autoscaling",
-    utilization,
+    convertUtilizationTargets,
     "only CPU and memory utilization targets are imported",
   ),
-  settingRow(`${kubernetes}.envoyPDB.maxUnavailable`, "proxy.disruption."),
-  differs(`${kubernetes}.envoyPDB.minAvailable`, "one Envoy may be unavailable at a time"),
+  settingRow(`${kubernetesPath}.envoyPDB.maxUnavailable`, "proxy.disruption."),
+  differs(`${kubernetesPath}.envoyPDB.minAvailable`, "one Envoy may be unavailable at a time"),
   dropField(
-    `${workload}.{patch.*,strategy.type} ${kubernetes}.{envoyHpa,envoyPDB}.patch.*`,
+    `${workloadPath}.{patch.*,strategy.type} ${kubernetesPath}.{envoyHpa,envoyPDB}.patch.*`,
     "adapt it to the new objects in proxy.patches of the class's MeshConfig, which applies to all its Gateways",
   ),
   settingRow(
-    `${service}.{type,allocateLoadBalancerNodePorts,externalTrafficPolicy,loadBalancerClass,{annotations,labels,loadBalancerSourceRanges}.*}`,
+    `${servicePath}.{type,allocateLoadBalancerNodePorts,externalTrafficPolicy,loadBalancerClass,{annotations,labels,loadBalancerSourceRanges}.*}`,
     "proxy.service.",
   ),
   dropField(
-    `${service}.loadBalancerIP`,
+    `${servicePath}.loadBalancerIP`,
     "the old load balancer has this address; set another one in the Gateway's addresses",
   ),
   failClosedOrDrop(
-    `${service}.patch.*`,
+    `${servicePath}.patch.*`,
     "the patch may keep the load balancer private: set the equivalent in proxy.service, or in proxy.patches of the class's MeshConfig",
   ),
   settingRow(
     "ipFamily",
     "proxy.service",
-    oneOf({
+    mapByTable({
       IPv4: { ipFamilyPolicy: "SingleStack", ipFamilies: ["IPv4"] },
       IPv6: { ipFamilyPolicy: "SingleStack", ipFamilies: ["IPv6"] },
       DualStack: { ipFamilyPolicy: "RequireDualStack" },
@@ -123,27 +123,27 @@ export const envoyProxy = createFieldCatalog(/^(provider|preserveRouteOrder|filt
     "telemetry.accessLog; a Gateway has one log, without metadata, which goes to the first OpenTelemetry sink or else to the standard output. Matches for error statuses become only.errors; with other matches, all requests are logged. The type Listener adds failedHandshakes, and Upstream adds attempts",
   ),
   differs(
-    `${tracing}.provider.{type=OpenTelemetry,host,port,backendRefs[].{group,kind,name,namespace,port}}`,
+    `${tracingPath}.provider.{type=OpenTelemetry,host,port,backendRefs[].{group,kind,name,namespace,port}}`,
     "telemetry.tracing; spans have other names and attributes, and backends get another Traceparent",
   ),
   same(
-    `${tracing}.{samplingRate,samplingFraction.*,provider.{serviceName,openTelemetry.headers.*}}`,
+    `${tracingPath}.{samplingRate,samplingFraction.*,provider.{serviceName,openTelemetry.headers.*}}`,
     "telemetry.tracing",
   ),
-  differs(`${tracing}.{customTags,tags}.*`, "attributes, for literal values and request headers"),
-  dropField(`${tracing}.provider.{type,zipkin.*}`, "spans are sent only by OTLP: name an OpenTelemetry collector"),
+  differs(`${tracingPath}.{customTags,tags}.*`, "attributes, for literal values and request headers"),
+  dropField(`${tracingPath}.provider.{type,zipkin.*}`, "spans are sent only by OTLP: name an OpenTelemetry collector"),
   dropField(
-    `${tracing}.{{client,overall}SamplingFraction.*,spanName.*,provider.openTelemetry.{resourceAttributes,sampler}.*}`,
+    `${tracingPath}.{{client,overall}SamplingFraction.*,spanName.*,provider.openTelemetry.{resourceAttributes,sampler}.*}`,
     "Gatewright's default applies",
   ),
-  dropField(`${tracing}.provider.backendSettings.*`, "give the collector's Service a ServicePolicy"),
+  dropField(`${tracingPath}.provider.backendSettings.*`, "give the collector's Service a ServicePolicy"),
   dropField("telemetry.metrics.sinks.*", "Envoys push no metrics: let the collector scrape them"),
   differs(
     "telemetry.metrics.{prometheus,matches,clusterStatName,enableVirtualHostStats,enablePerEndpointStats,enableRequestResponseSizesStats,enableGRPCStats}.*",
     "Envoys serve metrics for Prometheus, with different cluster names",
   ),
   differs("telemetry.{healthCheckLog,requestID}.*", "Gatewright's default applies"),
-  same(`backendTLS.clientCertificateRef.${reference}`, "tls.backend of the Gateway"),
+  same(`backendTLS.clientCertificateRef.${objectRefFields}`, "tls.backend of the Gateway"),
   dropField("backendTLS.{minVersion,maxVersion,ciphers.*}", "set it in the options of each BackendTLSPolicy"),
   dropField("backendTLS.alpnProtocols.*", "set protocol in the ServicePolicy of each backend"),
   dropField("backendTLS.{ecdhCurves,fingerprints,signatureAlgorithms}.*", "Gatewright's default applies"),
@@ -163,7 +163,7 @@ export const envoyProxy = createFieldCatalog(/^(provider|preserveRouteOrder|filt
   differs("routingType=Service", "routeTo: ClusterIP, for the Services of the routes in the input"),
 ]);
 
-export const httpRouteFilter = createFieldCatalog(/^/, [
+export const httpRouteFilterCatalog = createFieldCatalog(/^/, [
   same("directResponse.{statusCode,contentType,header.{set,add}[].{name,value}}", "directResponse"),
   differs(
     "directResponse.body.{type=Inline|ValueRef,inline,valueRef.{group,kind,name}}",
@@ -178,7 +178,7 @@ export const httpRouteFilter = createFieldCatalog(/^/, [
   failClosedOrDrop("urlRewrite.hostname.{type,header,pathRegex.*}", "a rule can only set a fixed host"),
   differs("urlRewrite.appendXForwardedHost", "the backend gets X-Forwarded-Host if the host is rewritten"),
   differs(
-    `credentialInjection.{header,overwrite,credential.valueRef.${reference}}`,
+    `credentialInjection.{header,overwrite,credential.valueRef.${objectRefFields}}`,
     "header_mutation; write each % in the Secret as %%, or use backendCredential",
   ),
   failClosedOrDrop("matches.*", "a rule cannot match cookies: match the Cookie header with a regex"),
@@ -187,7 +187,7 @@ export const httpRouteFilter = createFieldCatalog(/^/, [
   dropField("backendPriority", "name the standby in failover of a ServicePolicy"),
 ]);
 
-export const backend = createFieldCatalog(/^/, [
+export const backendCatalog = createFieldCatalog(/^/, [
   same(
     "type=Endpoints|KubernetesService kubernetesService.{name,port} endpoints[].{ip.{address,port},fqdn.{hostname,port}}",
     "a Service",

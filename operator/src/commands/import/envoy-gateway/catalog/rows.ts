@@ -23,15 +23,15 @@ export type CatalogRow = {
   readonly convert?: (field: SpecField) => unknown;
 };
 
-const row =
+const rowBuilder =
   (verdict: CatalogRow["verdict"]) =>
   (fields: string, message: string): CatalogRow => ({ fields, verdict, message });
 
-export const same = row("same");
-export const differs = row("differs");
-export const noEffect = row("no effect");
-export const dropField = row("left out");
-export const failClosedOrDrop = row("refused");
+export const same = rowBuilder("same");
+export const differs = rowBuilder("differs");
+export const noEffect = rowBuilder("no effect");
+export const dropField = rowBuilder("left out");
+export const failClosedOrDrop = rowBuilder("refused");
 
 /** Turns a difference into a question for the user: for all values, or only for those that `isRisky` selects. */
 export const needsConfirmation = (ruling: CatalogRow, isRisky: CatalogRow["isRisky"] = () => true): CatalogRow => ({
@@ -50,13 +50,13 @@ export function settingRow(
   return { fields, verdict: difference === undefined ? "same" : "differs", message, to, ...(convert && { convert }) };
 }
 
-/** Converts a value by a table. */
-export const oneOf =
+/** Returns a converter that looks a field's value up in a table. */
+export const mapByTable =
   (values: Fields) =>
   ({ text = "" }: SpecField): unknown =>
     Object.hasOwn(values, text) ? values[text] : undefined;
 
-export const targetRows: readonly CatalogRow[] = [
+export const policyTargetRows: readonly CatalogRow[] = [
   same("{targetRef,targetRefs[]}.{group,kind,name,sectionName}", "targetRefs"),
   same(
     "targetSelectors[].{group,kind,matchLabels.*,matchExpressions[].{key,operator,values[]}}",
@@ -77,13 +77,13 @@ export type FieldCatalog = {
   readonly judge: (field: SpecField) => readonly { readonly field: SpecField; readonly ruling?: CatalogRow }[];
 };
 
-function expand(pattern: string): readonly string[] {
-  const [whole, choices] = /\{([^{}]*)\}/.exec(pattern) ?? [];
-  if (whole === undefined || choices === undefined) return [pattern];
-  return [...new Set(choices.split(",").flatMap((choice) => expand(pattern.replace(whole, choice))))];
+function expandBraces(pattern: string): readonly string[] {
+  const [wildcardEntry, choices] = /\{([^{}]*)\}/.exec(pattern) ?? [];
+  if (wildcardEntry === undefined || choices === undefined) return [pattern];
+  return [...new Set(choices.split(",").flatMap((choice) => expandBraces(pattern.replace(wildcardEntry, choice))))];
 }
 
-export const fieldsOfRow = ({ fields }: CatalogRow): readonly string[] => fields.split(" ").flatMap(expand);
+export const fieldsOfRow = ({ fields }: CatalogRow): readonly string[] => fields.split(" ").flatMap(expandBraces);
 
 export function createFieldCatalog(guardFeatures: RegExp, rulings: readonly CatalogRow[]): FieldCatalog {
   const entries = rulings.flatMap((ruling) =>
@@ -101,12 +101,13 @@ export function createFieldCatalog(guardFeatures: RegExp, rulings: readonly Cata
   const judge: FieldCatalog["judge"] = (field) => {
     const { topic, value, text } = field;
     if (!field.isSet) return [];
-    const whole = byTopic.get(`${topic}.*`)?.[0];
-    if (whole !== undefined) return [{ field, ruling: whole.ruling }];
+    const wildcardEntry = byTopic.get(`${topic}.*`)?.[0];
+    if (wildcardEntry !== undefined) return [{ field, ruling: wildcardEntry.ruling }];
     if (Array.isArray(value) && parents.has(`${topic}[`)) return field.items.flatMap(judge);
     // An empty object can switch a feature on.
-    const ofEmpty = isFields(value) && Object.keys(value).length === 0 ? byTopic.get(`${topic}()`)?.[0] : undefined;
-    if (ofEmpty !== undefined) return [{ field, ruling: ofEmpty.ruling }];
+    const emptyObjectEntry =
+      isFields(value) && Object.keys(value).length === 0 ? byTopic.get(`${topic}()`)?.[0] : undefined;
+    if (emptyObjectEntry !== undefined) return [{ field, ruling: emptyObjectEntry.ruling }];
     if (isFields(value) && (field.path.length === 0 || parents.has(`${topic}.`)))
       return Object.keys(value).flatMap((name) => judge(field.member(name)));
     const entry =

@@ -9,11 +9,11 @@ import {
   failClosedOrDrop,
   needsConfirmation,
   noEffect,
+  policyTargetRows,
   same,
-  targetRows,
 } from "./rows.ts";
 
-export const reference = "{group,kind,name,namespace}";
+export const objectRefFields = "{group,kind,name,namespace}";
 
 /** The rows for the fields below `parent` that name a server. */
 export const serverRows = (parent: string): readonly CatalogRow[] => [
@@ -24,17 +24,17 @@ export const serverRows = (parent: string): readonly CatalogRow[] => [
 
 const [provider, rule] = ["jwt.providers[]", "authorization.rules[]"];
 
-export const securityPolicy = createFieldCatalog(/^(?!cors$)/, [
-  ...targetRows,
+export const securityPolicyCatalog = createFieldCatalog(/^(?!cors$)/, [
+  ...policyTargetRows,
   differs(
     "cors.{allowOrigins[],allowOriginRegexes[]}",
     "cors; responses get Vary: Origin, and lose the backend's Access-Control-Allow-Credentials unless allowCredentials is set",
   ),
   same("cors.{allowMethods[],allowHeaders[],exposeHeaders[],maxAge,allowCredentials}", "cors"),
   same("csrf.{additionalOrigins[],shadowFraction.{numerator,denominator}}", "csrf"),
-  same(`basicAuth.{users.${reference},forwardUsernameHeader}`, "basicAuth"),
+  same(`basicAuth.{users.${objectRefFields},forwardUsernameHeader}`, "basicAuth"),
   same(
-    `apiKeyAuth.{credentialRefs[].${reference},extractFrom[].{headers[],params[],cookies[]},forwardClientIDHeader,sanitize}`,
+    `apiKeyAuth.{credentialRefs[].${objectRefFields},extractFrom[].{headers[],params[],cookies[]},forwardClientIDHeader,sanitize}`,
     "apiKeyAuth",
   ),
 
@@ -58,7 +58,7 @@ export const securityPolicy = createFieldCatalog(/^(?!cors$)/, [
   same("oidc.provider.{authorizationEndpoint,tokenEndpoint,endSessionEndpoint}", "oidc"),
   ...serverRows("oidc.provider"),
   same(
-    `oidc.{clientID,{clientIDRef,clientSecret}.${reference},scopes[],cookieDomain,forwardAccessToken,refreshToken}`,
+    `oidc.{clientID,{clientIDRef,clientSecret}.${objectRefFields},scopes[],cookieDomain,forwardAccessToken,refreshToken}`,
     "oidc",
   ),
   differs("oidc.logoutPath", "logoutPath; a logout without an ID token sends no empty id_token_hint"),
@@ -103,8 +103,8 @@ export const securityPolicy = createFieldCatalog(/^(?!cors$)/, [
   ),
 ]);
 
-export const envoyExtensionPolicy = createFieldCatalog(/^/, [
-  ...targetRows,
+export const extensionPolicyCatalog = createFieldCatalog(/^/, [
+  ...policyTargetRows,
   same("lua[].{type=Inline|ValueRef,valueRef.{group,kind},filterContext.*}", "lua"),
   needsConfirmation(
     differs(

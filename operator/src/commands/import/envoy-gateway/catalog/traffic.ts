@@ -8,21 +8,21 @@ import {
   differs,
   dropField,
   failClosedOrDrop,
+  mapByTable,
   needsConfirmation,
   noEffect,
-  oneOf,
+  policyTargetRows,
   same,
   settingRow,
-  targetRows,
 } from "./rows.ts";
-import { reference } from "./security.ts";
+import { objectRefFields } from "./security.ts";
 
-const pings = (keepalive: SpecField): unknown =>
+const convertHttp2Keepalive = (keepalive: SpecField): unknown =>
   parseDurationMs(keepalive.at("interval").text ?? "")
     ? { pingInterval: keepalive.at("interval").text, pingTimeout: keepalive.at("timeout").text }
     : undefined;
 
-const http2 = (parent: string) => [
+const connectionRows = (parent: string) => [
   settingRow("http2.initialStreamWindowSize", `${parent}http2.streamWindowSize`),
   settingRow("http2.initialConnectionWindowSize", `${parent}http2.connectionWindowSize`),
   settingRow("http2.maxConcurrentStreams", `${parent}http2.`),
@@ -30,12 +30,17 @@ const http2 = (parent: string) => [
   settingRow("tcpKeepalive.idleTime", `${parent}tcpKeepalive`),
   differs("tcpKeepalive()", "Envoy always sends TCP keepalive probes, after 3 idle minutes"),
   differs("tcpKeepalive.{interval,probes}", "Envoy sends up to nine keepalive probes, 30 s apart"),
-  settingRow("http2.connectionKeepalive.*", `${parent}http2`, pings, "only interval and timeout are imported"),
+  settingRow(
+    "http2.connectionKeepalive.*",
+    `${parent}http2`,
+    convertHttp2Keepalive,
+    "only interval and timeout are imported",
+  ),
   differs("http2.onInvalidMessage connection.socketBufferLimit", "Envoy's default applies"),
   dropField("http1.enableTrailers", "trailers of HTTP/1.1 are dropped"),
 ];
 
-function hashBy(hash: SpecField): unknown {
+function convertHashKeys(hash: SpecField): unknown {
   const named = (type: string, ...fields: readonly SpecField[]) =>
     fields.filter(({ isSet }) => isSet).map((field) => ({ type, name: field.at("name").text }));
   if (hash.at("type").text === "SourceIP") return [{ type: "ClientAddress" }];
@@ -46,16 +51,16 @@ function hashBy(hash: SpecField): unknown {
   ];
 }
 
-const limit = "rateLimit.{local,global}.rules[]";
+const limitRulePath = "rateLimit.{local,global}.rules[]";
 const [active, passive] = ["healthCheck.active", "healthCheck.passive"];
-const override = "responseOverride[]";
-const isLongCheck = ({ text = "" }: SpecField): boolean => (parseDurationMs(text) ?? 0) > 5_000;
-const noPanic = "unhealthy endpoints get no requests, even if all are unhealthy";
+const overridePath = "responseOverride[]";
+const exceedsMaxCheckTimeout = ({ text = "" }: SpecField): boolean => (parseDurationMs(text) ?? 0) > 5_000;
+const noPanicModeNote = "unhealthy endpoints get no requests, even if all are unhealthy";
 
-export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffer)$/, [
-  ...targetRows,
+export const backendTrafficCatalog = createFieldCatalog(/^(rateLimit|requestBuffer)$/, [
+  ...policyTargetRows,
   same(
-    `rateLimit.type=Local|Global ${limit}.{shadowMode,limit.unit=Second|Minute|Hour|Day|Week|Month|Year}`,
+    `rateLimit.type=Local|Global ${limitRulePath}.{shadowMode,limit.unit=Second|Minute|Hour|Day|Week|Month|Year}`,
     "a rate limit",
   ),
   differs("rateLimit.local.rules[].limit.requests", "a local limit; the typed form sets no X-RateLimit-* headers"),
@@ -64,22 +69,25 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
     "a global limit, which needs the Helm value rateLimit; all hosts of a rule share one counter",
   ),
   same(
-    `${limit}.clientSelectors[].{headers,queryParams}[].{name,value,invert,type=Exact|RegularExpression|Distinct}`,
+    `${limitRulePath}.clientSelectors[].{headers,queryParams}[].{name,value,invert,type=Exact|RegularExpression|Distinct}`,
     "a rate limit",
   ),
   same(
-    `${limit}.clientSelectors[].{methods[].{value,invert},sourceCIDR.{value,invert,type=Exact|Distinct}}`,
+    `${limitRulePath}.clientSelectors[].{methods[].{value,invert},sourceCIDR.{value,invert,type=Exact|Distinct}}`,
     "a rate limit",
   ),
-  same(`${limit}.clientSelectors[].path.{value,invert,type=Exact|PathPrefix|RegularExpression}`, "a rate limit"),
-  same(`${limit}.shared`, "a rate limit"),
-  differs(`${limit}.xRateLimitHeaders`, "a typed local limit sets no X-RateLimit-* headers"),
+  same(
+    `${limitRulePath}.clientSelectors[].path.{value,invert,type=Exact|PathPrefix|RegularExpression}`,
+    "a rate limit",
+  ),
+  same(`${limitRulePath}.shared`, "a rate limit"),
+  differs(`${limitRulePath}.xRateLimitHeaders`, "a typed local limit sets no X-RateLimit-* headers"),
   same(
     "rateLimit.global.rules[].cost.{request,response}.{from=Number|Metadata,number,metadata.{namespace,key}}",
     "hitsAddend",
   ),
   failClosedOrDrop(
-    `rateLimit.local.rules[].cost.* ${limit}.limit.fromMetadata.*`,
+    `rateLimit.local.rules[].cost.* ${limitRulePath}.limit.fromMetadata.*`,
     "write the opaque form of the limit, with hitsAddend or limit",
   ),
   differs(
@@ -98,21 +106,27 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
   same("bandwidthLimit.{request,response}.limit.{value,unit=Second|Minute|Hour}", "bandwidth_limit"),
   dropField("bandwidthLimit.response.responseTrailers.*", "responses get no trailers"),
   differs(
-    `${override}.match.statusCodes[].{type=Value|Range,value,range.{start,end}}`,
+    `${overridePath}.match.statusCodes[].{type=Value|Range,value,range.{start,end}}`,
     "custom_response, which does not replace the refusals of guards; errorPages for a single page from a ConfigMap",
   ),
   same(
-    `${override}.match.{request,response}Headers[].{name,value.{type=Exact|Prefix|Suffix|RegularExpression,value}}`,
+    `${overridePath}.match.{request,response}Headers[].{name,value.{type=Exact|Prefix|Suffix|RegularExpression,value}}`,
     "custom_response",
   ),
-  same(`${override}.response.statusCode`, "custom_response, or errorPages.statusCode for an error status"),
-  same(`${override}.response.{contentType,header.{set,add}[].{name,value}} ${override}.source=All`, "custom_response"),
+  same(`${overridePath}.response.statusCode`, "custom_response, or errorPages.statusCode for an error status"),
+  same(
+    `${overridePath}.response.{contentType,header.{set,add}[].{name,value}} ${overridePath}.source=All`,
+    "custom_response",
+  ),
   differs(
-    `${override}.response.body.{type=Inline|ValueRef,inline,valueRef.{group,kind,name}}`,
+    `${overridePath}.response.body.{type=Inline|ValueRef,inline,valueRef.{group,kind,name}}`,
     "custom_response gets a copy of the body; errorPages reads it from the ConfigMap",
   ),
-  dropField(`${override}.redirect.*`, "custom_response does not redirect; errorPages fetches a page from a Service"),
-  failClosedOrDrop(`${override}.source=Local|Backend`, "custom_response replaces responses of any source"),
+  dropField(
+    `${overridePath}.redirect.*`,
+    "custom_response does not redirect; errorPages fetches a page from a Service",
+  ),
+  failClosedOrDrop(`${overridePath}.source=Local|Backend`, "custom_response replaces responses of any source"),
 
   same("timeout.http.requestTimeout", "routeDefaults of the Gateway"),
   same("timeout.http.streamIdleTimeout", "idleTimeout for a route, and clients.streamIdleTimeout for a Gateway"),
@@ -150,7 +164,7 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
   settingRow(
     "loadBalancer.consistentHash.*",
     "loadBalancing.hashBy",
-    hashBy,
+    convertHashKeys,
     "a cookie with a ttl becomes a session, whose Set-Cookie has another value and Gatewright's attributes",
   ),
   settingRow("loadBalancer.slowStart.window", "loadBalancing.slowStart."),
@@ -172,8 +186,8 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
     settingRow(
       `${active}.type=HTTP|TCP|GRPC`,
       "healthCheck",
-      oneOf({ HTTP: {}, TCP: {}, GRPC: { grpc: {} } }),
-      noPanic,
+      mapByTable({ HTTP: {}, TCP: {}, GRPC: { grpc: {} } }),
+      noPanicModeNote,
     ),
   ),
   settingRow(`${active}.{interval,healthyThreshold,unhealthyThreshold,overrides.port}`, "healthCheck."),
@@ -181,10 +195,10 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
     settingRow(
       `${active}.timeout`,
       "healthCheck.",
-      (field) => (isLongCheck(field) ? "5s" : field.text),
+      (field) => (exceedsMaxCheckTimeout(field) ? "5s" : field.text),
       "it is at most 5s",
     ),
-    isLongCheck,
+    exceedsMaxCheckTimeout,
   ),
   needsConfirmation(
     settingRow(`${active}.http.path`, "healthCheck.http.", undefined, "without expectedStatuses, 200 to 399 pass"),
@@ -211,7 +225,7 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
     ),
     ({ path, value }) => path.at(-1) !== "interval" && Boolean(value),
   ),
-  needsConfirmation(differs("healthCheck.panicThreshold", noPanic), ({ value }) => value !== 0),
+  needsConfirmation(differs("healthCheck.panicThreshold", noPanicModeNote), ({ value }) => value !== 0),
   dropField("admissionControl()", "write loadShedding in a ServicePolicy"),
   settingRow("admissionControl.minSuccessRate", "loadShedding.successRate.percent"),
   settingRow("admissionControl.maxRejectionPercent", "loadShedding.maxPercent"),
@@ -222,7 +236,7 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
     "5xx responses and gRPC's server errors count as failures",
   ),
   settingRow("proxyProtocol.version", "proxyProtocol"),
-  ...http2(""),
+  ...connectionRows(""),
   dropField("http1.preserveHeaderCase", "set clients.headerCase for the Gateway"),
   dropField(
     "useClientProtocol http3.*",
@@ -240,12 +254,12 @@ export const backendTrafficPolicy = createFieldCatalog(/^(rateLimit|requestBuffe
   ),
 ]);
 
-const validation = "tls.clientValidation";
+const clientValidationPath = "tls.clientValidation";
 const [early, late] = ["headers.earlyRequestHeaders", "headers.lateResponseHeaders"];
-const kibibytes = ({ text = "" }: SpecField) => Math.ceil((parseQuantity(text) ?? 0) / 1024);
+const toKibibytes = ({ text = "" }: SpecField) => Math.ceil((parseQuantity(text) ?? 0) / 1024);
 
-export const clientTrafficPolicy = createFieldCatalog(/^(tls|clientIPDetection|proxyProtocol|enableProxyProtocol)$/, [
-  ...targetRows,
+export const clientTrafficCatalog = createFieldCatalog(/^(tls|clientIPDetection|proxyProtocol|enableProxyProtocol)$/, [
+  ...policyTargetRows,
   settingRow("clientIPDetection.xForwardedFor.trustedCIDRs.*", "clients.trustedProxies.addresses"),
   // Envoy Gateway treats 0 as 1.
   settingRow(
@@ -272,18 +286,21 @@ export const clientTrafficPolicy = createFieldCatalog(/^(tls|clientIPDetection|p
   same("tls.{minVersion,maxVersion,alpnProtocols[]}", "options of the listener"),
   needsConfirmation(differs("tls.ciphers[]", "an option of the listener, with the ciphers that Gatewright offers")),
   same(
-    `${validation}.{caCertificateRefs[].${reference},optional,mode=RequireAndVerify|VerifyIfGiven}`,
+    `${clientValidationPath}.{caCertificateRefs[].${objectRefFields},optional,mode=RequireAndVerify|VerifyIfGiven}`,
     "the option client-ca",
   ),
-  dropField(`${validation}.mode=Request`, "Envoy asks for a certificate only if it has a CA, and then verifies it"),
-  dropField(`${validation}.allowExpiredCertificate`, "expired certificates are refused"),
-  failClosedOrDrop(`${validation}.mode=RequireAny`, "a client's certificate is always verified by a CA"),
+  dropField(
+    `${clientValidationPath}.mode=Request`,
+    "Envoy asks for a certificate only if it has a CA, and then verifies it",
+  ),
+  dropField(`${clientValidationPath}.allowExpiredCertificate`, "expired certificates are refused"),
+  failClosedOrDrop(`${clientValidationPath}.mode=RequireAny`, "a client's certificate is always verified by a CA"),
   failClosedOrDrop(
-    `${validation}.{subjectAltNames,certificateHashes,spkiHashes}.*`,
+    `${clientValidationPath}.{subjectAltNames,certificateHashes,spkiHashes}.*`,
     "only the CA is checked: use a CA for just these clients, or an rbac for their names",
   ),
   failClosedOrDrop(
-    `${validation}.crl.*`,
+    `${clientValidationPath}.crl.*`,
     "put the revocation lists into the entry ca.crl beside ca.crt, and then ignore this field",
   ),
   settingRow("tls.fingerprints.*", "clients.tlsFingerprints", () => true, "all listeners compute both JA3 and JA4"),
@@ -295,23 +312,27 @@ export const clientTrafficPolicy = createFieldCatalog(/^(tls|clientIPDetection|p
     "both tickets and IDs resume sessions, unless the port verifies client certificates",
   ),
 
-  settingRow("path.disableMergeSlashes", "paths.repeatedSlashes", oneOf({ true: "KeepUnchanged" })),
+  settingRow("path.disableMergeSlashes", "paths.repeatedSlashes", mapByTable({ true: "KeepUnchanged" })),
   settingRow("path.escapedSlashesAction=KeepUnchanged|UnescapeAndRedirect", "paths.escapedSlashes"),
-  settingRow("path.escapedSlashesAction=RejectRequest", "paths.escapedSlashes", oneOf({ RejectRequest: "Reject" })),
+  settingRow(
+    "path.escapedSlashesAction=RejectRequest",
+    "paths.escapedSlashes",
+    mapByTable({ RejectRequest: "Reject" }),
+  ),
   needsConfirmation(differs("path.escapedSlashesAction", "the client is redirected to the path with /")),
   settingRow(
     "headers.withUnderscoresAction",
     "clients.headersWithUnderscores",
-    oneOf({ Allow: "Allow", DropHeader: "Drop", RejectRequest: "Reject" }),
+    mapByTable({ Allow: "Allow", DropHeader: "Drop", RejectRequest: "Reject" }),
   ),
-  settingRow("headers.preserveXRequestID", "clients.requestID", oneOf({ true: "Preserve" })),
+  settingRow("headers.preserveXRequestID", "clients.requestID", mapByTable({ true: "Preserve" })),
   settingRow(
     "headers.requestID=PreserveOrGenerate|Generate",
     "clients.requestID",
-    oneOf({ PreserveOrGenerate: "Preserve" }),
+    mapByTable({ PreserveOrGenerate: "Preserve" }),
   ),
   settingRow("headers.requestID", "clients.requestID", () => "Preserve", "a request without an ID gets one"),
-  settingRow("headers.maxRequestHeaderLimit", "clients.maxRequestHeadersKiB", kibibytes),
+  settingRow("headers.maxRequestHeaderLimit", "clients.maxRequestHeadersKiB", toKibibytes),
   settingRow(
     "headers.xForwardedClientCert.mode=SanitizeSet|AppendForward",
     "clients.forwardClientCertificate.enabled",
@@ -336,7 +357,7 @@ export const clientTrafficPolicy = createFieldCatalog(/^(tls|clientIPDetection|p
     "headers.{disableRateLimitHeaders,disableRetryAfterHeader}",
     "each rate limit decides whether responses get X-RateLimit-* and Retry-After",
   ),
-  settingRow("http1.preserveHeaderCase", "clients.headerCase", oneOf({ true: "Preserve" })),
+  settingRow("http1.preserveHeaderCase", "clients.headerCase", mapByTable({ true: "Preserve" })),
   differs(
     "http1.{http10.*,disableSafeMaxConnectionDuration}",
     "HTTP/1.0 is always served; set clients.defaultHost for requests without a host",
@@ -348,7 +369,7 @@ export const clientTrafficPolicy = createFieldCatalog(/^(tls|clientIPDetection|p
     (http3) => ({ enabled: true, advertisedPort: http3.at("advertisedPort").value }),
     "Alt-Svc lasts an hour, not a day",
   ),
-  ...http2("clients."),
+  ...connectionRows("clients."),
   settingRow("timeout.http.{idleTimeout,streamIdleTimeout}", "clients."),
   settingRow("timeout.tcp.idleTimeout", "clients.tcpIdleTimeout"),
   needsConfirmation(

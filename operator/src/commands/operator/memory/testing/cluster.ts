@@ -5,13 +5,13 @@ import { readClusterObject } from "../../../../cluster/source/kubernetes/index.t
 import { fieldOf, fieldsOf, silentLogger } from "../../../../core/lib/index.ts";
 import type { Change } from "../../../../core/store/index.ts";
 import { createReconciler, type Reconciler } from "../../../../serve/reconcile/index.ts";
-import { createSavedMemory, type SavedMemoryOptions } from "../saved-memory.ts";
+import { type PersisterOptions, persistLastKnownGood } from "../saved-memory.ts";
 
 export const marked = (change: Change, more: object): Change =>
   Object.assign({}, change, { object: { ...change.object, ...more } });
 
 /** A cluster whose newest replica leads. */
-export function createFakeCluster(initial: readonly Change[], overrides: Partial<SavedMemoryOptions> = {}) {
+export function createFakeCluster(initial: readonly Change[], overrides: Partial<PersisterOptions> = {}) {
   const clock = createManualTime();
   const objects = new Map(initial.map((each) => [each.key, each]));
   const replicas = new Map<Reconciler, (changes: readonly Change[]) => void>();
@@ -45,7 +45,7 @@ export function createFakeCluster(initial: readonly Change[], overrides: Partial
     hasLeader = true;
     const options = { logger: silentLogger, settings: { controllerName, rootNamespace }, checkExtension };
     const reconciler = createReconciler({ ...options, keepsClasses: true, maxDelayMs: 0 });
-    const saved = createSavedMemory({
+    const saved = persistLastKnownGood({
       ...options,
       api,
       clock,

@@ -2,24 +2,24 @@
 // filters/external-processor/picker.ts.
 import type { Service } from "@gatewright/crd-types/core/v1";
 import type { InferencePool } from "@gatewright/crd-types/inference/v1";
-import { onlyPort } from "../../backend-id.ts";
+import { implicitPort } from "../../backend-id.ts";
 import { type BackendView, invalidBackend, missingBackend } from "../../backend.ts";
 import { podSelectorOf } from "../../selectors.ts";
-import { type BackendDefinition, type KindContext, noTlsRefs, type UsedBackend } from "../definition.ts";
+import { type BackendDefinition, type BackendKindContext, noTlsRefs, type UsedBackend } from "../definition.ts";
 import { pickerRefOf } from "./picker.ts";
-import { createPools, type PoolView } from "./view.ts";
+import { createInferencePools, type PoolView } from "./view.ts";
 
 /** Presents a pool as a Service with a single port, since a reference cannot choose among the pool's target ports. */
 const asService = ({ metadata, spec: { appProtocol = "http" } }: InferencePool): Service => ({
   apiVersion: "v1",
   kind: "Service",
   metadata,
-  spec: { ports: [{ port: onlyPort, appProtocol }] },
+  spec: { ports: [{ port: implicitPort, appProtocol }] },
 });
 
 export const inferencePool: BackendDefinition<InferencePool> = {
   asService,
-  portOf: () => onlyPort,
+  portOf: () => implicitPort,
   // Only the backendRefs of an HTTPRoute may name a pool. Other uses would reach its pods without the picker.
   refusalOf: ({ purpose, from }) =>
     purpose === "requests" && from.kind === "HTTPRoute"
@@ -38,7 +38,7 @@ export const inferencePool: BackendDefinition<InferencePool> = {
     endpointPickerRef: { name: "gatewright-stand-in", port: { number: 9002 } },
   }),
   translate: (context) => {
-    const views = createPools(context);
+    const views = createInferencePools(context);
     return {
       read: (backend) => translatePoolUse(backend, views.get(backend.key), context),
       report: {
@@ -55,7 +55,7 @@ export const inferencePool: BackendDefinition<InferencePool> = {
 function translatePoolUse(
   backend: UsedBackend,
   view: PoolView | undefined,
-  { store, readPort }: KindContext,
+  { store, readPort }: BackendKindContext,
 ): BackendView {
   const { kind, key } = backend;
   const pool = store.objects.InferencePool.get(key);

@@ -6,9 +6,9 @@ import { objectKey, storedKinds } from "../../../../core/store/index.ts";
 import { endpointPicker } from "../../../../filters/index.ts";
 import { backendKindOf } from "../../../backend-objects.ts";
 import type { Problem } from "../../../problem.ts";
-import type { Picker } from "../../backend.ts";
-import { pickerCluster, tlsUseOf } from "../../cluster-name.ts";
-import type { KindContext } from "../definition.ts";
+import type { BackendEndpointPicker } from "../../backend.ts";
+import { pickerClusterName, tlsUseOf } from "../../cluster-name.ts";
+import type { BackendKindContext } from "../definition.ts";
 
 /** The reference to a pool's picker; undefined unless that is a Service. */
 export function pickerRefOf({ spec: { endpointPickerRef: ref } }: InferencePool): BackendObjectReference | undefined {
@@ -17,7 +17,10 @@ export function pickerRefOf({ spec: { endpointPickerRef: ref } }: InferencePool)
     : undefined;
 }
 
-export function translatePicker(pool: InferencePool, { store, resolveOwn }: KindContext): Picker | Problem | undefined {
+export function translatePicker(
+  pool: InferencePool,
+  { store, resolveOwn }: BackendKindContext,
+): BackendEndpointPicker | Problem | undefined {
   const {
     kind,
     metadata: { namespace = "", name = "" },
@@ -43,18 +46,21 @@ export function translatePicker(pool: InferencePool, { store, resolveOwn }: Kind
   if (target.kind === "unresolved") return invalid(target);
   const { cluster } = target;
   const failsOpen = spec.endpointPickerRef.failureMode === "FailOpen";
-  const isPlain = service?.ports?.some(
+  const isPlaintext = service?.ports?.some(
     ({ port, appProtocol }) => port === ref.port && appProtocol === "kubernetes.io/h2c",
   );
   // The Inference Extension's own picker makes a self-signed certificate at each start. So we accept any certificate,
   // unless the port is plain h2c or a policy configures TLS.
-  const called = pickerCluster(cluster.name, { anyTls: !isPlain && !tlsUseOf(cluster.name), watched: failsOpen });
+  const calledClusterName = pickerClusterName(cluster.name, {
+    anyTls: !isPlaintext && !tlsUseOf(cluster.name),
+    watched: failsOpen,
+  });
   return {
     cluster,
     filter: {
       filter: endpointPicker.name,
       config: { failsOpen },
-      servers: [{ cluster: called, authority: hostOf(cluster) }],
+      servers: [{ cluster: calledClusterName, authority: hostOf(cluster) }],
       isOfService: true,
       origin: { kind, namespace, name },
     },

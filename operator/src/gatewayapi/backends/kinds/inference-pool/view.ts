@@ -9,19 +9,19 @@ import { conditionFor } from "../../../conditions.ts";
 import type { Problem } from "../../../problem.ts";
 import { unreadProblem } from "../../../unread.ts";
 import type { DesiredCondition } from "../../../views.ts";
-import type { Picker } from "../../backend.ts";
+import type { BackendEndpointPicker } from "../../backend.ts";
 import { podSelectorOf } from "../../selectors.ts";
-import type { KindContext } from "../definition.ts";
+import type { BackendKindContext } from "../definition.ts";
 import { translatePicker } from "./picker.ts";
 
 /** A translated InferencePool, by its key. Envoy may connect to its members only if both conditions are true. */
 export type PoolView = {
   readonly accepted: DesiredCondition;
   readonly resolvedRefs: DesiredCondition;
-  readonly picker?: Picker;
+  readonly picker?: BackendEndpointPicker;
 };
 
-export function createPools(context: KindContext): Table<PoolView> {
+export function createInferencePools(context: BackendKindContext): Table<PoolView> {
   const pools = context.store.objects.InferencePool;
   return context.graph.map("inferencePools", {
     from: pools,
@@ -29,9 +29,10 @@ export function createPools(context: KindContext): Table<PoolView> {
   });
 }
 
-function translatePool(key: string, pool: InferencePool, context: KindContext): PoolView {
+function translatePool(key: string, pool: InferencePool, context: BackendKindContext): PoolView {
   const picker = translatePicker(pool, context);
-  const problem = unreadProblem(pool) ?? (picker === undefined ? noPicker : bypassOf(key, pool, context));
+  const problem =
+    unreadProblem(pool) ?? (picker === undefined ? missingPickerProblem : guardBypassProblem(key, pool, context));
   return {
     accepted: conditionFor(InferencePoolConditionAccepted, problem),
     resolvedRefs: conditionFor(InferencePoolConditionResolvedRefs, picker && "reason" in picker ? picker : undefined),
@@ -39,13 +40,13 @@ function translatePool(key: string, pool: InferencePool, context: KindContext): 
   };
 }
 
-const noPicker: Problem = {
+const missingPickerProblem: Problem = {
   reason: InferencePoolReasonEndpointPickerRefMissing,
   field: "spec.endpointPickerRef",
   message: "an InferencePool needs an endpoint picker; if the pods need none, use a Service",
 };
 
-function bypassOf(key: string, pool: InferencePool, { bypasses }: KindContext): Problem | undefined {
+function guardBypassProblem(key: string, pool: InferencePool, { bypasses }: BackendKindContext): Problem | undefined {
   const selector = podSelectorOf(pool);
   const [message] = pool.spec.targetPorts.flatMap(
     ({ number }) => (selector && bypasses.ofPods(key, selector, number, pool.kind)) ?? [],

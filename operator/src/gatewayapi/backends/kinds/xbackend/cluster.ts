@@ -1,16 +1,16 @@
-import { clusterSettings, type ServicePolicies } from "../../../policies/index.ts";
+import { clusterSettingsOfPolicy, type ServicePolicies } from "../../../policies/index.ts";
 import { formatBackendName } from "../../../backend-objects.ts";
 import type { BackendProtocol } from "../../app-protocol.ts";
 import {
   backendOriginOf,
+  backendProtocolOf,
   type BackendView,
   connectTimeoutMs,
   invalidBackend,
   isRawTransport,
   missingBackend,
-  protocolOf,
 } from "../../backend.ts";
-import { type BackendId, type BackendTransport, onlyPort } from "../../backend-id.ts";
+import { type BackendId, type BackendTransport, implicitPort } from "../../backend-id.ts";
 import { backendClusterName } from "../../cluster-name.ts";
 import { portSource } from "../../endpoint-port.ts";
 import type { XBackendView } from "./view.ts";
@@ -30,13 +30,13 @@ export function translateXBackendUse(
       key,
       trouble: "invalid",
     });
-  if (backend.port !== onlyPort && backend.port !== port)
+  if (backend.port !== implicitPort && backend.port !== port)
     return invalidBackend("BackendNotFound", `XBackend ${key} has the port ${port}, not ${backend.port}`);
   const protocol = protocolFor(view, transport);
   if (protocol === undefined)
     return invalidBackend(
       "UnsupportedProtocol",
-      `XBackend ${key} has ${view.protocol ? `the protocol ${view.protocol}` : "TLS"}, which cannot carry ${carried[transport]}`,
+      `XBackend ${key} has ${view.protocol ? `the protocol ${view.protocol}` : "TLS"}, which cannot carry ${transportNames[transport]}`,
     );
   const spec = transport === "udp" ? undefined : settingsFor(formatBackendName(backend), "");
   const tls = isRawTransport(transport) ? undefined : view.tls;
@@ -50,14 +50,14 @@ export function translateXBackendUse(
     endpoints: spec === "unread" ? ({ kind: "none" } as const) : view.endpoints,
     protocol: protocol.protocol,
     connectTimeoutMs,
-    ...(typeof spec === "object" && clusterSettings(spec)),
+    ...(typeof spec === "object" && clusterSettingsOfPolicy(spec)),
     ...(tls && { tls }),
   };
   const endpoints = { ...portSource({ port }, "TCP"), preferredFamily: undefined, ...(selector && { selector }) };
   return { kind: "service", cluster, endpoints, ...(session && { session }) };
 }
 
-const carried = { http: "HTTP", grpc: "gRPC", tcp: "TCP", reencrypt: "TCP", udp: "UDP" } as const;
+const transportNames = { http: "HTTP", grpc: "gRPC", tcp: "TCP", reencrypt: "TCP", udp: "UDP" } as const;
 
 /** The `appProtocol` that corresponds to each protocol of an XBackend. To a proxy, MCP is plain HTTP. */
 const appProtocols = {
@@ -74,5 +74,5 @@ const appProtocols = {
 function protocolFor({ protocol, tls }: XBackendView, transport: BackendTransport): BackendProtocol | undefined {
   if (transport === "udp" && (protocol ?? tls) !== undefined) return undefined;
   if (transport === "grpc" && (protocol === "HTTP11" || protocol === "WSS")) return undefined;
-  return protocolOf(protocol && appProtocols[protocol], transport, tls !== undefined);
+  return backendProtocolOf(protocol && appProtocols[protocol], transport, tls !== undefined);
 }

@@ -3,8 +3,8 @@ import { BackendConditionAccepted, type XBackend } from "@gatewright/crd-types/g
 import type { Table } from "../../../../core/lib/index.ts";
 import { falseCondition } from "../../../conditions.ts";
 import type { DesiredCondition } from "../../../views.ts";
-import { onlyPort } from "../../backend-id.ts";
-import type { BackendDefinition, BackendReport } from "../definition.ts";
+import { implicitPort } from "../../backend-id.ts";
+import type { BackendDefinition, BackendStatusSource } from "../definition.ts";
 import { translateXBackendUse } from "./cluster.ts";
 import { createXBackends, xbackendAuthorityRefs, type XBackendView } from "./view.ts";
 
@@ -15,7 +15,7 @@ export const xbackend: BackendDefinition<XBackend> = {
     metadata,
     spec: { ports: [{ port: spec.port.number ?? 0 }] },
   }),
-  portOf: (stated = onlyPort) => stated,
+  portOf: (stated = implicitPort) => stated,
   refusalOf: ({ from, namespace }) =>
     namespace === from.namespace
       ? undefined
@@ -39,24 +39,24 @@ export const xbackend: BackendDefinition<XBackend> = {
     const views = createXBackends(context.graph, context.store, context);
     return {
       read: (backend) => translateXBackendUse(backend, views.get(backend.key), context.settingsFor),
-      report: reportOf(views),
+      report: xbackendStatusSource(views),
     };
   },
 };
 
-export const reportOf = (views: Table<XBackendView>): BackendReport => ({
+export const xbackendStatusSource = (views: Table<XBackendView>): BackendStatusSource => ({
   keys: views,
-  conditionsOf: (key, deniedNames) => {
+  conditionsOf: (key, externalNameDenialReason) => {
     const view = views.get(key);
-    return view === undefined ? [] : [acceptedAtGateway(view, deniedNames), view.resolvedRefs];
+    return view === undefined ? [] : [acceptedAtGateway(view, externalNameDenialReason), view.resolvedRefs];
   },
 });
 
 function acceptedAtGateway(
   { accepted, endpoints }: XBackendView,
-  deniedNames: () => string | undefined,
+  externalNameDenialReason: () => string | undefined,
 ): DesiredCondition {
-  const message = accepted.status === "True" && endpoints.kind === "dns" ? deniedNames() : undefined;
+  const message = accepted.status === "True" && endpoints.kind === "dns" ? externalNameDenialReason() : undefined;
   if (message === undefined) return accepted;
   return falseCondition(BackendConditionAccepted, { reason: "NotAllowed", field: "spec.externalHostname", message });
 }

@@ -4,13 +4,13 @@ import type { Cluster, SessionPersistence, UpstreamTls } from "../../../../core/
 import type { Graph, Table } from "../../../../core/lib/index.ts";
 import type { Store } from "../../../../core/store/index.ts";
 import { conditionFor } from "../../../conditions.ts";
-import { authorityRefsIn, parseSession, resolvedRefs, translateValidation } from "../../../policies/index.ts";
+import { parseSession, resolvedRefs, translateValidation, validationCaRefs } from "../../../policies/index.ts";
 import { joinProblems, type Problem } from "../../../problem.ts";
 import { unreadProblem } from "../../../unread.ts";
 import type { DesiredCondition } from "../../../views.ts";
-import { externalProblem } from "../../hostname.ts";
+import { externalEndpointProblem } from "../../hostname.ts";
 import { type PodSelector, podSelectorOf } from "../../selectors.ts";
-import type { KindContext } from "../definition.ts";
+import type { BackendKindContext } from "../definition.ts";
 
 export type XBackendView = {
   /** Independent of any Gateway. If it is false, Envoy must not connect to the backend. */
@@ -25,14 +25,14 @@ export type XBackendView = {
 };
 
 type XBackendSources = Pick<
-  KindContext,
+  BackendKindContext,
   "authorities" | "certificateOf" | "certificateWarningsOf" | "bypasses" | "clusterNames"
 >;
 
 const validationField = "spec.tls.validation";
 
 export const xbackendAuthorityRefs = ({ metadata: { namespace = "" }, spec: { tls } }: XBackend) =>
-  tls?.validation === undefined ? [] : authorityRefsIn(tls.validation, namespace, validationField);
+  tls?.validation === undefined ? [] : validationCaRefs(tls.validation, namespace, validationField);
 
 export const createXBackends = (graph: Graph, { objects }: Store, sources: XBackendSources): Table<XBackendView> =>
   graph.map("xbackends", {
@@ -77,7 +77,7 @@ function translateDestination(
       message === undefined ? undefined : { reason: "NotAllowed", field: "spec.endpointSelector", message };
     return { port, endpoints: { kind: "eds" }, selector, problem };
   }
-  const found = externalProblem({ hostname, port }, clusterNames);
+  const found = externalEndpointProblem({ hostname, port }, clusterNames);
   const problem = found && {
     reason: found.reason === "RefNotPermitted" ? "NotAllowed" : "Invalid",
     field: "spec.externalHostname.hostname",

@@ -12,9 +12,9 @@ import {
 } from "../../../../kubernetes/testing/index.ts";
 import { type DesiredObject, silentLogger } from "../../../../../core/lib/index.ts";
 import { type Applier, createApplier } from "../applier.ts";
-import type { OwnKind } from "../object.ts";
+import type { ManagedObjectKind } from "../object.ts";
 
-const kinds: readonly OwnKind[] = [
+const kinds: readonly ManagedObjectKind[] = [
   { group: "", version: "v1", kind: "Service", plural: "services" },
   { group: "", version: "v1", kind: "Secret", plural: "secrets" },
   { group: "apps", version: "v1", kind: "Deployment", plural: "deployments" },
