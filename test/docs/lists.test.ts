@@ -54,7 +54,9 @@ function reasonsIn(sources: string): string[] {
     ...found(sources, /\b(?:trueCondition|summaryCondition)\(\s*[\w"]+,\s*"(\w+)"/g),
     ...found(sources, /\b([A-Z]\w*Reason[A-Z]\w+)/g).map((name) => apiConstants.get(name) ?? name),
     ...[...sources.matchAll(/^(?:export )?const (\w+) = "([A-Z]\w+)";/gm)].flatMap(([, name = "", value = ""]) =>
-      new RegExp(String.raw`(?:reason(?::| ===) (?:.* : )?|isNot\(|summaryCondition\("\w+", )${name}\b`).test(sources)
+      new RegExp(String.raw`(?:reason(?::| ===) (?:.* : )?|notProgrammed\(|summaryCondition\("\w+", )${name}\b`).test(
+        sources,
+      )
         ? value
         : [],
     ),

@@ -46,7 +46,7 @@ const code = (modules: number, kilobytes: number, why: string) => ({
 /** The code that these files below operator/src load, with a margin of 5 %. */
 export const startBudgets = {
   "commands/cli/index.ts": code(
-    136,
+    128,
     204,
     "the options of all commands, the names of defaults, and the small modules of core",
   ),

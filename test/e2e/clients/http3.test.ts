@@ -9,6 +9,7 @@ import { freePort } from "../../support/free-port.ts";
 import type { Answer } from "../../support/http-client.ts";
 import { type Http3Client, type SecureRequest, sendHttp2, startHttp3Client } from "../../support/http3-client.ts";
 import { filterRef, manifestText } from "../../support/manifest.ts";
+import { until } from "../../support/wait.ts";
 import { allowingClass, atPath, guard, httpFilter, rules } from "../support/filters.ts";
 import { httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { hasCondition, type Standalone, startStandalone } from "../support/standalone.ts";

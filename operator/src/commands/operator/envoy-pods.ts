@@ -1,4 +1,4 @@
-// Tracks the running Envoy pods of each Gateway, and scrapes their statistics, such as the count of 5xx responses.
+// Tracks each Gateway's running Envoy pods and scrapes their 5xx counts, by which a module's canary rollout is judged.
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { toLabelValue } from "../../cluster/infra/index.ts";
 import type { ObjectEvent, RawObject } from "../../cluster/kubernetes/index.ts";

@@ -34,7 +34,7 @@ export function createListenerClaims(graph: Graph, declared: Table<DeclaredListe
         const view = declared.get(parent);
         return view === undefined ? [] : [{ parent, view }];
       })
-      .toSorted((remaining, right) => compareText(remaining.view.precedence, right.view.precedence));
+      .toSorted((left, right) => compareText(left.view.precedence, right.view.precedence));
 
   const sockets = graph.map("claimedSockets", {
     from: socketClaimants,

@@ -41,7 +41,7 @@ export type ServicePolicies = {
   readonly policyAt: (service: string, portName: string) => string | undefined;
 };
 
-/** The schema rejects all wrong values, so only a policy's targets can be a problem here. */
+/** The schema rejects all wrong values, so a policy that we can read has problems only with its targets. */
 export function createServicePolicies(
   graph: Graph,
   store: Store,

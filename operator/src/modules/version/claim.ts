@@ -36,7 +36,7 @@ export function claimForRange(oldest: string | undefined, newest: string | undef
 
 const lastEnvoyWithFirstAbi = { major: 1, minor: 40 };
 
-/** The Envoy versions that load an ABI, by its `major.minor`: the one that introduced it, and the next. */
+/** The Envoy versions that load an ABI, by its `major.minor`: from the one that introduced it. */
 const envoyRangeByAbi: Readonly<Record<string, VersionClaim>> = {
   "v0.1": { kind: "range", oldest: { major: 1, minor: 38 }, newest: lastEnvoyWithFirstAbi },
   "v0.2": { kind: "range", oldest: { major: 1, minor: 40 }, newest: { major: 1, minor: 41 } },

@@ -1,4 +1,5 @@
-// Remembers each removed route table while an Envoy still subscribes to it (RDS), as it does for draining connections.
+// Tracks the name and filter chain of each removed RouteConfiguration that an Envoy still subscribes to for draining
+// connections. `table-successors.ts` gives those connections the routes of the table's successor, or 421.
 import {
   type ConfigurationKey,
   type FilterChain,

@@ -24,7 +24,7 @@ export function gapForObject(object: InputObject, text: string, name = objectTit
   return { object: objectTitle(object), place: lineText ? `${document.file}:${line}` : document.file, text, name };
 }
 
-/** A tool's intervals and timeouts do not change its output. */
+/** The reconcile intervals and timeouts of a GitOps object, such as Flux's, do not change what it deploys. */
 export const comparableContent = ({ value, unknownData }: InputObject): readonly (Fields | undefined)[] => [
   omit(value, "metadata status spec"),
   omit(value["spec"], "interval refreshInterval retryInterval timeout dependsOn"),
