@@ -10,7 +10,7 @@ const chartWith = (template: string) =>
     [`gatewright/templates/${template}`, ""],
   ]);
 
-describe("release()", () => {
+describe("buildReleaseFiles()", () => {
   it("leaves the GatewayClass to the operator, except in Helm's charts", () => {
     const files = buildReleaseFiles({ version: "1.0.0", image: "operator" });
     const having = (pattern: RegExp) => [...files].flatMap(([name, text]) => (pattern.test(text) ? name : []));

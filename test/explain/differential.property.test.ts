@@ -133,9 +133,9 @@ async function generate(): Promise<{ readonly manifests: string; readonly questi
 }
 
 const mutations = {
-  "prefixes ignore segments": ["route-match.ts", "`${wanted.value}/`", "wanted.value"],
-  "exact paths are prefixes": ["route-match.ts", "path === wanted.value", "path.startsWith(wanted.value)"],
-  "methods are ignored": ["route-match.ts", 'unless(matches, "method"', 'unless(true, "method"'],
+  "prefixes ignore segments": ["route-match.ts", "`${specifier.value}/`", "specifier.value"],
+  "exact paths are prefixes": ["route-match.ts", "path === specifier.value", "path.startsWith(specifier.value)"],
+  "methods are ignored": ["route-match.ts", 'mismatchUnless(matches, "method"', 'mismatchUnless(true, "method"'],
   "the last query parameter counts": ["route-match.ts", "(request.path).find(", "(request.path).findLast("],
   "repeated headers are joined": [
     "../../../core/replay/matchers.ts",
@@ -149,7 +149,7 @@ const mutations = {
   ],
   "hosts are case-sensitive": ["http.ts", "name.toLowerCase()", "name"],
   "slashes are not merged": ["prepare.ts", "manager.mergeSlashes", "false"],
-  "SNI has no wildcards": ["connection.ts", "lookupNames(connection.sni)", "[connection.sni]"],
+  "SNI has no wildcards": ["connection.ts", "hostnameLookupOrder(connection.sni)", "[connection.sni]"],
 } as const;
 
 describe(`explain against a real Envoy (seed ${seed})`, function () {

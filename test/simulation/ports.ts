@@ -57,7 +57,7 @@ export const createGrpcServer: typeof grpc.createGrpcServer = (options) => ({
   close: () => Promise.resolve(),
 });
 
-export const askPeer: typeof peers.isPeerViewCurrent = async (_, identity) => {
+export const isPeerViewCurrent: typeof peers.isPeerViewCurrent = async (_, identity) => {
   const host = replica();
   host.certificate ??= identity.replicaCertificate().then(({ certificate }) => readCertificate(certificate));
   const certificate = await host.certificate;

@@ -6,7 +6,7 @@ import { simulateTime } from "./time.ts";
 /** For each module of the operator that opens sockets, the functions that `ports.ts` has in their place. */
 const replaced = {
   "cluster/kubernetes/connect.ts": "connectToCluster",
-  "commands/operator/peer-view.ts": "askPeer",
+  "commands/operator/peer-view.ts": "isPeerViewCurrent",
   "core/telemetry/endpoints.ts": "serveHealth, serveMetrics",
   "serve/ads/grpc/server.ts": "createGrpcServer",
 };
@@ -15,7 +15,9 @@ const ports = import.meta.resolve("./ports.ts");
 const sources = new Map(
   Object.entries(replaced).map(([file, names]) => {
     const url = import.meta.resolve(`../../operator/src/${file}`);
-    return [url, `export * from "${url}?real"; export { ${names} } from "${ports}";`];
+    // The import fails if a function was renamed, which would otherwise leave the real sockets in place.
+    const check = `import { ${names} } from "${url}?real";`;
+    return [url, `${check} export * from "${url}?real"; export { ${names} } from "${ports}";`];
   }),
 );
 

@@ -22,7 +22,7 @@ describe("cutMessage()", () => {
   });
 });
 
-describe("listed()", () => {
+describe("formatList()", () => {
   it("names all of a few", () => assert.equal(formatList(["a", "b"]), "a, b"));
 
   it("counts what it does not name", () => assert.equal(formatList(["a", "b", "c", "d"], "; ", 2), "a; b; and 2 more"));

@@ -73,7 +73,7 @@ describe("createHandOver()", () => {
   });
 });
 
-describe("askPeer()", () => {
+describe("isPeerViewCurrent()", () => {
   it("says yes only if a replica with a current view answers, and only to a replica", async () => {
     const names = { namespace: "system", secretName: "ca", serverNames: ["a.test"] };
     const identity = await createIdentity({ api: createFakeApiServer(), logger: silentLogger, ...names });

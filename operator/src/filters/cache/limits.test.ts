@@ -3,7 +3,7 @@ import { cacheLimitsIn } from "./limits.ts";
 
 const mebibyte = 1024 ** 2;
 
-describe("limitsIn()", () => {
+describe("cacheLimitsIn()", () => {
   for (const [cache, sizes, wrong] of [
     [{}, [32, 1], []],
     [{ maxSize: "1Mi" }, [1, 0.5], []],

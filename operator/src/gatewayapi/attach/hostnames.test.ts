@@ -39,7 +39,7 @@ describe("intersectHostnames()", () => {
     });
 });
 
-describe("covers()", () => {
+describe("coversHostname()", () => {
   it("holds for the wider, not for the narrower", () => {
     assert.ok(coversHostname("*.example.com", "*.b.example.com"));
     assert.ok(!coversHostname("*.b.example.com", "*.example.com"));

@@ -35,7 +35,7 @@ describe("matchesSelector()", () => {
       assert.equal(matchesSelector(selector, labels), matches));
 });
 
-describe("labelsOf()", () => {
+describe("namespaceLabelsOf()", () => {
   it("has the name that the API server gives, whatever the object says", () => {
     assert.deepEqual(namespaceLabelsOf("apps", undefined), { "kubernetes.io/metadata.name": "apps" });
     assert.equal(

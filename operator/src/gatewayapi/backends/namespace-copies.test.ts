@@ -16,7 +16,7 @@ const clusterOf = (namespace: string, traffic?: TrafficPolicy): Cluster => ({
 
 const limits = { maxRequests: 1 };
 
-describe("usedBy()", () => {
+describe("clusterForNamespace()", () => {
   for (const traffic of [
     { limits },
     { buffers: { connectionBytes: 2 ** 20 } },

@@ -27,7 +27,7 @@ type Answered = { readonly status?: { readonly details: { readonly causes: reado
 const meshConfig = (spec: object, namespace = "gatewright-system") =>
   manifest("MeshConfig", { name: "m", namespace }, { spec });
 
-describe("review()", () => {
+describe("reviewAdmission()", () => {
   const fault = {
     filter: "envoy.filters.http.fault",
     typedConfig: { "@type": "type.googleapis.com/envoy.extensions.filters.http.fault.v3.HTTPFault" },

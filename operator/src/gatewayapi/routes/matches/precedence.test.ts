@@ -102,7 +102,7 @@ describe("comparePrecedence()", () => {
     ));
 });
 
-describe("inOrder()", () => {
+describe("sortByPrecedence()", () => {
   const named = (name: string, each: CandidateRoute): CandidateRoute => ({ ...each, route: { ...each.route, name } });
   it("puts the examples of the API in order", () => {
     const names = sortByPrecedence([

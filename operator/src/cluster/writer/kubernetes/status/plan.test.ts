@@ -78,7 +78,7 @@ describe("isNewerVersion()", () => {
   });
 });
 
-describe("effectOf()", () => {
+describe("patchHash()", () => {
   it("is equal for patches that differ only in times", () => {
     const of = (lastTransitionTime: string, reason = "R") =>
       patchHash({ conditions: [{ reason, lastTransitionTime }] });
