@@ -10,7 +10,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
 import { claimPaths } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
-import { type AuthScheme, buildScript, jwtCacheSettings, luaFiles, type PreparedFilter } from "../kit/index.ts";
+import { type AuthScheme, buildScript, luaFiles, type PreparedFilter, verifiedTokenCache } from "../kit/index.ts";
 import { hardenJwtRulePaths } from "./paths.ts";
 
 export function prepareJwt(config: JwtAuthentication): PreparedFilter {
@@ -23,7 +23,7 @@ export function prepareJwt(config: JwtAuthentication): PreparedFilter {
   for (const provider of providers) {
     provider.claimToHeaders = provider.claimToHeaders.flatMap(expandClaimPaths);
     if (provider.jwksSourceSpecifier.case === "localJwks")
-      provider.jwtCacheConfig ??= create(JwtCacheConfigSchema, jwtCacheSettings);
+      provider.jwtCacheConfig ??= create(JwtCacheConfigSchema, verifiedTokenCache);
   }
   const cookies = providers.flatMap(({ fromCookies }) => fromCookies);
   return {

@@ -33,10 +33,10 @@ export * from "./traits.ts";
 export {
   firstJwksFetchField,
   jwksRefreshTimesOf,
-  jwtCacheSettings,
   placeholderProvider,
   providerProblem,
   type ProviderRef,
   usesDiscovery,
+  verifiedTokenCache,
 } from "./provider.ts";
 export * from "./path-patterns.ts";

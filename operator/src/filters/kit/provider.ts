@@ -59,7 +59,7 @@ function isFetchable(text: string): boolean {
  * a few kilobytes for each token in it. A provider with remote keys must have none: its cache would outlast the removal
  * of a key.
  */
-export const jwtCacheSettings = { jwtCacheSize: 512 };
+export const verifiedTokenCache = { jwtCacheSize: 512 };
 
 /** A public key that verifies no token. Nobody has its private key: `x` is the SHA-256 of "nobody". */
 const unusableKey = {

@@ -12,9 +12,9 @@ import { type Init, packAny } from "../../core/proto/index.ts";
 import {
   buildOnDemandRemoteJwks,
   claimsKey,
-  jwtCacheSettings,
   type NamedFilter,
   type RouteMatchInit,
+  verifiedTokenCache,
 } from "../kit/index.ts";
 import { idTokenHeader, type OidcLogin } from "./form.ts";
 import { oidcCookiePrefix } from "./session.ts";
@@ -76,7 +76,7 @@ function providersOf(
         ...common,
         issuer,
         jwksSourceSpecifier,
-        ...(jwksSourceSpecifier.case === "localJwks" && { jwtCacheConfig: jwtCacheSettings }),
+        ...(jwksSourceSpecifier.case === "localJwks" && { jwtCacheConfig: verifiedTokenCache }),
       })),
     )
     .map((provider, index) => [index === 0 ? name : `${name}-${index}`, provider]);

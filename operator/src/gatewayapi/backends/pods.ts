@@ -1,4 +1,4 @@
-// Finds the endpoints of backends that select pods themselves and have no EndpointSlices, such as InferencePools.
+// Finds the endpoints of backends that select pods themselves and have no EndpointSlices, such as inference pools.
 import { isIPv6 } from "node:net";
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import type { EndpointSlice } from "@gatewright/crd-types/discovery/v1";

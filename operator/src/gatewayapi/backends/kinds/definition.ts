@@ -1,4 +1,4 @@
-// `BackendDefinition` is the interface of a kind of backend, such as Service, ServiceImport or InferencePool. Other
+// `BackendDefinition` is the interface of a kind of backend, such as Service or ServiceImport. Other
 // code reads a kind's definition and never compares its name, or else a forgotten branch would treat a new kind as a
 // Service. The names of kinds and their selectors are in `core/store`, because `cluster/source` may not import
 // translation. Policies are translated before backends, so they get their facts as `PolicyTargets`.

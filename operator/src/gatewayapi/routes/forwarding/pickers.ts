@@ -1,4 +1,4 @@
-// Passes a rule's URL rewrite to the endpoint picker of an InferencePool, which must see a request as the model server
+// Passes a rule's URL rewrite to the endpoint picker of a backend, which must see a request as the model server
 // will. Envoy's router rewrites only after all filters. `guards/owned-headers.ts` handles header modifiers.
 import {
   filterListsOfBackend,

@@ -182,12 +182,12 @@ function checkDirectResponseUse(
   collected: CollectedFilters,
   report: RuleReport,
 ): void {
-  const { answer: directResponse, redirect, path } = collected;
-  if (directResponse === undefined) return;
+  const { answer: fixedResponse, redirect, path } = collected;
+  if (fixedResponse === undefined) return;
   if (redirect !== undefined)
-    report.refuse(field, `RequestRedirect and ${directResponse.filter} cannot be combined`, "IncompatibleFilters");
+    report.refuse(field, `RequestRedirect and ${fixedResponse.filter} cannot be combined`, "IncompatibleFilters");
   const warn = (at: string, what: string) =>
-    report.warn(at, `${what} has no effect together with ${directResponse.filter}: no request is forwarded`);
+    report.warn(at, `${what} has no effect together with ${fixedResponse.filter}: no request is forwarded`);
   for (const [index, { type }] of filters.entries())
     if (isForwarding(type) || type === "URLRewrite") warn(`${field}[${index}]`, type);
   if (path?.kind === "regex") warn(field, "pathRewrite");
@@ -347,13 +347,13 @@ function addGate(collected: CollectedFilters, gate: RequestFilter, at: string, r
 
 function setDirectResponse(
   collected: CollectedFilters,
-  directResponse: DirectResponseSetting,
+  fixedResponse: DirectResponseSetting,
   at: string,
   report: RuleReport,
 ): void {
   if (collected.answer !== undefined)
-    report.refuse(at, `${directResponse.filter} cannot be repeated`, "IncompatibleFilters");
-  collected.answer = directResponse;
+    report.refuse(at, `${fixedResponse.filter} cannot be repeated`, "IncompatibleFilters");
+  collected.answer = fixedResponse;
 }
 
 function addOverride(

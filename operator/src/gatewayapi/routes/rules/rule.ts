@@ -225,13 +225,13 @@ function filtersTargetingRule(
  */
 function nonForwardingActionOf(
   { backendRefs = [] }: HTTPRouteRule,
-  { redirect, answer: directResponse }: TranslatedFilters,
+  { redirect, answer: fixedResponse }: TranslatedFilters,
   report: RuleReport,
 ): RouteAction | undefined {
   if (backendRefs.length > 0 && redirect)
     report.refuse("filters", "RequestRedirect cannot be combined with backendRefs");
-  if (directResponse === undefined) return redirect;
-  const { filter, origin, status, body, encoding } = directResponse;
+  if (fixedResponse === undefined) return redirect;
+  const { filter, origin, status, body, encoding } = fixedResponse;
   if (backendRefs.length > 0)
     report.warn("backendRefs", `has no effect together with ${filter}: no request is forwarded`);
   return redirect ?? { kind: "respond", status, answer: { filter, origin, body, ...(encoding && { encoding }) } };
@@ -300,7 +300,7 @@ type RouteBehaviour = Pick<
 >;
 
 const behaviourOf = (
-  { requestHeaders, responseHeaders, cors, requests, overrides, answer: directResponse }: TranslatedFilters,
+  { requestHeaders, responseHeaders, cors, requests, overrides, answer: fixedResponse }: TranslatedFilters,
   action: RouteAction,
   session: SessionPersistence | undefined,
 ): RouteBehaviour => ({
@@ -308,7 +308,7 @@ const behaviourOf = (
   ...(overrides && { overrides }),
   ...(requestHeaders !== undefined && { requestHeaders }),
   ...(responseHeaders !== undefined && { responseHeaders }),
-  ...(directResponse && { responseHeaders: directResponseHeaders(directResponse, responseHeaders) }),
+  ...(fixedResponse && { responseHeaders: directResponseHeaders(fixedResponse, responseHeaders) }),
   ...(cors !== undefined && { cors }),
 });
 

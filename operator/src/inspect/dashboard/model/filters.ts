@@ -80,10 +80,10 @@ const describeMeshReceiver = ({ policy, filters = [] }: BackendReceiver): readon
 /** The filters of a rule and of its backends, each once. */
 export function describeFilters(route: Route): readonly FilterUse[] {
   const forward = route.action.kind === "forward" ? route.action : undefined;
-  const directResponse = route.action.kind === "respond" && route.action.answer;
+  const fixedResponse = route.action.kind === "respond" && route.action.answer;
   const builtinFeatures = {
     cors: route.cors,
-    ...(directResponse && { [directResponse.filter]: directResponse }),
+    ...(fixedResponse && { [fixedResponse.filter]: fixedResponse }),
     rewrite: forward?.rewrite,
     mirror: forward?.mirrors[0],
     headers: route.requestHeaders ?? route.responseHeaders,
