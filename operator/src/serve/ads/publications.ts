@@ -39,6 +39,7 @@ export class PublicationQueue {
     };
     return {
       take,
+      hasUnread: () => isOpen && next < this.#first + this.#entries.length,
       close: () => {
         take();
         if (isOpen) this.#readers--;
@@ -51,5 +52,7 @@ export class PublicationQueue {
 export type PublicationReader = {
   /** Returns what was published since the last call. */
   readonly take: () => readonly (readonly AppliedChange[])[];
+  /** Whether `take` would return anything. */
+  readonly hasUnread: () => boolean;
   readonly close: () => void;
 };

@@ -99,7 +99,7 @@ export type AdsClient = {
   readonly nodeId: string;
   /** The client's address, as in `GrpcPeer`. */
   readonly address: string;
-  /** Whether the client has acknowledged every response, and none is pending. */
+  /** Whether the client has acknowledged every response, and no change waits to be sent to it. */
   readonly isCurrent: boolean;
   /** The resources that this client does not get, because a client of its proxy has rejected them. */
   readonly rejected: readonly ResourceRejection[];

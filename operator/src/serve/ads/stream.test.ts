@@ -13,8 +13,7 @@ import {
 // In these tests the test plays the client. stream.property.test.ts covers clients that do anything in any order.
 
 /** A client that has cluster `a`, listener `l` and route table `t`, and has answered every response. */
-function settled(): ScriptedStream {
-  const client = new ScriptedStream();
+function settled(client = new ScriptedStream()): ScriptedStream {
   client.publish(set("cluster", "a"), set("endpoint", "a"), set("listener", "l"), set("route", "t"));
   client.ask("cluster");
   client.ask("endpoint", { subscribe: ["a"] });
@@ -800,5 +799,56 @@ describe("a closed stream", () => {
     client.publish(set("endpoint", "a", { edition: 2 }));
     assert.equal(client.proxy.clock.waiting(), 0);
     assert.deepEqual(client.take(), []);
+  });
+});
+
+describe("a client that has acknowledged every response", () => {
+  const edit = (edition: number) => set("route", "t", { name: "t", edition });
+
+  function assertCurrentAfterAck(client: ScriptedStream): void {
+    assert.deepEqual([client.take(), client.stream.isCurrent], [["route t"], false]);
+    client.ack("route");
+    assert.equal(client.stream.isCurrent, true);
+  }
+
+  it("is not current while a change waits for the stream's turn", () => {
+    const client = settled();
+    client.proxy.publications.add(client.proxy.snapshot.apply([edit(1)]));
+    assert.deepEqual([client.take(), client.stream.isCurrent], [[], false]);
+    client.proxy.run();
+    assertCurrentAfterAck(client);
+  });
+
+  it("is not current while a change waits for the pause between rollouts to end", () => {
+    const proxy = new ScriptedProxy();
+    let nowMs = 0;
+    const clock = Object.assign(proxy.clock, { now: () => nowMs });
+    const client = settled(new ScriptedStream("delta", proxy));
+    client.publish(edit(1));
+    nowMs += 40;
+    assertCurrentAfterAck(client);
+    client.publish(edit(2));
+    assert.deepEqual([client.take(), client.stream.isCurrent], [[], false]);
+    nowMs += 40;
+    clock.advance(40);
+    assertCurrentAfterAck(client);
+  });
+
+  it("is not current while the policy holds a change back", () => {
+    let isHolding = false;
+    const policy = {
+      holds: () => isHolding,
+      isHolding: () => isHolding,
+      postpones: () => false,
+      answered: () => undefined,
+      close: () => undefined,
+    };
+    const client = settled(new ScriptedStream("delta", new ScriptedProxy(), () => policy));
+    isHolding = true;
+    client.publish(edit(1));
+    assert.deepEqual([client.take(), client.stream.isCurrent], [[], false]);
+    isHolding = false;
+    client.proxy.run();
+    assertCurrentAfterAck(client);
   });
 });

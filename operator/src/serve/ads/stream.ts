@@ -365,12 +365,12 @@ export class AdsStream {
     this.#logWhyNothingWasSent();
   }
 
-  /** Whether the client has acknowledged every response, and none is pending. */
+  /** Whether the client has acknowledged every response, and no change waits to be sent to it. */
   get isCurrent(): boolean {
     const { sessions, rollouts } = this.#parts;
-    return (
-      this.#started && rollouts.step === undefined && resourceTypes.every((type) => sessions[type].lastDue() === 0)
-    );
+    const isRolledOut = rollouts.barrier();
+    const hasWaitingChanges = this.#options.publications.hasUnread() || !isRolledOut() || this.#isDelayingUpdates();
+    return this.#started && !hasWaitingChanges && resourceTypes.every((type) => sessions[type].lastDue() === 0);
   }
 
   /** The age of the oldest response that the client has not acknowledged; 0 if there is none. */
