@@ -101,7 +101,7 @@ describe("buildPrograms()", () => {
     // `nice` alone, so that there is nothing else to be found.
     await writeFile(path.join(folder, "bin", "nice"), `#!/bin/sh\nexit 127\n`);
     await chmod(path.join(folder, "bin", "nice"), 0o755);
-    await assert.rejects(build(program), /^LabError: Go was not found: install Go 1\.26/);
+    await assert.rejects(build(program), /^LabError: Go was not found: install Go 1\.27/);
   });
 
   it("builds once for concurrent callers", async () => {

@@ -110,7 +110,7 @@ async function runGo(program: GoProgram, output: string, onLine: (line: string) 
   });
   const lines = createInterface({ input: child.stderr }).on("line", onLine);
   const [[code]] = await Promise.all([once(child, "close"), once(lines, "close")]);
-  if (code === 127) throw new LabError("Go was not found: install Go 1.26 or newer (https://go.dev/dl/)");
+  if (code === 127) throw new LabError("Go was not found: install Go 1.27 or newer (https://go.dev/dl/)");
   return typeof code === "number" ? code : 1;
 }
 

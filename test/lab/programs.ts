@@ -20,9 +20,6 @@ export type GoProgram = {
 
 const folder = (name: string) => path.join(import.meta.dirname, name);
 
-// Go 1.26 is what etcd 3.7 and Helm 4.3 are made with.
-const go126 = { GOTOOLCHAIN: "go1.26.8", GOWORK: "off" };
-
 // Without these a server says that it is v0.0.0, and kubectl refuses to compare versions.
 export const kubernetesVersion = { gitVersion: "v1.38.0-rc.0", gitMajor: "1", gitMinor: "38" };
 
@@ -66,7 +63,7 @@ export const labPrograms = [
     module: folder("etcd"),
     package: "go.etcd.io/etcd/server/v3",
     flags: ["-ldflags=-s -w"],
-    environment: go126,
+    environment: goEnvironment,
     coldMinutes: 2,
   },
   {
@@ -96,7 +93,7 @@ export const helmProgram = {
   module: folder("helm"),
   package: "helm.sh/helm/v4/cmd/helm",
   flags: ["-ldflags=-s -w"],
-  environment: go126,
+  environment: goEnvironment,
   coldMinutes: 4,
 } as const satisfies GoProgram;
 
@@ -106,7 +103,7 @@ export const rateLimitProgram = {
   module: folder("ratelimit"),
   package: "github.com/envoyproxy/ratelimit/src/service_cmd",
   flags: ["-ldflags=-s -w"],
-  environment: go126,
+  environment: goEnvironment,
   coldMinutes: 2,
 } as const satisfies GoProgram;
 
@@ -116,7 +113,7 @@ export const flaggerProgram = {
   module: folder("flagger"),
   package: "github.com/fluxcd/flagger/cmd/flagger",
   flags: ["-ldflags=-s -w"],
-  environment: go126,
+  environment: goEnvironment,
   coldMinutes: 4,
 } as const satisfies GoProgram;
 

@@ -45,7 +45,7 @@ type Result = { readonly ok: boolean; readonly stdout: string; readonly output: 
 const run = (command: string, args: readonly string[], cwd: string): Promise<Result> =>
   new Promise((resolve) => {
     execFile(command, args, { cwd, env }, (error, stdout, stderr) => {
-      const missing = `${command} was not found: install Go 1.26 or newer (https://go.dev/dl/)`;
+      const missing = `${command} was not found: install Go 1.27 or newer (https://go.dev/dl/)`;
       // Go reports downloads on standard error.
       const output = error?.code === "ENOENT" ? missing : `${stdout}${stderr}`.trim() || (error?.message ?? "");
       resolve({ ok: error === null, stdout: stdout.trim(), output });

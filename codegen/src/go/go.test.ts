@@ -42,7 +42,7 @@ describe("buildGoCommand()", function () {
     process.env["PATH"] = folder;
     await assert.rejects(
       buildGoCommand(folder, "thing", path.join(folder, "thing"), () => {}),
-      /^CodegenError: Go was not found\. .*install Go 1\.26 or newer \(https:\/\/go\.dev\/dl\/\)/,
+      /^CodegenError: Go was not found\. .*install Go 1\.27 or newer \(https:\/\/go\.dev\/dl\/\)/,
     );
   });
 

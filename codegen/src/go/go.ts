@@ -3,7 +3,7 @@ import { createInterface } from "node:readline";
 import { CodegenError } from "../step.ts";
 
 /** The Go toolchain that the modules need. An older `go` downloads it. */
-export const goToolchain = "go1.27.3";
+export const goToolchain = "go1.27.5";
 
 /**
  * The environment for Go. cgo is off, so that results do not depend on a C compiler. Workspaces are off, because a
@@ -50,7 +50,7 @@ export const runWithGo = (
 
 const notFoundMessage = (command: string) =>
   command === "go"
-    ? `Go was not found. The API types are read from Go sources: install Go 1.26 or newer (https://go.dev/dl/); it fetches ${goToolchain} by itself.`
+    ? `Go was not found. The API types are read from Go sources: install Go 1.27 or newer (https://go.dev/dl/); it fetches ${goToolchain} by itself.`
     : `${command} was not found.`;
 
 /** Compiles a command of a Go module to the file `binary`. Fast if it is up to date. */

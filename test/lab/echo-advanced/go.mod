@@ -1,7 +1,7 @@
 // The server and the client of the conformance suite's mesh tests: programs of another module, at this version.
 module gatewright.dev/lab/echo-advanced
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	istio.io/istio/pkg/test/echo/cmd/client

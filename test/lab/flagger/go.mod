@@ -1,7 +1,7 @@
 // Flagger, for the test of its guide.
 module gatewright.dev/lab/flagger
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/fluxcd/flagger/cmd/flagger
 

@@ -1,7 +1,7 @@
 // The service of global rate limits: only a program of another module, at this version.
 module gatewright.dev/lab/ratelimit
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/envoyproxy/ratelimit/src/service_cmd
 

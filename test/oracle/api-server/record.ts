@@ -7,6 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { goEnvironment } from "../../../codegen/src/go/go.ts";
 import { type Case, manifests, requestOf, scalars } from "./corpus.ts";
 import { inventedRuleCases, writtenRuleCases } from "./rule-cases.ts";
 import { essence, isMeantToDiffer, ourVerdict, type Verdict } from "./verdict.ts";
@@ -18,7 +19,7 @@ const maxInventedBytes = 6_000;
 
 function build(folder: string): string {
   const program = path.join(folder, "oracle");
-  const env = { ...process.env, GOTOOLCHAIN: "go1.27.3", CGO_ENABLED: "0", GOWORK: "off" };
+  const env = { ...process.env, ...goEnvironment };
   const { status, stderr } = spawnSync("go", ["build", "-o", program, "."], { cwd: here, env, encoding: "utf8" });
   if (status !== 0) throw new Error(stderr);
   return program;

@@ -7,6 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { goEnvironment } from "../../../codegen/src/go/go.ts";
 import { type Case, inventedCases, kindCases, schemaOf } from "./corpus.ts";
 import { isKnownDifference, ourVerdict, theirVerdict, type Verdict } from "./verdict.ts";
 
@@ -17,7 +18,7 @@ function judge(cases: readonly Case[]): readonly Verdict[] {
   const folder = mkdtempSync(path.join(tmpdir(), "structural-schema-"));
   try {
     const program = path.join(folder, "oracle");
-    const env = { ...process.env, GOTOOLCHAIN: "go1.27.3", CGO_ENABLED: "0", GOWORK: "off" };
+    const env = { ...process.env, ...goEnvironment };
     const built = spawnSync("go", ["build", "-o", program, "."], { cwd: here, env, encoding: "utf8" });
     if (built.status !== 0) throw new Error(built.stderr);
     const input = cases.map((one) => JSON.stringify({ schema: schemaOf(one), value: one.value })).join("\n");

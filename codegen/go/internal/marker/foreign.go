@@ -39,7 +39,8 @@ var foreign = []struct {
 	// validation-gen, which generates the validation of built-in kinds.
 	{named(`k8s:(alpha|beta|opaqueType|listType|listMapKey|deprecated|maxBytes|maxLength|customValidation|ifDisabled|ifEnabled|` +
 		`format|eachVal|eachKey|subfield|item|unionMember|unionDiscriminator|update|neq|isSubresource|supportsSubresource|` +
-		`customUnique|dependentRequired|zeroOrOneOfMember|memberOf|declarativeValidationNative|immutable|enum|maxItems|minimum|maximum)`),
+		`customUnique|dependentRequired|zeroOrOneOfMember|memberOf|declarativeValidationNative|immutable|enum|maxItems|minimum|maximum|` +
+		`validation-gen-nolint)`),
 		[]markers.TargetType{markers.DescribesType, markers.DescribesField}},
 	// Replacements for tags of the Gateway API, see package source.
 	{named(`gateway:otherChannel`), []markers.TargetType{markers.DescribesType, markers.DescribesField}},
