@@ -1,6 +1,5 @@
 // An HTTP filter for Envoy 1.40 as a dynamic module: it adds a header with its configuration to each response.
-// Build: cc -O2 -shared -fPIC -o libhello.so hello.c
-#include <stdbool.h>
+// Build: cc -std=c23 -O2 -shared -fPIC -o libhello.so hello.c
 #include <stdlib.h>
 #include <string.h>
 
@@ -25,8 +24,8 @@ extern const void *envoy_dynamic_module_callback_get_most_specific_route_config(
 
 #define ON(event) envoy_dynamic_module_on_##event
 
-// Called once when the file is loaded. NULL refuses.
-const char *ON(program_init)(void) { return ABI; }
+// Called once when the file is loaded. nullptr refuses.
+const char *ON(program_init)() { return ABI; }
 
 // The configuration lives as long as the filter is configured; Envoy's copy of the text does not.
 static const void *copy(text from) {
@@ -37,7 +36,7 @@ static const void *copy(text from) {
 }
 const void *ON(http_filter_config_new)(void *envoy, text filter_name, text config) {
   bool unknown = filter_name.length == 6 && memcmp(filter_name.data, "reject", 6) == 0;
-  return unknown ? NULL : copy(config);
+  return unknown ? nullptr : copy(config);
 }
 void ON(http_filter_config_destroy)(const void *config) { free((void *)config); }
 
@@ -69,12 +68,12 @@ int ON(http_filter_request_trailers)(void *envoy, const void *filter) { return 0
 int ON(http_filter_response_body)(void *envoy, const void *filter, bool is_end) { return 0; }
 int ON(http_filter_response_trailers)(void *envoy, const void *filter) { return 0; }
 void ON(http_filter_stream_complete)(void *envoy, const void *filter) {}
-void ON(http_filter_http_callout_done)(void) {}
-void ON(http_filter_http_stream_headers)(void) {}
-void ON(http_filter_http_stream_data)(void) {}
-void ON(http_filter_http_stream_trailers)(void) {}
-void ON(http_filter_http_stream_complete)(void) {}
-void ON(http_filter_http_stream_reset)(void) {}
-void ON(http_filter_scheduled)(void) {}
-void ON(http_filter_downstream_above_write_buffer_high_watermark)(void) {}
-void ON(http_filter_downstream_below_write_buffer_low_watermark)(void) {}
+void ON(http_filter_http_callout_done)() {}
+void ON(http_filter_http_stream_headers)() {}
+void ON(http_filter_http_stream_data)() {}
+void ON(http_filter_http_stream_trailers)() {}
+void ON(http_filter_http_stream_complete)() {}
+void ON(http_filter_http_stream_reset)() {}
+void ON(http_filter_scheduled)() {}
+void ON(http_filter_downstream_above_write_buffer_high_watermark)() {}
+void ON(http_filter_downstream_below_write_buffer_low_watermark)() {}

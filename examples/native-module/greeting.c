@@ -1,5 +1,4 @@
 // A filter for Envoy 1.40 that adds the header x-greeting to each response. Compile it with -DGREETING='"hello"'.
-#include <stdbool.h>
 #include <stddef.h>
 
 typedef struct { const char *data; size_t length; } text;
@@ -14,14 +13,14 @@ int ON(http_filter_response_headers)(void *envoy) {
 }
 
 // The version of Envoy's ABI.
-const char *ON(program_init)(void) { return "v0.2.0"; }
+const char *ON(program_init)() { return "v0.2.0"; }
 
-// The filter has no configuration and no state, but NULL would mean a failure.
-const void *ON(http_filter_config_new)(void) { return ""; }
-const void *ON(http_filter_new)(void) { return ""; }
+// The filter has no configuration and no state, but nullptr would mean a failure.
+const void *ON(http_filter_config_new)() { return ""; }
+const void *ON(http_filter_new)() { return ""; }
 
 // Envoy requires the other hooks too.
-#define PASS(event) int ON(http_filter_##event)(void) { return CONTINUE; }
+#define PASS(event) int ON(http_filter_##event)() { return CONTINUE; }
 PASS(request_headers) PASS(request_body) PASS(request_trailers) PASS(response_body) PASS(response_trailers)
 PASS(config_destroy) PASS(destroy) PASS(stream_complete) PASS(scheduled) PASS(http_callout_done)
 PASS(http_stream_headers) PASS(http_stream_data) PASS(http_stream_trailers) PASS(http_stream_complete) PASS(http_stream_reset)

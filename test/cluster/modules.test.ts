@@ -103,7 +103,7 @@ function describeModules(): void {
       async function shipRust(tag: string, ...more: readonly string[]): Promise<void> {
         const file = join(faults.lab.folder, `${tag}.so`);
         const source = join(import.meta.dirname, "../support/rust-module.rs");
-        await mustRun(["rustc", "-O", "--crate-type=cdylib", "-o", file, source, ...more]);
+        await mustRun(["rustc", "-O", "--edition=2024", "--crate-type=cdylib", "-o", file, source, ...more]);
         const bytes = await readFile(file);
         await pushImage(registry, "hello", tag, { layers: [{ files: { "libhello.so": bytes } }] });
         await faults.applyTo(

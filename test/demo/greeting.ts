@@ -34,7 +34,15 @@ export async function buildGreetings(folder: string, compiler = process.env["CC"
 
 async function compile(compiler: string, folder: string, greeting: string): Promise<Shop["greeting"]> {
   const library = path.join(folder, `lib${greeting}.so`);
-  await promisify(execFile)(compiler, ["-shared", "-fPIC", `-DGREETING="${greeting}"`, "-o", library, source]);
+  await promisify(execFile)(compiler, [
+    "-std=c23",
+    "-shared",
+    "-fPIC",
+    `-DGREETING="${greeting}"`,
+    "-o",
+    library,
+    source,
+  ]);
   const sha256 = createHash("sha256")
     .update(await readFile(library))
     .digest("hex");

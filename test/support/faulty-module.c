@@ -19,15 +19,15 @@ extern bool envoy_dynamic_module_callback_http_get_header(void *filter, int wher
 extern void envoy_dynamic_module_callback_http_send_response(void *filter, unsigned status, void *headers, size_t count, text body, text details);
 
 #ifdef UNKNOWN_IMPORT
-extern void envoy_dynamic_module_callback_of_a_later_envoy(void);
-void (*later)(void) = envoy_dynamic_module_callback_of_a_later_envoy;
+extern void envoy_dynamic_module_callback_of_a_later_envoy();
+void (*later)() = envoy_dynamic_module_callback_of_a_later_envoy;
 #endif
 
 static volatile int *volatile nowhere;
 
-const char *ON(program_init)(void) {
+const char *ON(program_init)() {
 #ifdef NO_INIT
-  return NULL;
+  return nullptr;
 #endif
 #ifdef CRASH_IN_INIT
   *nowhere = 1;
@@ -41,7 +41,7 @@ const char *ON(program_init)(void) {
 
 const void *ON(http_filter_config_new)(void *envoy, text filter_name, text config) {
 #ifdef NO_CONFIG
-  return NULL;
+  return nullptr;
 #endif
 #ifdef CRASH_IN_CONFIG
   *nowhere = 1;
@@ -53,7 +53,7 @@ const void *ON(http_filter_config_new)(void *envoy, text filter_name, text confi
 
 const void *ON(http_filter_per_route_config_new)(text filter_name, text config) {
 #ifdef NO_OVERRIDES
-  return NULL;
+  return nullptr;
 #endif
   const char *own = copy(config);
   if (strstr(own, "crash")) *nowhere = 1;
@@ -71,21 +71,21 @@ int ON(http_filter_request_headers)(void *envoy, const void *filter, bool is_end
   if (filter && strstr(filter, "\"500\""))
 #endif
   {
-    envoy_dynamic_module_callback_http_send_response(envoy, 500, NULL, 0, (text){"", 0}, (text){"", 0});
+    envoy_dynamic_module_callback_http_send_response(envoy, 500, nullptr, 0, (text){"", 0}, (text){"", 0});
     return 1;
   }
 #ifdef CRASH_ON_PATH
   text path;
-  bool has_path = envoy_dynamic_module_callback_http_get_header(envoy, REQUEST_HEADERS, (text){":path", 5}, &path, 0, NULL);
+  bool has_path = envoy_dynamic_module_callback_http_get_header(envoy, REQUEST_HEADERS, (text){":path", 5}, &path, 0, nullptr);
   if (has_path && path.length == 5 && memcmp(path.data, "/boom", 5) == 0) *nowhere = 1;
 #endif
 #ifdef FAULT_BY_PATH
   text asked = {"", 0};
-  envoy_dynamic_module_callback_http_get_header(envoy, REQUEST_HEADERS, (text){":path", 5}, &asked, 0, NULL);
+  envoy_dynamic_module_callback_http_get_header(envoy, REQUEST_HEADERS, (text){":path", 5}, &asked, 0, nullptr);
 #define IS(path) (asked.length == strlen(path) && memcmp(asked.data, path, asked.length) == 0)
   if (IS("/abort")) abort();
   while (IS("/hang")) pause();
-  while (IS("/allocate")) mmap(NULL, 1 << 24, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
+  while (IS("/allocate")) mmap(nullptr, 1 << 24, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
 #endif
   return 0;
 }

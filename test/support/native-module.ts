@@ -39,7 +39,16 @@ export async function buildModule(
   try {
     const file = join(folder, "module.so");
     const defines = Object.entries(macros).map(([name, value]) => `-D${name}="${value}"`);
-    await promisify(execFile)(compiler, ["-O2", "-shared", "-fPIC", "-o", file, ...defines, sources[use]]);
+    await promisify(execFile)(compiler, [
+      "-std=gnu23",
+      "-O2",
+      "-shared",
+      "-fPIC",
+      "-o",
+      file,
+      ...defines,
+      sources[use],
+    ]);
     const bytes = await readFile(file);
     return { bytes, sha256: sha256Of(bytes) };
   } finally {

@@ -1,11 +1,10 @@
 // A network filter that lets everything pass or, with the macro REPLY, answers every HTTP request itself.
-#include <stdbool.h>
 #include <stddef.h>
 
 #define ON(event) envoy_dynamic_module_on_network_filter_##event
 
 static int nothing;
-const char *envoy_dynamic_module_on_program_init(void) { return "v0.2.0"; }
+const char *envoy_dynamic_module_on_program_init() { return "v0.2.0"; }
 typedef struct { const char *data; size_t length; } text;
 const void *ON(config_new)(void *envoy, text name, text config) { return &nothing; }
 void ON(config_destroy)(const void *config) {}

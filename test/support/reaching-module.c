@@ -1,6 +1,5 @@
 // An HTTP filter that tries to reach what the request names, and answers 202 with the result: the file x-file, or
 // x-path at the Unix socket x-socket or the cluster x-call. x-body is a gRPC request in hex.
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
@@ -22,10 +21,10 @@ extern int ENVOY(filter_http_callout)(void *envoy, uint64_t *id, text cluster, t
 
 static bool header(void *envoy, const char *name, char *to, size_t size) {
   text value;
-  return ENVOY(get_header)(envoy, 0, TEXT(name), &value, 0, NULL) && snprintf(to, size, "%.*s", (int)value.length, value.data);
+  return ENVOY(get_header)(envoy, 0, TEXT(name), &value, 0, nullptr) && snprintf(to, size, "%.*s", (int)value.length, value.data);
 }
 
-static void respond(void *envoy, const char *body) { ENVOY(send_response)(envoy, 202, NULL, 0, TEXT(body), TEXT("")); }
+static void respond(void *envoy, const char *body) { ENVOY(send_response)(envoy, 202, nullptr, 0, TEXT(body), TEXT("")); }
 
 static void ask_socket(void *envoy, struct sockaddr_un *address, const char *path) {
   char line[13] = "";
@@ -68,11 +67,11 @@ void ON(http_callout_done)(void *envoy, void *filter, uint64_t id, int result, t
   respond(envoy, all);
 }
 
-const char *envoy_dynamic_module_on_program_init(void) { return "v0.2.0"; }
+const char *envoy_dynamic_module_on_program_init() { return "v0.2.0"; }
 void *ON(config_new)(void *envoy) { return envoy; }
 void *ON(new)(void *config) { return config; }
 
-#define IGNORE(event) int ON(event)(void) { return 0; }
+#define IGNORE(event) int ON(event)() { return 0; }
 IGNORE(config_destroy) IGNORE(destroy) IGNORE(scheduled) IGNORE(stream_complete)
 IGNORE(request_body) IGNORE(request_trailers) IGNORE(response_headers) IGNORE(response_body) IGNORE(response_trailers)
 IGNORE(http_stream_headers) IGNORE(http_stream_data) IGNORE(http_stream_trailers) IGNORE(http_stream_complete) IGNORE(http_stream_reset)

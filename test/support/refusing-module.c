@@ -11,7 +11,7 @@ int ON(http_filter_request_headers)(void *envoy, const char *config, bool is_end
   const char *of_route = envoy_dynamic_module_callback_get_most_specific_route_config(envoy);
   const char *name = strstr(of_route ? of_route : config, "x-");
   text value, none = {"", 0};
-  if (!name || !envoy_dynamic_module_callback_http_get_header(envoy, REQUEST_HEADERS, (text){name, strcspn(name, "\"")}, &value, 0, NULL)) return 0;
-  envoy_dynamic_module_callback_http_send_response(envoy, 401, NULL, 0, none, none);
+  if (!name || !envoy_dynamic_module_callback_http_get_header(envoy, REQUEST_HEADERS, (text){name, strcspn(name, "\"")}, &value, 0, nullptr)) return 0;
+  envoy_dynamic_module_callback_http_send_response(envoy, 401, nullptr, 0, none, none);
   return 1;
 }

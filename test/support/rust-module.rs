@@ -2,25 +2,25 @@
 #[repr(C)]
 struct Text(*const u8, usize);
 
-extern "C" {
+unsafe extern "C" {
     fn envoy_dynamic_module_callback_http_set_header(envoy: usize, place: i32, name: Text, value: Text) -> bool;
 }
 
-#[no_mangle]
+#[unsafe(no_mangle)]
 extern "C" fn envoy_dynamic_module_on_http_filter_response_headers(envoy: usize) -> i32 {
     let text = |string: &str| Text(string.as_ptr(), string.len());
     unsafe { envoy_dynamic_module_callback_http_set_header(envoy, 2, text("x-greeting"), text("rust")) };
     0
 }
 
-#[no_mangle]
+#[unsafe(no_mangle)]
 extern "C" fn envoy_dynamic_module_on_program_init() -> *const u8 {
-    b"v0.2.0\0".as_ptr()
+    c"v0.2.0".as_ptr().cast()
 }
 
 macro_rules! returning {
     ($value:literal: $($event:ident)*) => {$(
-        #[export_name = concat!("envoy_dynamic_module_on_http_filter_", stringify!($event))]
+        #[unsafe(export_name = concat!("envoy_dynamic_module_on_http_filter_", stringify!($event)))]
         extern "C" fn $event() -> usize { $value }
     )*};
 }

@@ -8,7 +8,7 @@ static void *tick(void *unused) {
   for (;;) usleep(100);
 }
 
-__attribute__((constructor)) static void start(void) {
+__attribute__((constructor)) static void start() {
   pthread_t thread;
-  pthread_create(&thread, NULL, tick, NULL);
+  pthread_create(&thread, nullptr, tick, nullptr);
 }

@@ -62,7 +62,14 @@ function describeRust(target: string): void {
 
   it("runs a dynamic module, and finds the ABI version in its file", async () => {
     const library = join(gateway.folder, "librust.so");
-    await run(needProgram("rustc"), ["-O", "--crate-type=cdylib", "-o", library, join(support, "rust-module.rs")]);
+    await run(needProgram("rustc"), [
+      "-O",
+      "--edition=2024",
+      "--crate-type=cdylib",
+      "-o",
+      library,
+      join(support, "rust-module.rs"),
+    ]);
     const module = await gateway.ship(await readFile(library));
     await gateway.apply(JSON.stringify(moduleExtension({ ...module, imagePullSecret: undefined })));
     await gateway.stamps("x-greeting", "rust");

@@ -111,7 +111,10 @@ describe("gatewright module", function () {
   });
 
   it("test says why a module does not load", async () => {
-    const { code, out } = await module("test", await build("libshy.so", ["strndup(json.data, json.length)", "NULL"]));
+    const { code, out } = await module(
+      "test",
+      await build("libshy.so", ["strndup(json.data, json.length)", "nullptr"]),
+    );
     assert.match(out, /^FAIL {2}it does not load: .*Failed to/);
     assert.equal(code, 1);
   });

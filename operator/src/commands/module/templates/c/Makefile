@@ -1,7 +1,7 @@
 GATEWRIGHT ?= gatewright
 
 libmy-module.so: $(wildcard *.c *.h)
-	$(CC) -O2 -Wall -shared -fPIC $(CFLAGS) -o $@ $(filter %.c,$^)
+	$(CC) -std=c23 -O2 -Wall -shared -fPIC $(CFLAGS) -o $@ $(filter %.c,$^)
 
 .PHONY: test
 test: libmy-module.so

@@ -1,6 +1,5 @@
 // What this module uses of Envoy's ABI. The rest is in
 // https://github.com/envoyproxy/envoy/blob/v1.40.2/source/extensions/dynamic_modules/abi/abi.h
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -19,22 +19,22 @@ typedef struct {
 
 static text text_of(const char *string) { return (text){string, strlen(string)}; }
 
-const char *ON(program_init)(void) { return ABI_VERSION; }
+const char *ON(program_init)() { return ABI_VERSION; }
 
 void ON(http_filter_config_destroy)(config *self) {
   if (self) free(self->json);
   free(self);
 }
 
-// Gets filterConfig as JSON. NULL rejects the configuration.
+// Gets filterConfig as JSON. nullptr rejects the configuration.
 config *ON(http_filter_config_new)(void *envoy, text filter_name, text json) {
   config *self = calloc(1, sizeof *self);
   if (self && (self->json = strndup(json.data, json.length))) {
-    envoy_dynamic_module_callback_http_filter_config_define_counter(envoy, text_of("refusals"), NULL, 0, &self->refusals);
+    envoy_dynamic_module_callback_http_filter_config_define_counter(envoy, text_of("refusals"), nullptr, 0, &self->refusals);
     return self;
   }
   ON(http_filter_config_destroy)(self);
-  return NULL;
+  return nullptr;
 }
 
 // Gets the filterConfig of a moduleOverride, which applies to some routes.
@@ -50,11 +50,11 @@ void ON(http_filter_destroy)(filter *self) { free(self); }
 
 int ON(http_filter_request_headers)(void *envoy, filter *self, bool is_end) {
   text name;
-  if (!envoy_dynamic_module_callback_http_get_header(envoy, REQUEST_HEADERS, text_of("x-name"), &name, 0, NULL)) return CONTINUE;
+  if (!envoy_dynamic_module_callback_http_get_header(envoy, REQUEST_HEADERS, text_of("x-name"), &name, 0, nullptr)) return CONTINUE;
   if (name.length == 6 && memcmp(name.data, "nobody", 6) == 0) {
     envoy_dynamic_module_callback_log(WARNING, text_of("my-module: refused nobody"));
-    envoy_dynamic_module_callback_http_filter_increment_counter(envoy, self->config->refusals, NULL, 0, 1);
-    envoy_dynamic_module_callback_http_send_response(envoy, 403, NULL, 0, text_of("who are you?\n"), text_of("my-module"));
+    envoy_dynamic_module_callback_http_filter_increment_counter(envoy, self->config->refusals, nullptr, 0, 1);
+    envoy_dynamic_module_callback_http_send_response(envoy, 403, nullptr, 0, text_of("who are you?\n"), text_of("my-module"));
     return STOP;
   }
   snprintf(self->greeting, sizeof self->greeting, "hello %.*s", (int)name.length, name.data);
@@ -83,7 +83,7 @@ int ON(http_filter_response_headers)(void *envoy, filter *self, bool is_end) {
 }
 
 // Envoy requires all hooks.
-#define UNUSED(event) int ON(http_filter_##event)(void) { return CONTINUE; }
+#define UNUSED(event) int ON(http_filter_##event)() { return CONTINUE; }
 UNUSED(request_trailers) UNUSED(response_body) UNUSED(response_trailers)
 UNUSED(stream_complete) UNUSED(scheduled) UNUSED(http_callout_done)
 UNUSED(http_stream_headers) UNUSED(http_stream_data) UNUSED(http_stream_trailers) UNUSED(http_stream_complete) UNUSED(http_stream_reset)

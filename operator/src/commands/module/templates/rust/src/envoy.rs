@@ -1,7 +1,7 @@
 //! Connects lib.rs to Envoy. The rest of the ABI is in
 //! https://github.com/envoyproxy/envoy/blob/v1.40.2/source/extensions/dynamic_modules/abi/abi.h
 use crate::{Config, Filter, Override};
-use std::panic::{catch_unwind, AssertUnwindSafe};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::ptr::{null, null_mut};
 use std::sync::Arc;
 
@@ -91,16 +91,16 @@ fn lend(string: &str) -> Text {
 unsafe fn bytes<'a>(Text(data, length): Text) -> &'a [u8] {
     match length {
         0 => &[],
-        _ => std::slice::from_raw_parts(data, length),
+        _ => unsafe { std::slice::from_raw_parts(data, length) },
     }
 }
 
 unsafe fn read(text: Text) -> String {
-    String::from_utf8_lossy(bytes(text)).into()
+    unsafe { String::from_utf8_lossy(bytes(text)).into() }
 }
 
 #[rustfmt::skip]
-extern "C" {
+unsafe extern "C" {
     #[link_name = "envoy_dynamic_module_callback_http_get_header"]
     fn get_header(stream: Stream, side: Side, name: Text, value: *mut Text, index: usize, count: *mut usize) -> bool;
     #[link_name = "envoy_dynamic_module_callback_http_set_header"]
@@ -126,15 +126,15 @@ unsafe fn run(stream: Stream, hook: impl FnOnce() -> Status) -> i32 {
     match catch_unwind(AssertUnwindSafe(hook)).unwrap_or(Status::Respond(500, String::new())) {
         Status::Continue => 0,
         Status::Respond(status, body) => {
-            send_response(stream, status, null(), 0, lend(&body), lend("my-module"));
+            unsafe { send_response(stream, status, null(), 0, lend(&body), lend("my-module")) };
             1
         }
     }
 }
 
-#[export_name = "envoy_dynamic_module_on_program_init"]
+#[unsafe(export_name = "envoy_dynamic_module_on_program_init")]
 extern "C" fn program_init() -> *const u8 {
-    b"v0.2.0\0".as_ptr()
+    c"v0.2.0".as_ptr().cast()
 }
 
 /// Returns null for an error, which makes Envoy reject the configuration.
@@ -148,56 +148,58 @@ fn share<T>(config: Result<T, String>) -> *const T {
     }
 }
 
-#[export_name = "envoy_dynamic_module_on_http_filter_config_new"]
+#[unsafe(export_name = "envoy_dynamic_module_on_http_filter_config_new")]
 unsafe extern "C" fn config_new(metrics: Metrics, _filter_name: Text, json: Text) -> *const Config {
-    share(Config::new(&read(json), metrics))
+    unsafe { share(Config::new(&read(json), metrics)) }
 }
 
-#[export_name = "envoy_dynamic_module_on_http_filter_per_route_config_new"]
+#[unsafe(export_name = "envoy_dynamic_module_on_http_filter_per_route_config_new")]
 unsafe extern "C" fn override_new(_filter_name: Text, json: Text) -> *const Override {
-    share(Override::new(&read(json)))
+    unsafe { share(Override::new(&read(json))) }
 }
 
-#[export_name = "envoy_dynamic_module_on_http_filter_per_route_config_destroy"]
+#[unsafe(export_name = "envoy_dynamic_module_on_http_filter_per_route_config_destroy")]
 unsafe extern "C" fn override_destroy(config: *const Override) {
-    Arc::decrement_strong_count(config);
+    unsafe { Arc::decrement_strong_count(config) };
 }
 
-#[export_name = "envoy_dynamic_module_on_http_filter_config_destroy"]
+#[unsafe(export_name = "envoy_dynamic_module_on_http_filter_config_destroy")]
 unsafe extern "C" fn config_destroy(config: *const Config) {
-    Arc::decrement_strong_count(config);
+    unsafe { Arc::decrement_strong_count(config) };
 }
 
-#[export_name = "envoy_dynamic_module_on_http_filter_new"]
+#[unsafe(export_name = "envoy_dynamic_module_on_http_filter_new")]
 unsafe extern "C" fn filter_new(config: *const Config, _: Stream) -> *mut Filter {
-    Arc::increment_strong_count(config);
-    Box::into_raw(Box::new(Filter::new(Arc::from_raw(config))))
+    unsafe {
+        Arc::increment_strong_count(config);
+        Box::into_raw(Box::new(Filter::new(Arc::from_raw(config))))
+    }
 }
 
-#[export_name = "envoy_dynamic_module_on_http_filter_destroy"]
+#[unsafe(export_name = "envoy_dynamic_module_on_http_filter_destroy")]
 unsafe extern "C" fn filter_destroy(filter: *mut Filter) {
-    drop(Box::from_raw(filter));
+    unsafe { drop(Box::from_raw(filter)) };
 }
 
-#[export_name = "envoy_dynamic_module_on_http_filter_request_headers"]
+#[unsafe(export_name = "envoy_dynamic_module_on_http_filter_request_headers")]
 unsafe extern "C" fn request_headers(stream: Stream, filter: *mut Filter, _: bool) -> i32 {
-    run(stream, || (*filter).on_request_headers(stream))
+    unsafe { run(stream, || (*filter).on_request_headers(stream)) }
 }
 
-#[export_name = "envoy_dynamic_module_on_http_filter_request_body"]
+#[unsafe(export_name = "envoy_dynamic_module_on_http_filter_request_body")]
 unsafe extern "C" fn request_body(stream: Stream, filter: *mut Filter, _: bool) -> i32 {
-    run(stream, || (*filter).on_request_body(stream))
+    unsafe { run(stream, || (*filter).on_request_body(stream)) }
 }
 
-#[export_name = "envoy_dynamic_module_on_http_filter_response_headers"]
+#[unsafe(export_name = "envoy_dynamic_module_on_http_filter_response_headers")]
 unsafe extern "C" fn response_headers(stream: Stream, filter: *mut Filter, _: bool) -> i32 {
-    run(stream, || (*filter).on_response_headers(stream))
+    unsafe { run(stream, || (*filter).on_response_headers(stream)) }
 }
 
 // Envoy requires all hooks.
 macro_rules! unused {
     ($($event:ident)*) => {$(
-        #[export_name = concat!("envoy_dynamic_module_on_http_filter_", stringify!($event))]
+        #[unsafe(export_name = concat!("envoy_dynamic_module_on_http_filter_", stringify!($event)))]
         extern "C" fn $event() -> i32 { 0 }
     )*};
 }

@@ -1,7 +1,7 @@
 //! An HTTP filter that greets the caller in a response header, counts the bytes of the body, and refuses the name "nobody".
 mod envoy;
 
-use envoy::{warn, Counter, Metrics, Side, Status, Stream};
+use envoy::{Counter, Metrics, Side, Status, Stream, warn};
 use std::sync::Arc;
 
 /// All of Envoy's threads share it.
