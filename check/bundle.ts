@@ -38,7 +38,7 @@ const { metafile } = await build({
   bundle: true,
   platform: "node",
   format: "cjs",
-  target: "node22",
+  target: "node26",
   conditions: ["source"],
   minify: true,
   keepNames: true,

@@ -76,7 +76,7 @@ const { metafile } = await build({
   splitting: true,
   format: "esm",
   platform: "node",
-  target: "node22",
+  target: "node26",
   conditions: ["source"],
   // These read files of their own packages.
   external: ["@grpc/grpc-js", "esbuild"],

@@ -1,5 +1,5 @@
 // npm runs this after `npm ci` here, where there is nothing to do, and when a project installs our git URL, whose copy has nothing built yet.
-// Plain JavaScript: the first `npm ci` may be run by a Node that reads no TypeScript.
+// Plain JavaScript: `npm ci` may be run by a Node that is too old, which `requirements.js` reports later.
 import { execFileSync } from "node:child_process";
 import { realpathSync } from "node:fs";
 

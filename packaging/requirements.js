@@ -15,18 +15,17 @@ function checkPackages() {
 }
 
 function checkNode() {
-  if (!isOlder(process.versions.node, "22.19")) return undefined;
-  return `Node.js ${process.versions.node} is too old, and npm has installed no newer one: install Node.js 24 (https://nodejs.org).`;
+  if (!isOlder(process.versions.node, "26")) return undefined;
+  return `Node.js ${process.versions.node} is too old, and npm has installed no newer one: install Node.js 26 (https://nodejs.org).`;
 }
 
 function checkGo() {
   if (existsSync(new URL("../crd-types/src/generated/proto", import.meta.url))) return undefined;
   const { stdout } = spawnSync("go", ["version"], { encoding: "utf8", env: { ...process.env, GOTOOLCHAIN: "local" } });
   const version = /\bgo(\d+\.\d+)/.exec(stdout ?? "")?.[1];
-  // From this version on, Go downloads the toolchain that we ask for.
-  if (version !== undefined && !isOlder(version, "1.21")) return undefined;
+  if (version !== undefined && !isOlder(version, "1.27")) return undefined;
   const problem = version === undefined ? "Go was not found" : `Go ${version} is too old`;
-  return `${problem}: install Go 1.21 or newer (https://go.dev/dl/), which reads the API types.`;
+  return `${problem}: install Go 1.27 or newer (https://go.dev/dl/), which reads the API types.`;
 }
 
 async function checkEnvoy() {

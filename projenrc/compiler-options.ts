@@ -1,7 +1,8 @@
 // The compiler's settings for all sources.
 export const compilerOptions = {
-  target: "es2024",
-  lib: ["es2024", "esnext.iterator", "esnext.collection", "esnext.disposable"],
+  target: "es2025",
+  // Node 26 lacks `Math.sumPrecise`, so not all of es2026 is allowed.
+  lib: ["es2025", "es2026.array", "es2026.collection", "es2026.iterator", "esnext.disposable"],
   module: "nodenext",
   types: ["node", "mocha"],
   customConditions: ["source"],

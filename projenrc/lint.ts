@@ -92,6 +92,11 @@ export const lintSettings = {
     },
     // Tests take what a process or a server answered at its word; a wrong word fails them.
     { files: ["**/*.test.ts", "test/**"], rules: { "typescript/no-unsafe-type-assertion": "off" } },
+    // These pass an unset variable, typed `never`, to each field.
+    {
+      files: ["constructs/src/guards.test.ts", "constructs/src/opaque-filters.test.ts"],
+      rules: { "typescript/no-unsafe-never": "off" },
+    },
     {
       files: ["**/*.test.ts"],
       rules: { "max-lines": ["error", { max: 900, skipBlankLines: true, skipComments: true }] },

@@ -20,7 +20,7 @@ jobs:
     timeout-minutes: 150
     # The tests need Debian's packages, and the lab needs root and namespaces.
     container:
-      image: node:24-trixie
+      image: node:26-trixie
       options: --privileged --init
     defaults:
       run:

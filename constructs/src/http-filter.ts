@@ -88,6 +88,7 @@ export class HttpFilter extends api.HttpFilter {
 
 /** Keeps the fields that are undefined, so that the checks find them. */
 function exceptionOf(entry: HTTPRouteMatch & Omit<Exception, "path">): Exception {
+  // oxlint-disable-next-line typescript/no-unsafe-never -- JavaScript can pass anything, and the checks report it.
   if (typeof entry !== "object") return entry;
   const { method, headers, queryParams, ...exception } = entry;
   if ((headers ?? queryParams) !== undefined)

@@ -37,7 +37,7 @@ export type BaseOptions = {
   readonly report: (line: string) => void;
 };
 
-const librariesOfNode = ["libc.so.6", "libstdc++.so.6", "libgcc_s.so.1"];
+const librariesOfNode = ["libc.so.6", "libstdc++.so.6", "libgcc_s.so.1", "libatomic.so.1"];
 
 export async function pullBase(name: string, options: BaseOptions): Promise<BaseImage> {
   const { architecture, needsMesh, report } = options;

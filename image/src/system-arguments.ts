@@ -2,8 +2,8 @@
 import type { Mirrors } from "./debian/mirror.ts";
 import { defaultBase } from "./system.ts";
 
-export const systemUsage = `  --base IMAGE          build on this image, which needs glibc and libstdc++, in place of Debian's packages. Where no mirror
-                        is known, the default is $GATEWRIGHT_DEFAULT_BASE, else ${defaultBase}
+export const systemUsage = `  --base IMAGE          build on this image, which needs glibc, libstdc++ and libatomic, in place of Debian's packages. Where no
+                        mirror is known, the default is $GATEWRIGHT_DEFAULT_BASE, else ${defaultBase}
   --mirror URL          where Debian's packages are fetched (default: $GATEWRIGHT_DEBIAN_MIRROR, else the mirror that apt uses)
   --security-mirror URL the same for security updates (default: $GATEWRIGHT_DEBIAN_SECURITY_MIRROR, else the mirror that apt
                         uses, else the URL of the other mirror with -security at its end)`;

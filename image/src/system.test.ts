@@ -10,7 +10,7 @@ import { findSystem, type SystemOptions } from "./system.ts";
 import { assembleOn } from "./testing/small-image.ts";
 import { unpackImage } from "./unpack.ts";
 
-const libraries = ["libc.so.6", "libgcc_s.so.1", "libstdc++.so.6"];
+const libraries = ["libatomic.so.1", "libc.so.6", "libgcc_s.so.1", "libstdc++.so.6"];
 
 describe("a base image in a real registry", () => {
   const ownPath = process.env["PATH"];
@@ -41,7 +41,7 @@ describe("a base image in a real registry", () => {
     host = `127.0.0.1:${await registry.serveOpenly({})}`;
     const files = libraries.map((name) => file(`lib/${name}`, name));
     await push("cc", files);
-    await push("stripped", files, [file("lib/.wh.libstdc++.so.6", "")]);
+    await push("stripped", files, [file("lib/.wh.libstdc++.so.6", ""), file("lib/.wh.libatomic.so.1", "")]);
     await push(
       "mesh",
       files,
@@ -99,7 +99,10 @@ describe("a base image in a real registry", () => {
 
   it("is refused if it is missing, or if Node could not run on it", async () => {
     await assert.rejects(find({ base: `${host}/none` }), /cannot build on .*none: .* --base/);
-    await assert.rejects(find({ base: `${host}/stripped` }), /it lacks libstdc\+\+\.so\.6, which Node needs/);
+    await assert.rejects(
+      find({ base: `${host}/stripped` }),
+      /it lacks libstdc\+\+\.so\.6, libatomic\.so\.1, which Node needs/,
+    );
     await assert.rejects(find({ architecture: "arm64" }), /it is for linux\/amd64, not for linux\/arm64/);
   });
 });

@@ -5,8 +5,8 @@ import { ImageError, NoDebianError } from "./image-error.ts";
 
 export type System = DebianSystem | BaseImage;
 
-/** Has glibc, libstdc++ and CAs, and no shell. */
-export const defaultBase = "gcr.io/distroless/cc-debian13:nonroot";
+/** Has glibc, libstdc++, libatomic and CAs, and no shell. Its own Node is unused, but `cc-debian13` lacks libatomic. */
+export const defaultBase = "gcr.io/distroless/nodejs26-debian13:nonroot";
 
 export type SystemOptions = DebianOptions & {
   /** Builds on this image, even if Debian's packages are available. */

@@ -60,7 +60,7 @@ async function* updates(): AsyncGenerator<DashboardUpdate> {
   if (!body) return;
   const reader = body.pipeThrough(new TextDecoderStream()).getReader();
   try {
-    for (let rest = ""; ; ) {
+    for (let rest = ""; ;) {
       const timer = setTimeout(() => silence.abort(), silenceMs);
       const { value } = await reader.read().finally(() => clearTimeout(timer));
       if (value === undefined) return;

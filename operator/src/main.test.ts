@@ -14,14 +14,14 @@ function runOn(version: string) {
 describe("the command", function () {
   this.timeout(20_000);
 
-  for (const version of ["18.20.8", "20.20.2", "22.18.0"])
+  for (const version of ["20.20.2", "24.22.3", "25.9.0"])
     it(`says in one sentence that Node ${version} is too old`, () => {
       const { status, stdout, stderr } = runOn(version);
-      assert.equal(stderr, `gatewright needs Node.js 22.19 or newer, but this is ${version}\n`);
+      assert.equal(stderr, `gatewright needs Node.js 26 or newer, but this is ${version}\n`);
       assert.deepEqual([status, stdout], [1, ""]);
     });
 
-  for (const version of ["22.19.0", "23.0.0", "24.22.3"])
+  for (const version of ["26.0.0", "26.15.1", "27.0.0"])
     it(`runs on Node ${version}`, () => assert.equal(runOn(version).status, 0));
 
   it("exits with npx, which signals only the intermediate shell", async () => {

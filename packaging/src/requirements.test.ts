@@ -15,7 +15,7 @@ describe("the requirements of the README's commands", () => {
       cpSync(path.join(root, name), path.join(clone, name));
     symlinkSync(path.join(root, "operator"), path.join(clone, "operator"));
     mkdirSync(path.join(clone, "node_modules/mocha"), { recursive: true });
-    install("go", "echo go version go1.21.0 linux/amd64");
+    install("go", "echo go version go1.27.0 linux/amd64");
   });
 
   function install(name: string, script: string): void {
@@ -39,11 +39,11 @@ describe("the requirements of the README's commands", () => {
   });
 
   it("name a Node that is too old", () =>
-    assertSays(/^Node.js 22.9.0 is too old/, `Object.defineProperty(process.versions, "node", { value: "22.9.0" })`));
+    assertSays(/^Node.js 24.22.3 is too old/, `Object.defineProperty(process.versions, "node", { value: "24.22.3" })`));
 
   it("name a Go that is too old or missing, and missing packages", () => {
-    install("go", "echo go version go1.19.8 linux/amd64");
-    assertSays(/^Go 1.19 is too old: install Go 1.21/);
+    install("go", "echo go version go1.26.8 linux/amd64");
+    assertSays(/^Go 1.26 is too old: install Go 1.27/);
     rmSync(path.join(clone, "go"));
     assertSays(/^Go was not found/);
     rmSync(path.join(clone, "node_modules"), { recursive: true });
@@ -61,10 +61,10 @@ describe("the requirements of the README's commands", () => {
       `Object.defineProperties(process, { platform: { value: "darwin" }, arch: { value: "x64" } })`,
     ));
 
-  it("include no Node 24, since npm installs it on Linux and macOS", () => {
+  it("include no particular release of Node, since npm installs it on Linux and macOS", () => {
     type Locked = { bin?: { node?: string }; os: string; cpu: string; version: string };
     const { packages } = JSON.parse(readFileSync(path.join(root, "package-lock.json"), "utf8"));
-    const nodes = Object.values<Locked>(packages).filter(({ bin, version }) => bin?.node && version.startsWith("24."));
+    const nodes = Object.values<Locked>(packages).filter(({ bin, version }) => bin?.node && version.startsWith("26."));
     const systems = nodes.map(({ os, cpu }) => `${os} ${cpu}`);
     assert.deepEqual(systems, ["darwin arm64", "darwin x64", "linux arm64", "linux x64"]);
   });

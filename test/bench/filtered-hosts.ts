@@ -1,5 +1,5 @@
 // An HTTPFilter of each typed form as people write it, and hosts that use one.
-import { hash, type JsonWebKey } from "node:crypto";
+import { hash, type webcrypto } from "node:crypto";
 import { allowingClass, rules, typedFilter } from "../e2e/support/filters.ts";
 import { filterRef, manifestText } from "../support/manifest.ts";
 import { httpGateway, httpRoute, joinDocuments, service } from "../e2e/support/manifests.ts";
@@ -35,7 +35,7 @@ export const typedForms = (issuer: string): Readonly<Record<string, unknown>> =>
 export const unmeasuredForms = ["backendCredential", "geoIP", "moduleOverride"];
 
 /** What an identity provider at `issuer` answers, both for discovery and for its keys. */
-export const providerDocument = (issuer: string, keys: readonly JsonWebKey[]) => ({
+export const providerDocument = (issuer: string, keys: readonly webcrypto.JsonWebKey[]) => ({
   ...Object.fromEntries(
     ["issuer", "jwks_uri", "authorization_endpoint", "token_endpoint", "end_session_endpoint"].map((name) => [
       name,

@@ -134,7 +134,7 @@ async function untilVersion(port: number, host: string, version: string): Promis
 
 /** Waits until a process has used less than 5 ms of CPU in half a second. */
 async function quiet(pid: number): Promise<void> {
-  for (let last = await cpuMs(pid); ; ) {
+  for (let last = await cpuMs(pid); ;) {
     await new Promise((resolve) => setTimeout(resolve, 500));
     const now = await cpuMs(pid);
     if (now - last < 5) return;

@@ -1,7 +1,7 @@
 // A Gateway's client certificate (spec.tls.backend), with backends that require one.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { connect as connectHttp2, createSecureServer } from "node:http2";
+import { connect as connectHttp2, createSecureServer, type ServerHttp2Stream } from "node:http2";
 import { createServer as createHttpsServer } from "node:https";
 import { type AddressInfo, connect as connectTcp, type Server, type Socket } from "node:net";
 import { connect as connectTls, createServer as createTlsServer, type TLSSocket } from "node:tls";
@@ -34,7 +34,7 @@ const servers: readonly (readonly [name: string, server: Server])[] = [
   ["web", createHttpsServer(strict, ({ socket }, response) => response.end(nameOf(socket)))],
   [
     "grpc",
-    createSecureServer(strict).on("stream", (stream) => {
+    createSecureServer(strict).on("stream", (stream: ServerHttp2Stream) => {
       const socket = stream.session?.socket as unknown as Socket;
       stream.respond({ ":status": 200, "content-type": "application/grpc", "x-peer": nameOf(socket) });
       stream.end();

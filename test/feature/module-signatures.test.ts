@@ -23,7 +23,7 @@ import { type Registry, startRegistry } from "../support/registry.ts";
 
 /** The store reads no more of a plugin than its first bytes. */
 const plugin = (name: string) => Buffer.concat([Buffer.from("0061736d01000000", "hex"), Buffer.from(name)]);
-const privatePem = (key: KeyObject) => key.export({ type: "pkcs8", format: "pem" }).toString();
+const privatePem = (key: KeyObject) => key.export({ type: "pkcs8", format: "pem" });
 const trusting = (...keys: readonly KeyPair[]) => ({ publicKeys: keys.map(({ publicKey }) => publicKey) });
 
 describe("Signatures of modules", function () {

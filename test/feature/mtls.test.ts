@@ -46,7 +46,7 @@ describe("a ServicePolicy with mtls", () => {
   };
 
   async function pass(durationMs: number, stepMs = 250): Promise<void> {
-    for (const end = nowMs + durationMs; nowMs < end; ) {
+    for (const end = nowMs + durationMs; nowMs < end;) {
       nowMs += stepMs;
       for (const timer of [...timers].filter(({ dueMs }) => dueMs <= nowMs)) if (timers.delete(timer)) timer.action();
       await reconciler.settled();

@@ -56,7 +56,7 @@ function present(node: string, release: "current" | "earlier"): ObjectEvent {
 }
 
 const publicKeyOf = (namedCurve: string): string =>
-  generateKeyPairSync("ec", { namedCurve }).publicKey.export({ type: "spki", format: "pem" }).toString();
+  generateKeyPairSync("ec", { namedCurve }).publicKey.export({ type: "spki", format: "pem" });
 
 describe("a node's identity", function () {
   this.timeout(120_000);

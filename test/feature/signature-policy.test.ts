@@ -9,7 +9,7 @@ import { captureIo } from "../support/capture-io.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { classWithModules } from "../support/module-manifests.ts";
 
-const pemOf = (key: KeyObject) => key.export({ type: "spki", format: "pem" }).toString();
+const pemOf = (key: KeyObject) => key.export({ type: "spki", format: "pem" });
 const { certificate, privateKey, keys } = makeCertificate({ dnsNames: ["signer"] });
 const key = pemOf(keys.publicKey);
 const identities = [{ issuer: "https://ci.example", subject: "ada@example.com" }];

@@ -95,7 +95,7 @@ describe("Signatures in other registries and by other signers", function () {
 
   async function push(key?: KeyObject): Promise<void> {
     await writeFile(join(folder, "hello.wasm"), Buffer.from("0061736d01000000", "hex"));
-    const io = captureIo("", { DOCKER_CONFIG: folder, KEY: key?.export({ type: "pkcs8", format: "pem" }).toString() });
+    const io = captureIo("", { DOCKER_CONFIG: folder, KEY: key?.export({ type: "pkcs8", format: "pem" }) });
     const code = await runCli(
       ["module", "push", image(), join(folder, "hello.wasm"), ...(key ? ["--key=env://KEY"] : [])],
       io,
@@ -104,7 +104,7 @@ describe("Signatures in other registries and by other signers", function () {
   }
 
   async function verdict(keys: readonly KeyObject[] = [ours.publicKey], pullSecret?: Sensitive): Promise<string> {
-    const publicKeys = keys.map((key) => key.export({ type: "spki", format: "pem" }).toString());
+    const publicKeys = keys.map((key) => key.export({ type: "spki", format: "pem" }));
     const request = {
       kind: "wasm",
       use: "http",

@@ -50,8 +50,8 @@ export async function makePki(folder: string, kubeconfig: string): Promise<void>
     [files.authorityKey, authority.privateKey],
     [files.server, server.certificate],
     [files.serverKey, server.privateKey],
-    [files.tokenKey, privateKey.export({ type: "pkcs8", format: "pem" }).toString()],
-    [files.tokenPublicKey, publicKey.export({ type: "spki", format: "pem" }).toString()],
+    [files.tokenKey, privateKey.export({ type: "pkcs8", format: "pem" })],
+    [files.tokenPublicKey, publicKey.export({ type: "spki", format: "pem" })],
     [files.tokens, `${token},admin,admin,"system:masters"\n`],
     [kubeconfig, formatKubeconfig(authority.certificate, token)],
   ];

@@ -74,7 +74,7 @@ export function makeCertificate(options: CertificateOptions): Certificate {
   return {
     commonName,
     certificate: toPem("CERTIFICATE", der),
-    privateKey: keys.privateKey.export({ type: "pkcs8", format: "pem" }).toString(),
+    privateKey: keys.privateKey.export({ type: "pkcs8", format: "pem" }),
     keys,
   };
 }

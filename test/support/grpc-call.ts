@@ -1,6 +1,6 @@
 // A minimal gRPC backend and client.
 import { once } from "node:events";
-import { connect, createServer, type IncomingHttpHeaders } from "node:http2";
+import { connect, createServer, type IncomingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
 
 export type GrpcBackend = { readonly port: number; readonly seen: () => number; readonly close: () => void };
@@ -9,7 +9,7 @@ export type GrpcBackend = { readonly port: number; readonly seen: () => number; 
 export async function startGrpcBackend(name: string): Promise<GrpcBackend> {
   let seen = 0;
   const server = createServer();
-  server.on("stream", (stream, headers) => {
+  server.on("stream", (stream: ServerHttp2Stream, headers) => {
     seen++;
     stream.respond(
       { ":status": 200, "content-type": "application/grpc", "x-backend": name, "x-seen": JSON.stringify(headers) },

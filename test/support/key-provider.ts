@@ -1,11 +1,14 @@
-import { generateKeyPairSync, type JsonWebKey, sign } from "node:crypto";
+import { generateKeyPairSync, type webcrypto, sign } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingHttpHeaders, type RequestListener } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import type { Certificate } from "./certificates.ts";
 
-export type SigningKey = { readonly jwk: JsonWebKey; readonly tokenOf: (claims: object) => string };
+/** Node's type lacks members such as `kid` and `x5c`. */
+export type Jwk = webcrypto.JsonWebKey & Readonly<Record<string, unknown>>;
+
+export type SigningKey = { readonly jwk: Jwk; readonly tokenOf: (claims: object) => string };
 
 const encode = (part: object) => Buffer.from(JSON.stringify(part)).toString("base64url");
 
@@ -30,7 +33,7 @@ export type KeyProvider = {
   readonly port: number;
   readonly url: string;
   issuer: string;
-  keys: readonly JsonWebKey[];
+  keys: readonly Jwk[];
   /** Takes all requests while it is set. */
   instead: RequestListener | undefined;
   readonly requests: { readonly path: string; readonly headers: IncomingHttpHeaders }[];
@@ -38,7 +41,7 @@ export type KeyProvider = {
   readonly start: () => Promise<void>;
 };
 
-export async function startKeyProvider(keys: readonly JsonWebKey[], tls?: Certificate): Promise<KeyProvider> {
+export async function startKeyProvider(keys: readonly Jwk[], tls?: Certificate): Promise<KeyProvider> {
   const listener: RequestListener = (request, response) => {
     const { url: path = "", headers } = request;
     provider.requests.push({ path, headers });

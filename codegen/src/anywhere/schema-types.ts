@@ -19,8 +19,7 @@ export function modulesForCrds(definitions: readonly Crd[]): readonly ApiModule[
   for (const definition of definitions)
     for (const version of definition.versions) {
       const name = moduleNameOf(definition, version);
-      const known = types.get(name) ?? [];
-      types.set(name, known);
+      const known = types.getOrInsertComputed(name, () => []);
       const siblings = definitions.filter((other) => other.versions.some((each) => moduleNameOf(other, each) === name));
       addTypesForKind(
         definition,

@@ -48,7 +48,7 @@ export function emitInputs(model: ApiModel, sourcesPath: string): EmittedInputs 
   const referableKindsByStruct = new Map<string, readonly string[] | undefined>();
 
   function addImport(from: string, name: string, statement: SourceStatement): string {
-    imports.set(from, (imports.get(from) ?? new Map()).set(name, statement));
+    imports.getOrInsertComputed(from, () => new Map()).set(name, statement);
     return name;
   }
 

@@ -30,7 +30,7 @@ export function readDeb(bytes: Uint8Array): DebianPackage {
 function readAr(bytes: Buffer): ReadonlyMap<string, Buffer> {
   if (bytes.toString("latin1", 0, 8) !== "!<arch>\n") throw new ImageError("this is not a Debian package");
   const members = new Map<string, Buffer>();
-  for (let at = 8; at + 60 <= bytes.length; ) {
+  for (let at = 8; at + 60 <= bytes.length;) {
     const name = bytes.toString("latin1", at, at + 16).trim();
     const digits = bytes.toString("latin1", at + 48, at + 58).trim();
     const size = Number(digits);

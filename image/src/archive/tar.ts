@@ -86,7 +86,7 @@ export function readTar(archive: Uint8Array): Entry[] {
   const bytes = Buffer.from(archive.buffer, archive.byteOffset, archive.byteLength);
   const entries: Entry[] = [];
   let extra: { path?: string; linkpath?: string } = {};
-  for (let at = 0; at + blockSize <= bytes.length; ) {
+  for (let at = 0; at + blockSize <= bytes.length;) {
     const block = bytes.subarray(at, at + blockSize);
     if (block.every((byte) => byte === 0)) break;
     const size = readOctal(block, 124, 12);
@@ -133,7 +133,7 @@ function readEntry(
 
 function readPaxRecords(content: Buffer): { path?: string; linkpath?: string } {
   const found: { path?: string; linkpath?: string } = {};
-  for (let at = 0; at < content.length; ) {
+  for (let at = 0; at < content.length;) {
     const space = content.indexOf(" ", at);
     const digits = content.toString("latin1", at, Math.max(at, space));
     const length = Number(digits);

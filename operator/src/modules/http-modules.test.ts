@@ -198,7 +198,7 @@ describe("Modules from HTTP servers and files", () => {
     this.timeout(120_000);
     const makeKey = () => crypto.generateKeyPairSync("ec", { namedCurve: "P-256" });
     const [ours, theirs] = [makeKey(), makeKey()];
-    const signatures = { publicKeys: [ours.publicKey.export({ type: "spki", format: "pem" }).toString()] };
+    const signatures = { publicKeys: [ours.publicKey.export({ type: "spki", format: "pem" })] };
     const signatureOf = (bytes: Buffer, { privateKey } = ours) => crypto.sign("sha256", bytes, privateKey);
 
     async function verdict(bytes: Buffer, signature: string | Buffer): Promise<string> {

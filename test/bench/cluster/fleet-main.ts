@@ -102,7 +102,7 @@ async function measure(clientCount: number, routes: number): Promise<void> {
 
     // All proxies reconnect with their resources.
     await clients.call("disconnect", undefined);
-    for (let streams = clientCount; streams > 0; ) streams = (await plane.call("held", { collect: true })).streams;
+    for (let streams = clientCount; streams > 0;) streams = (await plane.call("held", { collect: true })).streams;
     const gone = await plane.call("held", { collect: true });
     note("goneRssMiB", gone.rssMiB);
     await stepCpu();

@@ -13,7 +13,7 @@ export type WireResponse = {
 
 /** Reads the length-delimited fields of a message; our messages have no others. */
 function* fields(bytes: Buffer): Generator<readonly [field: number, value: Buffer]> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const tag = bytes[at++] ?? 0;
     if ((tag & 7) !== 2 || tag > 127) throw new Error(`a field of a kind that no response has: ${tag}`);
     let length = 0;

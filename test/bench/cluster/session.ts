@@ -149,7 +149,7 @@ async function openInto(
       (envoy === undefined ? 0 : await cpuMs(envoy.program.pid));
     // A process under a profiler is never idle.
     const endMs = performance.now() + quietPatienceMs + calmMs;
-    for (let last = await busy(), calm = 0; calm * 400 < calmMs; ) {
+    for (let last = await busy(), calm = 0; calm * 400 < calmMs;) {
       if (performance.now() > endMs) return report("still busy: the next figures include other work");
       await pause(400);
       await program?.mustRun();

@@ -17,7 +17,7 @@ export function startSteadyLoad(
   const everyMs = (connections * 1000) / perSecond;
   const client = async () => {
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
-    for (let dueMs = performance.now(); !stopped.signal.aborted; ) {
+    for (let dueMs = performance.now(); !stopped.signal.aborted;) {
       const outcome = await send(target, "/", { agent }).then(
         ({ status }) => String(status),
         (error: NodeJS.ErrnoException) => error.code ?? error.message,

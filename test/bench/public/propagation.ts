@@ -10,7 +10,7 @@ const mostProbes = 100;
 export async function probeRoutes({ session, lengthMs }: Turn, prefix: string): Promise<Figures> {
   const times: number[] = [];
   let wrong = 0;
-  for (const endMs = performance.now() + lengthMs / 2; times.length < mostProbes && performance.now() < endMs; ) {
+  for (const endMs = performance.now() + lengthMs / 2; times.length < mostProbes && performance.now() < endMs;) {
     const asked = await probeRoute(session, `${prefix}-${times.length}`);
     times.push(asked.ms);
     wrong += asked.wrong;

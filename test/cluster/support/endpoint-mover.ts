@@ -39,7 +39,7 @@ async function main({ kubeconfig, slice, pods, gateway, host }: MoverOptions): P
     const endpoints = [{ addresses: [pod.ip], conditions: { ready: true } }];
     const contentType = "application/merge-patch+json";
     const written = api.request({ method: "PATCH", path: slice, contentType, body: { endpoints } });
-    for (let answer = ""; !answer.includes(`"pod":"${pod.name}"`); ) {
+    for (let answer = ""; !answer.includes(`"pod":"${pod.name}"`);) {
       answer = (await ask()).replaceAll(/\s/g, "");
       if (answer === "") report.failures++;
       // Asking without a pause would take a core from the programs that are late.

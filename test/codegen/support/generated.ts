@@ -34,7 +34,7 @@ export function makeProject(): string {
   }
   writeFileSync(path.join(folder, "package.json"), '{ "type": "module" }\n');
   const compilerOptions = {
-    target: "es2024",
+    target: "es2025",
     module: "nodenext",
     types: [],
     noEmit: true,

@@ -49,7 +49,7 @@ describe("topology hints", function () {
     const target = { port, host: "app.test" };
     await eventually(target, "/", ({ status }) => status === 200, { withinMs: 60_000 });
     let seen = "";
-    for (const deadline = Date.now() + 20_000; seen !== expected && Date.now() < deadline; ) {
+    for (const deadline = Date.now() + 20_000; seen !== expected && Date.now() < deadline;) {
       const answers = await Promise.all(Array.from({ length: 40 }, () => send(target, "/")));
       seen = [...new Set(answers.map(({ echo }) => echo?.backend ?? "none"))].toSorted().join(" ");
     }

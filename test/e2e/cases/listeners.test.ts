@@ -30,7 +30,7 @@ const sound = makeCertificate({ dnsNames });
 const authority = makeCertificate({ dnsNames: ["ca.example.com"], authority: true });
 const issued = makeCertificate({ dnsNames, issuer: authority });
 const encrypted = ({ keys }: Certificate) =>
-  keys.privateKey.export({ type: "pkcs8", format: "pem", cipher: "aes-256-cbc", passphrase: "open sesame" }).toString();
+  keys.privateKey.export({ type: "pkcs8", format: "pem", cipher: "aes-256-cbc", passphrase: "open sesame" });
 
 /** Typical invalid Secrets, and their messages. */
 const badSecrets: readonly { readonly name: string; readonly pair: Pair; readonly says: RegExp }[] = [

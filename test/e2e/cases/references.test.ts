@@ -1,7 +1,7 @@
 // Reported bugs with references: ignored filters on GRPCRoutes, and unnoticed changes of CAs.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { connect, createServer as createHttp2Server } from "node:http2";
+import { connect, createServer as createHttp2Server, type ServerHttp2Stream } from "node:http2";
 import { createServer as createHttpsServer } from "node:https";
 import type { Server } from "node:net";
 import { makeCertificate } from "../../support/certificates.ts";
@@ -29,7 +29,7 @@ describe("bugs reported for other implementations: references", function () {
 
   it("follows the creation and deletion of HTTPFilters on GRPCRoutes", async () => {
     const backend = createHttp2Server();
-    backend.on("stream", (stream) => {
+    backend.on("stream", (stream: ServerHttp2Stream) => {
       stream.respond({ ":status": 200, "content-type": "application/grpc" }, { waitForTrailers: true });
       stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
       stream.resume().end();

@@ -48,7 +48,7 @@ async function countRoundTrips(socket: Socket, host: string, bytes: number): Pro
     Buffer.concat([Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"), frame(4, 0, 0), frame(1, 4, 1, headers)]),
   );
   let roundTrips = 0;
-  for (let left = bytes; left > 0; ) {
+  for (let left = bytes; left > 0;) {
     if (Math.min(...windows) === 0) roundTrips++;
     while (Math.min(...windows) === 0) await once(events, "frames");
     const size = Math.min(left, 16_384, ...windows);
@@ -127,10 +127,12 @@ describe("streams", function () {
     });
 
     const onlyHttp2 = ["second", "third"].map((name) => {
-      const server = http2.createServer({ settings: { enableConnectProtocol: true } }).on("stream", (stream) => {
-        stream.on("error", () => {}).respond({ "x-backend": name });
-        stream.end();
-      });
+      const server = http2
+        .createServer({ settings: { enableConnectProtocol: true } })
+        .on("stream", (stream: http2.ServerHttp2Stream) => {
+          stream.on("error", () => {}).respond({ "x-backend": name });
+          stream.end();
+        });
       backend(name, server, "kubernetes.io/h2c");
       return { name, port: 80 };
     });

@@ -199,7 +199,7 @@ describe("the settings for clients", function () {
     for (const protocol of ["http", "tcp"] as const)
       it(`closes the connections beyond the limit of a listener for ${protocol}, and serves the others`, async () => {
         // Envoy may still count connections of earlier cases.
-        for (let served = 0; served < maxConnections; ) if (await exchange(open(ports[protocol]), get("app"))) served++;
+        for (let served = 0; served < maxConnections;) if (await exchange(open(ports[protocol]), get("app"))) served++;
         assert.equal(await exchange(open(ports[protocol]), get("app")), "");
         assert.equal((await gateway.ask("app")).status, 200);
         sockets.find(({ destroyed }) => !destroyed)?.destroy();

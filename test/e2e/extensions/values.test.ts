@@ -101,7 +101,7 @@ describe("code with values from Secrets and ConfigMaps", function () {
     await gateway.apply(module("hello"), data("Secret", "hush-1"));
     await gateway.stamps("x-greeting-config", '{"a":1,"auth":{"key":"hush-1"}}');
     await gateway.apply(module("hello"), data("Secret", 'hush-"2"'));
-    for (let config = ""; config !== String.raw`{"a":1,"auth":{"key":"hush-\"2\""}}`; ) {
+    for (let config = ""; config !== String.raw`{"a":1,"auth":{"key":"hush-\"2\""}}`;) {
       const { status, headers } = await send(gateway.target, "/");
       config = String(headers["x-greeting-config"]);
       assert.deepEqual([status, config.includes("hush")], [200, true]);

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { type IncomingMessage, request as httpRequest } from "node:http";
-import { connect, createServer, type OutgoingHttpHeaders } from "node:http2";
+import { connect, createServer, type OutgoingHttpHeaders, type ServerHttp2Stream } from "node:http2";
 import { type AddressInfo, connect as connectTcp, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
 import { finished } from "node:stream/promises";
@@ -54,7 +54,7 @@ describe("middleware", function () {
   const ask: MiddlewareGateway["ask"] = (...args) => gateway.ask(...args);
 
   /** Returns each chunk at once, and the request's trailer `x-sum` as its own. */
-  const grpcBackend = createServer().on("stream", (stream) => {
+  const grpcBackend = createServer().on("stream", (stream: ServerHttp2Stream) => {
     let sum: unknown = "none";
     stream.on("error", () => undefined).on("trailers", (trailers: OutgoingHttpHeaders) => (sum = trailers["x-sum"]));
     stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0", "x-sum": String(sum) }));

@@ -54,7 +54,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
         for (const name of ["one", "two", "three", "four"]) {
           await use(await push(name));
           // Envoy's workers switch one after the other, so the test asks the one that has this connection.
-          for (let count = 0; count < 10; ) {
+          for (let count = 0; count < 10;) {
             const stream = await openStream(session);
             if (stream.greeting === name) count++;
             else assert.notEqual(stream.greeting, "undefined");
@@ -89,7 +89,7 @@ for (const delivery of ["Mirror", "Agent"] as const)
       try {
         for (const name of ["r1", "r2", "r3"]) {
           await use(await push(name));
-          for (let greeting: unknown; greeting !== name; ) {
+          for (let greeting: unknown; greeting !== name;) {
             const { headers } = await send(rig.target, "/");
             seen.add(headers["x-greeting-config"]);
             greeting = headers["x-greeting"];

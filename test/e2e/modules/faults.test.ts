@@ -312,7 +312,7 @@ describe("an Envoy that gets modules from the mirror", function () {
     await operator.apply(extension("hello", { lua: { inlineCode: "error('no')" } }));
     assert.equal((await send(target, "/")).status, 200);
     operator.withheld.clear();
-    for (let status = 200; status !== 418; ) {
+    for (let status = 200; status !== 418;) {
       ({ status } = await send(target, "/"));
       assert.ok([200, 418].includes(status));
     }
@@ -398,7 +398,7 @@ describe("an Envoy that gets modules from the mirror", function () {
     await use({ ...stuck, failStrategy: "FAIL_OPEN" });
     await until(() => misses(stuck) > 0, 20_000);
     await operator.removeExtension("module");
-    for (const before = misses(stuck); misses(stuck) < before + 3; )
+    for (const before = misses(stuck); misses(stuck) < before + 3;)
       assert.partialDeepStrictEqual((await send(target, "/")).headers, overridden("one"));
     await eventually(target, "/", ({ status, headers }) => {
       operator.skip(2_000);
@@ -420,7 +420,7 @@ describe("an Envoy that gets modules from the mirror", function () {
     backend.on("held", (response: ServerResponse) => held.push(response));
     const requests: Promise<Answer>[] = [];
     await use({ ...module, filterName: "reject" }, "module");
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       isLast = operator.modules.reports().some(({ failure }) => failure?.reason === "Rejected");
       requests.push(send(target, "/held", { timeoutMs: 60_000 }));
       await Promise.race([requests.at(-1), once(backend, "held")]);
@@ -438,7 +438,7 @@ describe("an Envoy that gets modules from the mirror", function () {
     operator = await startModuleOperator(folder, {}, operator);
     const inlineCode = 'function envoy_on_response(handle) handle:headers():add("x-script", "yes") end';
     await operator.apply(extension("script", { phase: "AUTHZ", lua: { inlineCode } }));
-    for (let isApplied = false; !isApplied; ) {
+    for (let isApplied = false; !isApplied;) {
       const { headers } = await send(target, "/");
       assert.partialDeepStrictEqual(headers, overridden("one"));
       isApplied = "x-script" in headers;

@@ -3,7 +3,7 @@ import { createHash, generateKeyPairSync, sign } from "node:crypto";
 import { once } from "node:events";
 import { rm, writeFile } from "node:fs/promises";
 import { Agent, createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import { createServer as createHttp2Server } from "node:http2";
+import { createServer as createHttp2Server, type ServerHttp2Stream } from "node:http2";
 import { type AddressInfo, createServer as createTcpServer, type Server, type Socket } from "node:net";
 import { join } from "node:path";
 import { type Change, storedKindOf, storeKeyOf } from "../../../operator/src/core/store/index.ts";
@@ -241,7 +241,7 @@ async function startServers(arrivals: Arrival[]) {
         });
     };
   const serve = (service: string, headers = {}) => createServer({ keepAliveTimeout: 60_000 }, noting(service, headers));
-  const grpc = createHttp2Server().on("stream", (stream, headers) => {
+  const grpc = createHttp2Server().on("stream", (stream: ServerHttp2Stream, headers) => {
     stream.on("error", () => undefined);
     stream.on("data", (chunk) =>
       arrivals.push({ service: "b", headers, text: JSON.stringify(headers) + String(chunk) }),

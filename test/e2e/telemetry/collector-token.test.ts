@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { createServer } from "node:http2";
+import { createServer, type ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { extensionClass, root } from "../../support/extension-manifests.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -15,7 +15,7 @@ const secret = (token: string) => manifestText("Secret", "vendor", { stringData:
 describe("a collector with a backendCredential", function () {
   this.timeout(120_000);
   const calls = new Set<string>();
-  const collector = createServer().on("stream", (stream, headers) => {
+  const collector = createServer().on("stream", (stream: ServerHttp2Stream, headers) => {
     calls.add(`${/Trace|Logs/.exec(headers[":path"] ?? "")?.[0]} ${headers.authorization}`);
     stream.on("error", () => undefined).resume();
     stream.respond({ "content-type": "application/grpc", "grpc-status": "0" }, { endStream: true });

@@ -117,8 +117,8 @@ async function makePki(folder: string, server: string) {
   const contents = {
     "server.crt": own.certificate,
     "server.key": own.privateKey,
-    "signing.key": privateKey.export({ type: "pkcs8", format: "pem" }).toString(),
-    "signing.pub": publicKey.export({ type: "spki", format: "pem" }).toString(),
+    "signing.key": privateKey.export({ type: "pkcs8", format: "pem" }),
+    "signing.pub": publicKey.export({ type: "spki", format: "pem" }),
     "tokens.csv": `${token},admin,admin,"system:masters"\n`,
     kubeconfig: JSON.stringify(kubeconfig),
   };

@@ -153,7 +153,7 @@ async function toKeyPair(certificate: string, key: webcrypto.CryptoKey): Promise
   const privateKey = createPrivateKey({ key: der, format: "der", type: "pkcs8" });
   return {
     certificate,
-    privateKey: new Sensitive(privateKey.export({ format: "pem", type: "pkcs8" }).toString()),
+    privateKey: new Sensitive(privateKey.export({ format: "pem", type: "pkcs8" })),
   };
 }
 

@@ -251,7 +251,7 @@ describe("createHttpApiServer()", () => {
       await api.stream(get, (line) => {
         if (++lines === 1) assert.equal(line, long);
         // Each line takes some time: without yielding, all of them would be counted in one turn.
-        for (const until_ = performance.now() + 0.01; performance.now() < until_; );
+        for (const until_ = performance.now() + 0.01; performance.now() < until_;);
         seenTurns.add(turns);
       });
       clearInterval(timer);

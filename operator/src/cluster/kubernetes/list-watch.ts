@@ -141,7 +141,7 @@ export function createListWatch(options: ListWatchOptions): ListWatch {
     /** What the first page must not be older than. */
     let minVersion = resourceVersion() === undefined ? newestSeenVersion : undefined;
     const nextPage = () => api.request({ ...requestOf(query(), signal, "List"), parse, timeoutMs: listTimeoutMs });
-    for (let response: ApiResponse | undefined = await nextPage(); response !== undefined; ) {
+    for (let response: ApiResponse | undefined = await nextPage(); response !== undefined;) {
       signal.throwIfAborted();
       if (!isSuccess(response)) return outcomeOfResponse(response);
       const page = read(response);

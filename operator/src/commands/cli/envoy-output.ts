@@ -35,9 +35,7 @@ function dumpResources(
   const resources = dumpByType(xds, configuration, kind);
   if (kind !== "secret" || !showSecrets) return [...resources];
   const fullConfig = new Map(staticSecrets(staticConfig(xds, configuration)).map((secret) => [secret["name"], secret]));
-  return resources.map((resource) =>
-    isObject(resource) ? { ...resource, ...fullConfig.get(resource["name"]) } : resource,
-  );
+  return resources.map((resource) => ({ ...resource, ...fullConfig.get(resource["name"]) }));
 }
 
 const isObject = (json: Json | undefined): json is JsonObject =>

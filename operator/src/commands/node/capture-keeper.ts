@@ -77,7 +77,7 @@ export function createCaptureKeeper(
   async function writeRules(): Promise<void> {
     // While Envoy waits for its first configuration, existing captures that fail closed must not expire.
     if (desiredCaptures === undefined) await setFailClosedExpiry(undefined);
-    for (let done = false; !done; ) {
+    for (let done = false; !done;) {
       const [captures, wasPaused] = [desiredCaptures, isPaused];
       if (captures === undefined) return;
       const testedTarget = testTarget?.();

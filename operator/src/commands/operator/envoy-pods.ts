@@ -33,7 +33,7 @@ export function createEnvoyPods(runtimeOf: RuntimeOf): EnvoyPods {
     if (pod?.status?.phase !== "Running" || label === undefined || deletionTimestamp !== undefined) return;
     const group = `${namespace}/${label}`;
     groupByPod.set(key, group);
-    groups.set(group, (groups.get(group) ?? new Map<string, TrackedPod>()).set(key, envoyPodOf(key, pod)));
+    groups.getOrInsertComputed(group, () => new Map<string, TrackedPod>()).set(key, envoyPodOf(key, pod));
   }
 
   return {

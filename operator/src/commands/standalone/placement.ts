@@ -112,8 +112,7 @@ export function planPlacements({
     const fixed = requested.kind === "address" ? requested.address : undefined;
     const address = addresses.get(gateway.key) ?? fixed ?? chooseAddress(gateway);
     addresses.set(gateway.key, address);
-    const portPlans = bound.get(gateway.key) ?? new Map<number, PortPlan>();
-    bound.set(gateway.key, portPlans);
+    const portPlans = bound.getOrInsertComputed(gateway.key, () => new Map<number, PortPlan>());
     // Ports that need no shift come first, so that a shifted port never takes one that a listener names.
     const byPreference = gateway.ports.toSorted(
       (left, right) => preferredPort(left) - left - (preferredPort(right) - right) || left - right,

@@ -7,7 +7,7 @@ export type DerElement = { readonly tag: number; readonly content: Buffer };
  */
 export function derElements(der: Buffer = Buffer.alloc(0)): readonly DerElement[] {
   const elements: DerElement[] = [];
-  for (let at = 0; at < der.length; ) {
+  for (let at = 0; at < der.length;) {
     if (at + 2 > der.length) return [];
     const tag = der.readUInt8(at);
     const first = der.readUInt8(at + 1);

@@ -56,7 +56,7 @@ export function createFetchStore<Job extends FetchJob>(clock: Clock): FetchStore
 
   async function run(job: Job, control: JobControl): Promise<void> {
     const { signal } = control.stop;
-    for (let failures = 0; !signal.aborted; ) {
+    for (let failures = 0; !signal.aborted;) {
       if (job.turn) await job.turn();
       if (signal.aborted) return;
       control.wake = new AbortController();

@@ -14,7 +14,7 @@ const dashes = "-----";
  */
 export function parsePem(text: string): readonly PemBlock[] {
   const blocks: PemBlock[] = [];
-  for (let at = text.indexOf(begin); at !== -1; ) {
+  for (let at = text.indexOf(begin); at !== -1;) {
     const next = text.indexOf(begin, at + begin.length);
     const piece = text.slice(at, next === -1 ? undefined : next);
     const labelEnd = piece.indexOf(dashes, begin.length);

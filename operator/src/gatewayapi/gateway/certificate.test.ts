@@ -124,7 +124,7 @@ ${explicitCurveKey}
       secret(good.certificate, garbage.replaceAll("CERTIFICATE", "PRIVATE KEY")),
       /tls\.key cannot be read/,
     ],
-    "an encrypted key": [secret(good.certificate, encrypted.toString()), /is encrypted/],
+    "an encrypted key": [secret(good.certificate, encrypted), /is encrypted/],
     "the key of another": [secret(good.certificate, other.privateKey), /does not match/],
   };
   it("puts a chain in order, from the leaf to the root, with strangers last", () => {

@@ -50,7 +50,7 @@ export function parseTlsSecret(secret: Secret): CertificateView {
     certificate: {
       name: storeKeyOf(secret) + (key.key.asymmetricKeyType === "ed25519" ? ed25519NameSuffix : ""),
       certificateChain: orderChain(leaf, chain.certificates).join(""),
-      privateKey: new Sensitive(key.key.export({ type: "pkcs8", format: "pem" }).toString()),
+      privateKey: new Sensitive(key.key.export({ type: "pkcs8", format: "pem" })),
     },
     notBeforeMs: leaf.validFromDate.getTime(),
     notAfterMs: firstExpiring.validToDate.getTime(),

@@ -32,7 +32,7 @@ function history(named: Readonly<Record<string, Certificate>>): readonly string[
   });
   for (const ref of refs) wanted.set(authorityKey(ref), new Set());
   const days = new Map<string, string>();
-  for (let nowMs = startMs; nowMs < Infinity; ) {
+  for (let nowMs = startMs; nowMs < Infinity;) {
     clock.set("now", nowMs);
     graph.settle();
     const { bundle, problems, warnings } = resolve(refs);

@@ -24,9 +24,7 @@ const stubPrivateKey = (): string =>
     key: Buffer.from(`30310201010420${"1".padStart(64, "0")}a00a06082a8648ce3d030107`, "hex"),
     format: "der",
     type: "sec1",
-  })
-    .export({ format: "pem", type: "pkcs8" })
-    .toString();
+  }).export({ format: "pem", type: "pkcs8" });
 
 /** The content of each stub depends on its name, so that `diff` sees a reference to another one as a change. */
 const contentMarker = (name: string): string => hash("sha256", name).slice(0, 8);

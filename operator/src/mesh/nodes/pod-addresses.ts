@@ -16,8 +16,7 @@ export function createPodAddressTracker(
   const changed = new Map<string, ReadonlySet<PodOnNode>>();
 
   function podsOfNode({ node }: PodOnNode): Set<PodOnNode> {
-    const onNode = byNode.get(node) ?? new Set();
-    byNode.set(node, onNode);
+    const onNode = byNode.getOrInsertComputed(node, () => new Set());
     changed.set(node, onNode);
     return onNode;
   }

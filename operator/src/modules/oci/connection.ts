@@ -44,7 +44,7 @@ export function connectToRegistry(
         signal,
       });
     }
-    for (const challengers = new Set<string>(); ; ) {
+    for (const challengers = new Set<string>(); ;) {
       const response = await sendWithFallback(sendAuthorized);
       const { url: server = new URL(target, origin) } = response;
       if (response.status !== 401 || challengers.has(server.origin) || challengers.size === maxChallengers)

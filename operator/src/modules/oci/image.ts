@@ -23,7 +23,7 @@ export async function findImage(
 ): Promise<ResolvedImage> {
   const digests: string[] = [];
   let indexAnnotations: readonly Annotations[] = [];
-  for (let next = tagOrDigest; digests.length < maxNesting; ) {
+  for (let next = tagOrDigest; digests.length < maxNesting;) {
     const { bytes, digest } = await repository.manifest(next);
     digests.push(digest);
     const manifest = parseOciManifest(bytes, name);

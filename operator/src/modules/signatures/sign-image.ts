@@ -10,7 +10,7 @@ import { findSigner } from "./verify.ts";
 /** Signs an image as cosign 3 does without a transparency log. Returns undefined if the key has signed it already. */
 export async function signImage(repository: Repository, digest: string, key: KeyObject): Promise<Referrer | undefined> {
   const publicKey = createPublicKey(key);
-  const publicKeys = [publicKey.export({ type: "spki", format: "pem" }).toString()];
+  const publicKeys = [publicKey.export({ type: "spki", format: "pem" })];
   try {
     await findSigner(signedImage(repository, [digest], digest), { publicKeys });
     return undefined;

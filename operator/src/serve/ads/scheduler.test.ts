@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import { StreamScheduler } from "./scheduler.ts";
 
 const busy = (ms: number): void => {
-  for (const end = performance.now() + ms; performance.now() < end; );
+  for (const end = performance.now() + ms; performance.now() < end;);
 };
 
 describe("StreamScheduler", () => {

@@ -349,10 +349,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
       const stream = openStream(proxy, client, connection, protocol, own, authorization.node);
       proxy.streams.add(stream);
       connections.set(stream, connection);
-      streamsOfNodes.set(
-        client.id,
-        (streamsOfNodes.get(client.id) ?? new Map<AdsStream, string>()).set(stream, proxy.key),
-      );
+      streamsOfNodes.getOrInsertComputed(client.id, () => new Map<AdsStream, string>()).set(stream, proxy.key);
       identities.set(stream, { nodeId: client.id, address: peer.address });
       authorizedRequests.set(stream, request);
       calls.set(stream, call);

@@ -221,7 +221,7 @@ export class Trials {
       this.#nowMs() < dueMs + leaderTimeoutMs[this.#leadersRecord(entry)?.isTrying ? "trying" : "silent"];
     const events = job(signal)[Symbol.asyncIterator]();
     // The loop begins with an `await`, so that the job cannot call back into `sync`, which is still running.
-    for (await Promise.resolve(); !signal.aborted; ) {
+    for (await Promise.resolve(); !signal.aborted;) {
       const next = await (waitsForLeader() ? this.#sleep(leaderPollMs, signal) : events.next());
       if (signal.aborted || next?.done) break;
       if (next) this.#applyAndReassign(entry, next.value);

@@ -72,7 +72,7 @@ export function createListenerAckHandler(options: ListenerAckOptions): ListenerA
     if (isBindFailure(error)) scheduleBindRetry(proxy, name);
     const found = findListener(proxy, name);
     if (found === undefined) return false;
-    rejectedNamesByProxy.set(proxy, (rejectedNamesByProxy.get(proxy) ?? new Set<string>()).add(name));
+    rejectedNamesByProxy.getOrInsertComputed(proxy, () => new Set<string>()).add(name);
     const isUnexplained = unexplainedVersions.get(`${proxy} ${name}`) === version;
     reportRejection(proxy, found.key, isUnexplained ? noCulpritMessage(error) : error);
     if (quarantineAccessLog(found.listener, error) || isBindFailure(error) || isUnexplained) return true;

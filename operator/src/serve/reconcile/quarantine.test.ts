@@ -70,7 +70,7 @@ function fixture(resources: Readonly<Record<string, readonly string[]>>, ...badA
   }
 
   function converge(): void {
-    for (publish(); unanswered.size > 0; ) if (answer()) publish();
+    for (publish(); unanswered.size > 0;) if (answer()) publish();
   }
 
   function edit(object: string, isBad: boolean): boolean {

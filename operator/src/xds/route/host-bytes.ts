@@ -35,7 +35,7 @@ export function decodeHost({ body, shared }: HostParts): VirtualHost {
 export function splitEncodedHost({ body, shared }: HostParts): { host: VirtualHost; routes: readonly Uint8Array[] } {
   const routes: Uint8Array[] = [];
   const otherFields: Uint8Array[] = [];
-  for (const reader = new BinaryReader(body); reader.pos < reader.len; ) {
+  for (const reader = new BinaryReader(body); reader.pos < reader.len;) {
     const start = reader.pos;
     const [number, type] = reader.tag();
     reader.skip(type, number);

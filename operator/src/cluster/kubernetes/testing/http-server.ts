@@ -216,8 +216,7 @@ export async function startHttpServer(): Promise<HttpServer> {
   }
 
   const collection = (plural: string) => {
-    const found = collections.get(plural) ?? new Map<string, StoredObject>();
-    collections.set(plural, found);
+    const found = collections.getOrInsertComputed(plural, () => new Map<string, StoredObject>());
     return found;
   };
 

@@ -267,7 +267,7 @@ const isDeletedPolicy = ({ change }: QueuedChange): boolean =>
 function findWaiting(queue: readonly QueuedChange[]): ReadonlySet<QueuedChange> {
   const waiting = new Set(queue.filter(({ risk, horizon }) => risk !== undefined && horizon === undefined));
   const starved = new Set(queue.filter(({ rounds }) => rounds >= maxRounds).map(({ name }) => name));
-  for (let size = 0; size < waiting.size; ) {
+  for (let size = 0; size < waiting.size;) {
     size = waiting.size;
     const ordered = queue.filter((entry) => waiting.has(entry));
     const firstSerialByObject = new Map(ordered.toReversed().map(({ name, serial }) => [name, serial]));

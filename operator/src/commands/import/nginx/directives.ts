@@ -22,7 +22,7 @@ export function parseDirectives(text: string): readonly Directive[] | undefined 
   }
 
   function skipLua(): readonly Directive[] | undefined {
-    for (let depth = 1; depth > 0; ) {
+    for (let depth = 1; depth > 0;) {
       const word = next(luaTokenPattern);
       if (word === undefined) return undefined;
       depth += Number(word === "{") - Number(word === "}");

@@ -11,8 +11,7 @@ type JunitCase = { readonly name: string; readonly className: string; readonly f
 export function formatJunit({ findings, objects }: CheckResult, isStrict: boolean): string {
   const files = new Map<string, Map<string, JunitCase>>();
   const caseOf = (file: string, name: string, className: string): JunitCase => {
-    const cases = files.get(file) ?? new Map<string, JunitCase>();
-    files.set(file, cases);
+    const cases = files.getOrInsertComputed(file, () => new Map<string, JunitCase>());
     const known = cases.get(name) ?? { name, className, findings: [] };
     cases.set(name, known);
     return known;

@@ -120,7 +120,7 @@ export function createObservedProxies(
     else objects.set(ref, object);
     const [previous, next] = [before && owningGateway(before), object && owningGateway(object)];
     if (previous !== undefined && previous !== next) removeFromGroup(refsByGateway, previous, ref);
-    if (next !== undefined) refsByGateway.set(next, (refsByGateway.get(next) ?? new Set()).add(ref));
+    if (next !== undefined) refsByGateway.getOrInsertComputed(next, () => new Set()).add(ref);
     const group = podGroupKeyOf(object);
     if (next !== undefined && group !== undefined && isWorkloadKind(ref.slice(0, ref.indexOf(" "))))
       gatewayOfGroup.set(group, next);
@@ -146,8 +146,7 @@ export function createObservedProxies(
         notifyGroup(other);
       }
     if (pod === undefined || group === undefined) return;
-    const members = pods.get(group) ?? new Map<string, PodFacts>();
-    pods.set(group, members);
+    const members = pods.getOrInsertComputed(group, () => new Map<string, PodFacts>());
     const facts = {
       trouble: podFailure(pod),
       ready: isReady(pod) ? readyPodOf(pod) : undefined,
