@@ -233,13 +233,15 @@ export class Call {
   /** Reads a body that goes to Envoy in one piece. Returns undefined if it is only a copy of the `skipped` one. */
   async #readOwn({ body }: Request | Response, skipped?: SkippedBody): Promise<Uint8Array | undefined> {
     const { maxBodyBytes } = this.#middleware;
-    const marker = skipped?.endWithMarker();
+    skipped?.endWithMarker();
     const chunks: Uint8Array[] = [];
     let bytes = 0;
     let isCopy = false;
     for await (const chunk of body ?? []) {
-      isCopy ||= chunk === marker;
-      if (chunk === marker) continue;
+      if (skipped?.isMarker(chunk)) {
+        isCopy = true;
+        continue;
+      }
       bytes += requireBytes(chunk).length;
       if (bytes > maxBodyBytes)
         throw new Failure(503, `the handler's body is larger than maxBodyBytes (${maxBodyBytes})`);

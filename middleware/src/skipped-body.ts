@@ -1,6 +1,8 @@
 // A stub for a body that Envoy does not send to the ext_proc handler: a read fails, but a copy works. `new
 // Request(request)` pipes the body into a new stream and reads one chunk ahead, so a first read proves nothing. So a
 // piped stream gives empty chunks: a copy stops after one, and a real reader asks for more.
+import { randomUUID } from "node:crypto";
+import { onClone } from "./clones.ts";
 import type { Failure } from "./failure.ts";
 
 /** More than any sensible number of copies reads ahead. */
@@ -11,33 +13,42 @@ export class SkippedBody {
   readonly stream = this.#open();
   /** Fails the request, so that it does not help a handler to catch the error. */
   readonly onRead: () => Failure;
-  #marker: Uint8Array | undefined;
+  readonly #id = randomUUID();
+  #marker: object | undefined;
 
   constructor(onRead: () => Failure) {
     this.onRead = onRead;
   }
 
   /**
-   * Ends the stream with a last chunk, and returns that. A stream in which it arrives is a copy. A transformation that
-   * looks at it throws.
+   * Ends the stream with a last chunk. A stream in which it arrives is a copy. A transformation that looks at it
+   * throws.
    */
-  endWithMarker(): Uint8Array {
+  endWithMarker(): void {
     const get = (_: unknown, key: PropertyKey) => {
       // Promises look for this in each value.
       if (key !== "then") throw this.onRead();
     };
-    return (this.#marker = new Proxy<Uint8Array>(new Uint8Array(), { get }));
+    const trap = new Proxy({}, { get });
+    // The clone of a copy gets its chunks through `structuredClone`, which refuses a proxy and drops a prototype. What
+    // is left has no methods, and a length that throws if it is used as a number.
+    const length = { __proto__: trap, valueOf: 0, toString: 0 };
+    this.#marker = { __proto__: trap, [this.#id]: true, length, byteLength: length };
+  }
+
+  isMarker(chunk: unknown): boolean {
+    return typeof chunk === "object" && chunk !== null && Object.hasOwn(chunk, this.#id);
   }
 
   #open(): ReadableStream<Uint8Array> {
     let emptyChunks = 0;
-    const pull = (controller: ReadableStreamDefaultController<Uint8Array>) => {
+    const pull = (controller: ReadableStreamDefaultController) => {
       if (!this.#marker && emptyChunks-- === 0) throw this.onRead();
       controller.enqueue(this.#marker ?? new Uint8Array());
       if (this.#marker) controller.close();
     };
     const stream = new ReadableStream({ pull }, { highWaterMark: 0 });
-    // `clone()` calls this.
+    onClone(stream, () => this.#open());
     stream.tee = () => [this.#open(), this.#open()];
     const pipeThrough = stream.pipeThrough.bind(stream);
     stream.pipeThrough = (transform, options) => {

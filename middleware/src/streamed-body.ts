@@ -1,4 +1,5 @@
 // Gives the handler a body that Envoy's ext_proc sends in chunks as a `ReadableStream`, with backpressure.
+import { onClone } from "./clones.ts";
 
 /** Stops and restarts the messages of a call. Envoy then stops reading from the client or the backend. */
 export type Flow = { readonly pause: () => void; readonly resume: () => void };
@@ -35,7 +36,8 @@ export class StreamedBody {
       else controller.close();
     };
     this.stream = new ReadableStream({ pull, cancel: () => void this.discard() }, { highWaterMark: 0 });
-    // `clone()` calls this. A clone keeps each chunk that it has not read yet.
+    // A clone keeps each chunk that it has not read yet.
+    onClone(this.stream, () => void (isCloned = true));
     this.stream.tee = () => {
       isCloned = true;
       return ReadableStream.prototype.tee.call(this.stream);

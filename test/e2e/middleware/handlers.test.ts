@@ -338,6 +338,10 @@ describe("middleware", function () {
       "reads it": async (request, next) => next(new Request(request, { body: await request.text() })),
       "catches the error": async (request, next) => (await request.clone().text().catch(String), next()),
       "keeps a clone": (request, next) => (request.clone(), next()),
+      "keeps a clone of a message of its own": (request, next) => {
+        const own = new Request(request, { body: request.body, duplex: "half" });
+        return (own.clone(), next(own));
+      },
     };
     for (const [does, reader] of Object.entries(readers))
       it(`costs a larger request 413 if it ${does}`, async () => {
@@ -470,6 +474,18 @@ describe("middleware", function () {
           return next(new Request(request, { body: request.body?.pipeThrough(scan) ?? null, duplex: "half" }));
         },
         /^the handler/,
+      ],
+      [
+        "counts the bytes of an undeclared body in the clone of a copy",
+        (request, next) => {
+          let bytes = 0;
+          const count = new TransformStream({
+            transform: (chunk, out) => ((bytes += chunk.length) > 1 ? out.error() : out.enqueue(chunk)),
+          });
+          const body = new Request(request).clone().body?.pipeThrough(count) ?? null;
+          return next(new Request(request, { body, duplex: "half" }));
+        },
+        /primitive value/,
       ],
       ["changes the URL", (request, next) => next(new Request("http://none/other", request)), /method or the URL/],
       ["changes the method", (request, next) => next(new Request(request, { method: "PUT" })), /method or the URL/],
