@@ -12,13 +12,14 @@ import { type Answer, parseEcho, type SendOptions } from "./http-client.ts";
 import { installOnce } from "./install-once.ts";
 
 const packages = [
+  // 1.12 verifies by the rules of the Web PKI, which the certificates of our tests do not follow.
   "aioquic==1.9.3",
-  "attrs==26.1.0",
+  "attrs==26.2.0",
   "certifi==2026.10.19.post1",
   "cffi==2.1.1",
   "cryptography==51.0.1",
-  "pycparser==3.12",
-  "pylsqpack==1.1.3",
+  "pycparser==3.13",
+  "pylsqpack==1.2.2",
   "pyopenssl==26.5.1",
   "service-identity==26.1.0",
   "typing-extensions==4.16.0",
