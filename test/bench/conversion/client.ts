@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";
 import { connect as connectHttp2 } from "node:http2";
 import { connect, type Socket } from "node:net";
-import type { Readable } from "node:stream";
+import { Duplex, type Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { connect as connectTls, TLSSocket } from "node:tls";
 import type { Probe } from "./probes.ts";
@@ -112,7 +112,16 @@ async function open(probe: Probe, to: Address): Promise<Socket> {
   if (probe.hasProxyProtocol) socket.write(`PROXY TCP4 192.0.2.77 ${to.host} 40000 ${to.port}\r\n`);
   if (!probe.isTls) return socket;
   const ALPNProtocols = isHttp2 ? ["h2", "http/1.1"] : ["http/1.1"];
-  const secure = connectTls({ ...certificate, socket, servername: host, rejectUnauthorized: false, ALPNProtocols });
+  // Node fails a request whose socket has unread bytes, such as session tickets. It cannot look through a plain stream.
+  // @ts-expect-error -- Node takes a pair of its own streams, but its types lack that form.
+  const stream = Duplex.from({ readable: socket, writable: socket });
+  const secure = connectTls({
+    ...certificate,
+    socket: stream,
+    servername: host,
+    rejectUnauthorized: false,
+    ALPNProtocols,
+  });
   await once(
     secure.on("error", () => undefined),
     "secureConnect",

@@ -2,7 +2,7 @@
 import { request as httpRequest, type ClientRequest, type IncomingHttpHeaders, type IncomingMessage } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { isIP, type LookupFunction, type Socket } from "node:net";
-import type { Readable } from "node:stream";
+import { Duplex, type Readable } from "node:stream";
 import { setTimeout } from "node:timers/promises";
 import { connect, type ConnectionOptions, type SecureContext } from "node:tls";
 import { type ForwardProxy, hostAndPortOf, messageOf } from "../../core/lib/index.ts";
@@ -61,8 +61,12 @@ export const sendRequest: Transport = async (request) => {
   // Most proxies tunnel only to port 443, so plain HTTP uses a tunnel only if we must choose the address.
   if (!isTls && addresses.length === 0) return sendThroughProxy(proxy, request).catch(rethrowAsProxyError);
   const socket = await openTunnel(proxy, request).catch(rethrowAsProxyError);
+  // Node fails a request whose socket has unread bytes, which a quick server's part of the TLS handshake would be. It
+  // cannot look for them through a plain stream.
+  // @ts-expect-error -- Node takes a pair of its own streams, but its types lack that form.
+  const asStream = () => Duplex.from({ readable: socket, writable: socket });
   const createConnection = () =>
-    isTls ? connect({ socket, ...tlsNamesOf(hostAndPortOf(url).hostname), ...tls }) : socket;
+    isTls ? connect({ socket: asStream(), ...tlsNamesOf(hostAndPortOf(url).hostname), ...tls }) : socket;
   return sendAndAwaitResponse(
     open(url, { method, headers: { host: url.host, ...headers }, signal, createConnection }),
     request,

@@ -59,18 +59,20 @@ function createAgent(target: ProbeTarget, port: number, { scheme, host, address,
   const proxyHeader = target.usesProxyProtocol
     ? `PROXY ${proxyAddresses} 50000 ${scheme === "https" ? 443 : 80}\r\n`
     : "";
-  agent.createConnection = (_, done) => {
+  // The request must get the socket while it connects. Node fails a request whose socket has unread bytes, which a quick
+  // server's part of the TLS handshake would be.
+  agent.createConnection = () => {
     const socket = connect({ host: target.address, port, noDelay: true, timeout: timeoutMs });
     socket.on("error", () => socket.destroy()).on("timeout", () => socket.destroy());
-    socket.write(proxyHeader, (error) => {
-      if (error || scheme === "http") return done?.(error ?? null, socket);
-      // Nothing verifies the server: probes have no real credentials, and certificates are not compared.
-      done?.(
-        null,
-        connectTls({ socket, servername: host, rejectUnauthorized: false, ...(hasCertificate && target.credentials) }),
-      );
+    if (proxyHeader !== "") socket.write(proxyHeader);
+    if (scheme === "http") return socket;
+    // Nothing verifies the server: probes have no real credentials, and certificates are not compared.
+    return connectTls({
+      socket,
+      servername: host,
+      rejectUnauthorized: false,
+      ...(hasCertificate && target.credentials),
     });
-    return undefined;
   };
   return agent;
 }
