@@ -33,3 +33,8 @@ func Make() Thing {
 	// +anything
 	return Thing{}
 }
+
+// Mode has a marker of another generator, which is no error.
+//
+// +k8s:validation-gen-nolint
+type Mode string
