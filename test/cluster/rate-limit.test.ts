@@ -5,7 +5,6 @@ import { chmod, readFile } from "node:fs/promises";
 import path from "node:path";
 import { Testing } from "cdk8s";
 import { RateLimitService } from "../../charts/src/rate-limit.ts";
-import { writeDistroless } from "../lab/distroless.ts";
 import { buildPrograms } from "../lab/index.ts";
 import { rateLimitProgram } from "../lab/programs.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
@@ -71,7 +70,6 @@ function describeRateLimit(): void {
     const { ratelimit } = await buildPrograms([rateLimitProgram], { report: () => undefined });
     // In the lab's default root, /bin leads to this machine's read-only /usr.
     await chmod(root, 0o755);
-    await writeDistroless(root, ratelimit);
     await lab.addImage({ match: "envoyproxy/ratelimit", root, files: { "/bin/ratelimit": ratelimit }, user: "0:0" });
     // Valkey is a fork of Redis, and takes the same options.
     await lab.addImage({

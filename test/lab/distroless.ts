@@ -14,7 +14,9 @@ export async function writeDistroless(root: string, envoy: string): Promise<void
   const folder = path.dirname(linked.find((file) => file.endsWith("/libc.so.6")) ?? "");
   const optional = [...moreOfGlibc.map((name) => path.join(folder, name)), "/etc/ssl/certs/ca-certificates.crt"];
   await mkdir(path.join(root, "etc"), { recursive: true });
+  // The image has no ld.so.cache, so each library goes beside libc, wherever this machine has it.
+  const placeOf = (file: string) => (/\/lib[^/]*$/.test(file) ? path.join(folder, path.basename(file)) : file);
   for (const file of [...linked, ...optional.filter(existsSync)])
-    await cp(file, path.join(root, file), { dereference: true });
+    await cp(file, path.join(root, placeOf(file)), { dereference: true });
   await writeFile(path.join(root, "etc/passwd"), "root:x:0:0::/root:\nnonroot:x:65532:65532::/home/nonroot:\n");
 }
