@@ -148,8 +148,13 @@ export function createTransitions(
     const { extensions: next = [], awaits } = listener ?? {};
     if (listener && withoutExtensions(next, overlapping.get(key) ?? next).length > 0)
       beginTransition(key, next, listener, changes);
-    else if (awaits === undefined) endTransition(key);
-    else activeByListener.set(key, { ...transition, coming: new Set() });
+    else if (awaits !== undefined) activeByListener.set(key, { ...transition, coming: new Set() });
+    else if (overlapping.get(key) === undefined) endTransition(key);
+    else {
+      // Old guards may refuse what the new ones allow, so the edit is in effect only once the Envoys have dropped them.
+      overlapping.set(key, undefined);
+      activeByListener.set(key, { ...transition, isApplied: undefined });
+    }
   }
 
   function takeRouteChanges(): RouteChanges {
