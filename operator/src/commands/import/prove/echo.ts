@@ -7,7 +7,7 @@ import {
   type Http2ServerRequest,
   type Http2ServerResponse,
 } from "node:http2";
-import { createServer, type Server, type Socket } from "node:net";
+import { connect, createServer, type Server, type Socket } from "node:net";
 import type { Writable } from "node:stream";
 import { isToken } from "../../../core/lib/index.ts";
 import { parseList } from "../nginx/values.ts";
@@ -19,6 +19,8 @@ export type KeyAndCertificate = { readonly cert: string; readonly key: string };
 export type EchoServers = {
   /** The port of the server for a Service, which starts on first use. */
   readonly portOf: (service: string, pod?: number) => Promise<number>;
+  /** A port that refuses connections, and that the kernel gives to no other server until `close`. */
+  readonly reserveClosedPort: () => Promise<number>;
   readonly close: () => void;
 };
 
@@ -72,6 +74,13 @@ export function createEchoServers(credentials: KeyAndCertificate): EchoServers {
       const port = ports.get(`${service} ${pod}`) ?? open(service);
       ports.set(`${service} ${pod}`, port);
       return port;
+    },
+    reserveClosedPort: async () => {
+      // Nothing listens on the local port of a connection.
+      const socket = connect({ host: loopback, port: await open(""), localAddress: loopback });
+      sockets.add(socket);
+      await once(socket, "connect");
+      return socket.on("error", () => undefined).localPort ?? 0;
     },
     close: () => {
       for (const server of servers) server.close();

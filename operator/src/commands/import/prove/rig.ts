@@ -76,23 +76,22 @@ export async function withTestRig<T>(
 
   const envoyOfGateway = (gateway: string) => [...session.members()].find(([key]) => key === gateway)?.[1];
 
-  async function getFromAdmin(gateway: string, path: string): Promise<string | undefined> {
-    const socketPath = envoyOfGateway(gateway)?.adminSocketPath;
-    return socketPath && (await callAdmin({ socketPath }, "GET", path, maxWaitMs))?.body;
-  }
-
-  /** Waits until Envoy's admin interface shows a change, since Envoy applies what is published a moment later. */
+  /**
+   * Waits until Envoy's admin interface shows a change, since Envoy applies what is published a moment later. Returns
+   * that output, or undefined if the Gateway has no Envoy.
+   */
   async function waitForAdminOutput(
     gateway: string,
     path: string,
     isApplied: (text: string) => boolean,
-  ): Promise<void> {
+  ): Promise<string | undefined> {
     const deadline = Date.now() + maxWaitMs;
     for (;;) {
       const member = envoyOfGateway(gateway);
-      if (member === undefined) return;
-      const response = await getFromAdmin(gateway, path);
-      if (response !== undefined && isApplied(response)) return;
+      if (member === undefined) return undefined;
+      const socketPath = member.adminSocketPath;
+      const response = socketPath && (await callAdmin({ socketPath }, "GET", path, maxWaitMs))?.body;
+      if (response !== undefined && isApplied(response)) return response;
       if (member.restarts > 0 || Date.now() > deadline)
         throw new ImportError(`Envoy did not apply the configuration of Gateway ${gateway}`);
       await pause(20);
@@ -105,7 +104,8 @@ export async function withTestRig<T>(
       backends.map(async (backend) => proofStubEndpointSlice(backend, 0, await echoes.portOf(backend.id))),
     );
     const sockets = gatewayPortKeys(objects);
-    const [closedPort, ...free] = await freePorts(sockets.length + 1);
+    const closedPort = await echoes.reserveClosedPort();
+    const free = await freePorts(sockets.length);
     const ports = new Map(sockets.map((socket, index) => [socket, free[index]]));
     const problems = await apply([
       ...objects.flatMap((object) => toLocalObject(object, ports)),
@@ -116,7 +116,7 @@ export async function withTestRig<T>(
 
     async function setPods(gateway: string, service: string, livePods: number, hasDeadPod: boolean): Promise<void> {
       const backend = backends.find(({ id }) => id === service);
-      const clusters = await getFromAdmin(gateway, "/clusters");
+      const clusters = await waitForAdminOutput(gateway, "/clusters", () => true);
       // If no working rule leads to the Service, there is nothing to change. The results of the probes will show that.
       if (backend === undefined || !clusters?.includes(`${backend.namespace}/${backend.name}`)) return;
       const pods = [
