@@ -76,7 +76,7 @@ export function createEchoServers(credentials: KeyAndCertificate): EchoServers {
       return port;
     },
     reserveClosedPort: async () => {
-      // Nothing listens on the local port of a connection.
+      // An open connection keeps its local port in use, but nothing listens on that port.
       const socket = connect({ host: loopback, port: await open(""), localAddress: loopback });
       sockets.add(socket);
       await once(socket, "connect");
