@@ -1,5 +1,5 @@
 // The in-memory store of all watched Kubernetes objects, from which translation reads.
-import { deepEqual, type Graph, isFields, objectKey, type SourceTable } from "../lib/index.ts";
+import { deepEqual, type Graph, isFields, type SourceTable } from "../lib/index.ts";
 import { type StoredKind, type StoredKinds, storedKinds } from "./kinds.ts";
 
 /** An object was added, changed or removed. */
@@ -76,9 +76,13 @@ function entriesWithoutConditions(status: unknown, field: "parents" | "ancestors
     : [];
 }
 
+/**
+ * The key of an object that exists. Unlike `objectKey` it escapes nothing, so no reference can name an object that we
+ * make up with a `:` in its name, such as a default route of the mesh.
+ */
 export const storeKeyOf = ({
   metadata,
 }: {
   readonly metadata: { readonly namespace?: string; readonly name?: string };
 }): string =>
-  metadata.namespace === undefined ? (metadata.name ?? "") : objectKey(metadata.namespace, metadata.name ?? "");
+  metadata.namespace === undefined ? (metadata.name ?? "") : `${metadata.namespace}/${metadata.name ?? ""}`;
