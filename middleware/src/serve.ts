@@ -35,7 +35,7 @@ export type MiddlewareServer = {
   readonly close: () => Promise<void>;
 };
 
-// An Envoy of an earlier release resets each call, and Node would drop its connection after 1,000 resets. Bodies wait
+// Envoy resets each call, and Node would drop a connection that Envoy does not renew after 1,000 resets. Bodies wait
 // in the session's memory, beyond whose limit Node refuses calls. Without these limits, only Envoys may reach the port.
 const unlimited = { streamResetBurst: 1e9, streamResetRate: 1e9, maxSessionMemory: 2 ** 20 };
 

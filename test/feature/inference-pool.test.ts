@@ -169,7 +169,7 @@ describe("a reference to an InferencePool", () => {
     assert.match(world.statusOf("HTTPRoute", "team-b/x"), condition("ResolvedRefs", "RefNotPermitted"));
     const from = [{ group: "gateway.networking.k8s.io", kind: "HTTPRoute", namespace: "team-b" }];
     world.apply([admit(manifest("ReferenceGrant", "g", { spec: { from, to: [toPool("x")] } }))]);
-    assert.deepEqual(world.clusters(), ["InferencePool:team-a/x|0", "team-a/picker|9002|h2c+any-tls"]);
+    assert.deepEqual(world.clusters(), ["InferencePool:team-a/x|0", "team-a/picker|9002|h2c+processor+any-tls"]);
   });
 
   it("cannot have sessions, which would overrule the picker", () => {

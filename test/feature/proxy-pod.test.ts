@@ -100,23 +100,3 @@ describe("Envoy in a Gateway's pod", function () {
     await poll("Envoy sheds load", async () => sheds.test(await statistics()) || undefined, patienceMs);
   });
 });
-
-it("keeps the pods whose probe port reads no PROXY header yet", () => {
-  const files = proxyFiles(proxy, { name: operator, port: 1 });
-  const bootstrap = JSON.parse(files["bootstrap.json"] ?? "", (name, value) =>
-    /^listener_?filters$/i.test(name) ? undefined : value,
-  );
-  const earlier = { ...files, "bootstrap.json": JSON.stringify(bootstrap) };
-  const deploymentWith = (own: typeof files) =>
-    desiredInfra(proxy, { controllerName: "example.com/a", files: own, identity: {} }).find(
-      ({ kind }) => kind === "Deployment",
-    );
-  assert.notDeepEqual(earlier, files);
-  assert.deepEqual(deploymentWith(earlier), deploymentWith(files));
-});
-
-it("keeps the pods that release 0.6.0 has started", () => {
-  const files = proxyFiles(proxy, { name: operator, port: 1 });
-  const objects = desiredInfra(proxy, { controllerName: "example.com/a", files, identity: {} });
-  assert.match(JSON.stringify(objects), /"gatewright.dev\/config":"59f956ccb753e882"/);
-});

@@ -54,6 +54,25 @@ describe("buildCluster()", () => {
     }
   });
 
+  it("renews the connections that may carry a processor's calls, and keeps the name of the statistics", () => {
+    const pod = { kind: "pod", port: 8080 } as const;
+    const resetsCalls = { statsName: "team-a/app|80|h2c" };
+    for (const [own, ...expected] of [
+      [cluster({ protocol: "http2" }), undefined, ""],
+      [cluster({ name: "team-a/app|80|h2c+processor", protocol: "http2", resetsCalls }), 900, "team-a/app|80|h2c"],
+      [cluster({ endpoints: pod }), 900, ""],
+      [cluster({ endpoints: pod, isPerClient: true }), undefined, ""],
+    ] as const) {
+      const encoded = buildCluster(own, context).encoded ?? assert.fail();
+      for (const { body } of [encoded, withBackendSettings(encoded, own, { idleTimeoutMs: 5_000 })]) {
+        const { altStatName, typedExtensionProtocolOptions } = fromBinary(ClusterSchema, body);
+        const [options] = Object.values(typedExtensionProtocolOptions);
+        const { commonHttpProtocolOptions } = fromBinary(HttpProtocolOptionsSchema, options?.value ?? new Uint8Array());
+        assert.deepEqual([commonHttpProtocolOptions?.maxRequestsPerConnection, altStatName], expected);
+      }
+    }
+  });
+
   it("omits a cluster that Envoy would reject, and reports its origin", () => {
     const { encoded, problems } = buildCluster(
       cluster({ tls: { serverName: "a\0", authorities: { kind: "system" }, subjectAltNames: [] } }),

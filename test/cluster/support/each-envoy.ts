@@ -4,16 +4,30 @@ import assert from "node:assert/strict";
 import type { Lab } from "../../lab/index.ts";
 import { poll } from "../../support/wait.ts";
 
-type GatewayName = { readonly namespace: string; readonly name: string };
+type GatewayName = {
+  readonly namespace: string;
+  readonly name: string;
+  /** Leaves out the pods that are not ready, such as those of a rollout that cannot finish. */
+  readonly onlyReady?: boolean;
+};
 
-type Pod = { readonly metadata: { readonly deletionTimestamp?: string }; readonly status: { readonly podIP?: string } };
+type Pod = {
+  readonly metadata: { readonly deletionTimestamp?: string };
+  readonly status: {
+    readonly podIP?: string;
+    readonly conditions?: readonly { readonly type: string; readonly status: string }[];
+  };
+};
+
+const isReady = ({ status: { conditions = [] } }: Pod) =>
+  conditions.some(({ type, status }) => type === "Ready" && status === "True");
 
 /** The addresses of a Gateway's pods that are not terminating. It fails if there are none, or if one has no address yet. */
-export async function envoysOf(lab: Lab, { namespace, name }: GatewayName): Promise<readonly string[]> {
+export async function envoysOf(lab: Lab, { namespace, name, onlyReady }: GatewayName): Promise<readonly string[]> {
   const selector = `--selector=gateway.networking.k8s.io/gateway-name=${name}`;
   const list = await lab.kubectl(["get", "pods", `--namespace=${namespace}`, selector, "--output=json"]);
   const pods = (JSON.parse(list) as { readonly items: readonly Pod[] }).items;
-  const staying = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  const staying = pods.filter((pod) => pod.metadata.deletionTimestamp === undefined && (!onlyReady || isReady(pod)));
   assert.ok(staying.length > 0, `Gateway ${namespace}/${name} has no pods`);
   return staying.map(({ status }) => status.podIP ?? assert.fail(`a pod of ${namespace}/${name} has no address`));
 }

@@ -61,9 +61,9 @@ export function describeKeptInputs(commit: string): void {
   let crds: string;
 
   /** Over TLS, and so only with the certificate. */
-  async function answers(statuses: Readonly<Record<string, string>>): Promise<void> {
+  async function answers(statuses: Readonly<Record<string, string>>, onlyReady = false): Promise<void> {
     for (const [name, status] of Object.entries(statuses))
-      await untilEachEnvoy(lab, { namespace: "shop", name: "web" }, status, async (envoy) => {
+      await untilEachEnvoy(lab, { namespace: "shop", name: "web", onlyReady }, status, async (envoy) => {
         const flags = ["-sk", "-m10", "-o/dev/null", "-w%{http_code}", "--resolve", `${name}.example:443:${envoy}`];
         return (await lab.run(["curl", ...flags, `https://${name}.example/`])).stdout;
       });
@@ -142,9 +142,9 @@ export function describeKeptInputs(commit: string): void {
     await shows(copies, /gatewright-guards-.*gatewright-guards-/);
     await replacing(lab, [operatorPods], () => apply(earlier));
     const guarded = { later: "403", kept: "403", scripted: "401", lost: "200" };
-    await answers(guarded);
+    // The rollback starts new Envoys, and 0.5.0 serves none until the class's MeshConfig is back.
+    await answers(guarded, true);
     await shows(() => system("get", "gatewayclass/gatewright", "--output=json"), /keep their last valid parameters/);
-    // 0.5.0 serves no new Envoy until the class's MeshConfig is back.
     await apply(JSON.stringify(settings));
     await newEnvoy();
     await answers(guarded);

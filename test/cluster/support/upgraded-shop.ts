@@ -138,16 +138,14 @@ export async function openShop(
       lab.kubectl(["get", "secret/gatewright-ca", `--namespace=${systemNamespace}`, "-o=jsonpath={.data.tls\\.crt}"]),
       referenceOfClass(lab),
     ]);
-  const generation = () => place.kubectl("get", envoyPods.name, "--output=jsonpath={.metadata.generation}");
 
   async function replaceAll(work: () => Promise<unknown>): Promise<void> {
-    const [name, before] = [`later-${++changes}`, await generation()];
+    const name = `later-${++changes}`;
+    // Envoy's bootstrap differs from that of each earlier release, so the operator itself must replace the pods.
     await replacing(lab, [envoyPods], async () => {
       await replacing(lab, [operatorPods], work);
       await place.apply(route(name, { gateway: "steady" }));
       await place.when(`httproute/${name}`, says("Accepted", "True"));
-      // Even if both releases run the same Envoys, new ones must be able to start from what is stored.
-      if ((await generation()) === before) await place.kubectl("rollout", "restart", envoyPods.name);
     });
     await place.when("gateway/steady", says("Programmed", "True"));
     await untilEachEnvoyServes(lab, { namespace: "shop", name: "steady" }, `${name}.example`);

@@ -11,10 +11,20 @@ import { eventually, send } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
 import { patienceMs } from "../../support/wait.ts";
 import { type ProcessingRequest, type ProcessorCall, startProcessor } from "../../support/processor.ts";
-import { rules, typedFilter } from "../support/filters.ts";
+import { allowingClass, rules, typedFilter } from "../support/filters.ts";
 import { filterRef } from "../../support/manifest.ts";
-import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
+import { httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
+
+const opaque = {
+  filter: "envoy.filters.http.ext_proc",
+  backendRef: { name: "processor", port: 80 },
+  typedConfig: {
+    "@type": "type.googleapis.com/envoy.extensions.filters.http.ext_proc.v3.ExternalProcessor",
+    message_timeout: "60s",
+    processing_mode: { request_body_mode: "STREAMED", response_body_mode: "STREAMED" },
+  },
+};
 
 describe("Envoy's calls to a server in Node", function () {
   this.timeout(180_000);
@@ -25,12 +35,16 @@ describe("Envoy's calls to a server in Node", function () {
 
   /** Changes nothing, and ends its side when Envoy has. */
   function passOn(call: ProcessorCall): void {
+    let isDuplex = false;
     events.emit("call", call);
     call.on("end", () => call.end());
     call.on("data", (message: ProcessingRequest) => {
       for (const part of ["requestHeaders", "responseHeaders"] as const) if (message[part]) call.write({ [part]: {} });
-      for (const part of ["requestBody", "responseBody"] as const)
-        if (message[part]) call.write({ [part]: { response: { bodyMutation: { streamedResponse: message[part] } } } });
+      isDuplex ||= message.protocolConfig?.requestBodyMode === "FULL_DUPLEX_STREAMED";
+      for (const part of ["requestBody", "responseBody"] as const) {
+        const body = message[part];
+        if (body) call.write({ [part]: isDuplex ? { response: { bodyMutation: { streamedResponse: body } } } : {} });
+      }
     });
   }
 
@@ -44,14 +58,21 @@ describe("Envoy's calls to a server in Node", function () {
     [servers, port] = [[app, processor], await freePort()];
     const duplex = { body: "FullDuplex" };
     const externalProcessor = { backendRef: { name: "processor", port: 80 }, request: duplex, response: duplex };
-    const rule = { filters: [filterRef("processor")], backendRefs: [{ name: "app", port: 80 }] };
+    const through = (name: string) =>
+      httpRoute(
+        name,
+        `${name}.example.com`,
+        rules({ filters: [filterRef(name)], backendRefs: [{ name: "app", port: 80 }] }),
+      );
     const all = joinDocuments(
-      gatewayClass,
+      allowingClass([opaque.filter]),
       httpGateway(port),
       service("app", [app]),
       service("processor", [processor]),
       typedFilter("processor", { externalProcessor }),
-      httpRoute("processor", "processor.example.com", rules(rule)),
+      typedFilter("opaque", opaque),
+      through("processor"),
+      through("opaque"),
       asYaml([
         ...pickerService("picker", processor.port, "kubernetes.io/h2c"),
         inferencePool("picker", [app.port]),
@@ -67,7 +88,7 @@ describe("Envoy's calls to a server in Node", function () {
     for (const server of servers) server.close();
   });
 
-  for (const kind of ["processor", "picker"]) {
+  for (const kind of ["processor", "opaque", "picker"]) {
     const host = `${kind}.example.com`;
 
     /** Starts an upload, and waits until the backend has its first chunk. */
@@ -91,19 +112,19 @@ describe("Envoy's calls to a server in Node", function () {
       return { upload, call, incoming, response };
     }
 
-    it(`loses neither requests nor an open stream behind a busy ${kind}`, async () => {
+    it(`loses neither requests nor an open stream behind a busy server (${kind})`, async () => {
       const { upload, response } = await startUpload();
       const responded = once(upload.end(), "response");
       response.write("first ");
       const stream = text((await responded)[0] as IncomingMessage).catch(String);
       const agent = new Agent({ keepAlive: true, maxSockets: 20 });
       const ask = async () => (await send({ port, host }, "/", { agent, timeoutMs: patienceMs })).status;
-      const statuses = await Promise.all(Array.from({ length: 1_500 }, ask)).finally(() => agent.destroy());
+      const statuses = await Promise.all(Array.from({ length: 2_000 }, ask)).finally(() => agent.destroy());
       response.end("last");
       assert.deepEqual([new Set(statuses), await stream], [new Set([200]), "first last"]);
     });
 
-    it(`ends the call to a ${kind} for an abandoned upload, which the backend does not take for complete`, async () => {
+    it(`ends the call for an abandoned upload, which the backend does not take for complete (${kind})`, async () => {
       const { upload, call, incoming } = await startUpload();
       const closed = once(call, "close");
       upload.destroy();

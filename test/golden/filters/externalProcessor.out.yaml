@@ -2,7 +2,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    cluster shop/server|80|h2c:
+    cluster shop/server|80|h2c+processor:
       "@type": Cluster
       type: EDS
       eds_cluster_config.eds_config:
@@ -14,6 +14,7 @@ each spec:
       lb_policy: LEAST_REQUEST
       circuit_breakers: (as in backendCredential, 5eacf6b0)
       common_lb_config.healthy_panic_threshold: {}
+      alt_stat_name: shop/server|80|h2c
       upstream_connection_options.tcp_keepalive:
         keepalive_probes: 9
         keepalive_time: 180
@@ -24,15 +25,16 @@ each spec:
         common_http_protocol_options:
           idle_timeout: 0.900s
           max_headers_count: 1000
+          max_requests_per_connection: 900
           max_response_headers_kb: 128
         explicit_http_config.http2_protocol_options:
           initial_stream_window_size: 524288
           initial_connection_window_size: 1073741824
           max_header_field_size_kb: 128
         retry_policy: (as in backendCredential, 6cbee245)
-    endpoint shop/server|80|h2c:
+    endpoint shop/server|80|h2c+processor:
       "@type": ClusterLoadAssignment
-      cluster_name: shop/server|80|h2c
+      cluster_name: shop/server|80|h2c+processor
     virtualHost shop/web|80+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
@@ -55,7 +57,7 @@ each spec:
               typed_config:
                 "@type": ExternalProcessor
                 grpc_service.envoy_grpc:
-                  cluster_name: shop/server|80|h2c
+                  cluster_name: shop/server|80|h2c+processor
                   authority: server.shop.svc
                 processing_mode:
                   request_header_mode: SEND
@@ -83,8 +85,8 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    cluster shop/server|80|h2c: (as in externalProcessor, 6938fdac)
-    endpoint shop/server|80|h2c: (as in externalProcessor, c721cef3)
+    cluster shop/server|80|h2c+processor: (as in externalProcessor, 03c04a84)
+    endpoint shop/server|80|h2c+processor: (as in externalProcessor, 5fb95b3d)
     virtualHost shop/web|80+host/shop.example.com:
       routes:
         - (as in apiKeyAuth, 2beb04fc)
@@ -131,7 +133,7 @@ each spec:
                         typed_config:
                           "@type": ExternalProcessor
                           grpc_service.envoy_grpc:
-                            cluster_name: shop/server|80|h2c
+                            cluster_name: shop/server|80|h2c+processor
                             authority: server.shop.svc
                           failure_mode_allow: true
                           processing_mode:
@@ -154,7 +156,7 @@ each spec:
                         typed_config:
                           "@type": ExternalProcessor
                           grpc_service.envoy_grpc:
-                            cluster_name: shop/server|80|h2c
+                            cluster_name: shop/server|80|h2c+processor
                             authority: server.shop.svc
                           failure_mode_allow: true
                           processing_mode:
@@ -228,8 +230,8 @@ the last spec with except:
   HTTPFilter Accepted: True Accepted
   HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-  cluster shop/server|80|h2c: (as in externalProcessor, 6938fdac)
-  endpoint shop/server|80|h2c: (as in externalProcessor, c721cef3)
+  cluster shop/server|80|h2c+processor: (as in externalProcessor, 03c04a84)
+  endpoint shop/server|80|h2c+processor: (as in externalProcessor, 5fb95b3d)
   virtualHost shop/web|80+host/shop.example.com:
     routes:
       - (as in apiKeyAuth, 2beb04fc)
@@ -270,7 +272,7 @@ the last spec with except:
                 on_match.action:
                   name: except
                   typed_config: (as in bodyLimit, 11cc7f5b)
-              on_no_match.matcher: (as in externalProcessor, 0346e236)
+              on_no_match.matcher: (as in externalProcessor, c2f4f7fb)
           gatewright.slot.2:
             "@type": CompositePerRoute
             matcher:

@@ -2,7 +2,31 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, 6938fdac)
+    cluster gatewright-system/gatewright-ratelimit|8081|h2c:
+      "@type": Cluster
+      type: EDS
+      eds_cluster_config.eds_config:
+        ads: {}
+        initial_fetch_timeout: 0s
+        resource_api_version: V3
+      connect_timeout: 5s
+      per_connection_buffer_limit_bytes: 32768
+      lb_policy: LEAST_REQUEST
+      circuit_breakers: (as in backendCredential, 5eacf6b0)
+      common_lb_config.healthy_panic_threshold: {}
+      upstream_connection_options.tcp_keepalive:
+        keepalive_probes: 9
+        keepalive_time: 180
+        keepalive_interval: 30
+      ignore_health_on_host_removal: true
+      typed_extension_protocol_options.envoy.extensions.upstreams.http.v3.HttpProtocolOptions:
+        "@type": HttpProtocolOptions
+        common_http_protocol_options:
+          idle_timeout: 0.900s
+          max_headers_count: 1000
+          max_response_headers_kb: 128
+        explicit_http_config: (as in externalProcessor, 4edd8dcc)
+        retry_policy: (as in backendCredential, 6cbee245)
     endpoint gatewright-system/gatewright-ratelimit|8081|h2c:
       "@type": ClusterLoadAssignment
       cluster_name: gatewright-system/gatewright-ratelimit|8081|h2c
@@ -44,7 +68,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, 6938fdac)
+    cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 6938fdac)
     endpoint gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 49263632)
     virtualHost shop/web|80+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
@@ -74,7 +98,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, 6938fdac)
+    cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 6938fdac)
     endpoint gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 49263632)
     virtualHost shop/web|80+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
@@ -140,7 +164,7 @@ each spec:
 the last spec with except:
   Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
   HTTPFilter Accepted: True Accepted
-  cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in externalProcessor, 6938fdac)
+  cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 6938fdac)
   endpoint gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 49263632)
   virtualHost shop/web|80+host/*:
     "@type": VirtualHost

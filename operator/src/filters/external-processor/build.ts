@@ -46,7 +46,12 @@ const methodSource = luaFiles("external-processor/method.lua");
 const beforeSource = luaFiles("external-processor/length.lua", "external-processor/before.lua");
 const afterSource = luaFiles("external-processor/length.lua", "external-processor/after.lua");
 
-export const processorTraits = { isGuard: true, changesMessages: true, changesAnyHeader: true } as const;
+export const processorTraits = {
+  isGuard: true,
+  changesMessages: true,
+  changesAnyHeader: true,
+  resetsCalls: true,
+} as const;
 
 export const buffersBody = ({ processingMode: mode }: ExternalProcessor): boolean =>
   [mode?.requestBodyMode, mode?.responseBodyMode].includes(BodyMode.BUFFERED);

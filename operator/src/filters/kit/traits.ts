@@ -57,6 +57,8 @@ export type FilterTraits = {
   readonly runsCode?: true;
   /** The filter's server or script may change any header but its `guardedHeaders`. */
   readonly changesAnyHeader?: true;
+  /** Envoy ends each call to the filter's server with a reset, so the server needs a cluster with `resetsCalls`. */
+  readonly resetsCalls?: true;
   /**
    * The filter can read the request after later filters have changed it, such as while it handles the response. See
    * also `withoutLateReads`.

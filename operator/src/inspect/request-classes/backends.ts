@@ -31,7 +31,7 @@ export function toComparedBackend(configuration: Configuration, name: string): C
 }
 
 function fingerprintCluster(configuration: Configuration, cluster: Cluster): ComparedBackend {
-  const { name, origin, ruleRetries: _, credentials, ...settings } = cluster;
+  const { name, origin, ruleRetries: _, resetsCalls: __, credentials, ...settings } = cluster;
   const members = failoverMemberClusters(cluster).flatMap((member) => toComparedBackend(configuration, member) ?? []);
   const title = clusterTitle(configuration, name);
   const ref = { ...originToRef(origin), field: undefined };
