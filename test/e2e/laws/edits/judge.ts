@@ -1,0 +1,48 @@
+// What a request must get after it has waited through some edits.
+import type { Outcome } from "./clients.ts";
+import { markOf } from "./code.ts";
+import { type ExtensionName, extensionNames, type State } from "./states.ts";
+import type { Visit } from "./visits.ts";
+
+export type Evidence = {
+  /** The state in which the request began, and those after each edit. */
+  readonly states: readonly State[];
+  readonly hasReachedBackend: boolean;
+  /** Envoy may have closed the connection, because the drain time of its listener has passed. */
+  readonly mayBeDrained: boolean;
+  /** The machine was so slow that a token call has passed its fixed timeout. */
+  readonly hasLoginTimedOut: boolean;
+};
+
+/** Whether the request's rule, and all that it needs, is there throughout. */
+const ruleStays = ({ place }: Visit, states: readonly State[]) =>
+  states.every(
+    ({ lost }) => lost === undefined || !["backends", "servers", "filters", "listeners", place].includes(lost),
+  );
+
+/** The extensions that apply to the request throughout, in whatever version. */
+function stayingExtensions({ door }: Visit, states: readonly State[]): readonly ExtensionName[] {
+  return extensionNames.filter((name) => {
+    const versions = states.map((state) => state[name]);
+    const forms = new Set(versions.map((each) => JSON.stringify({ ...each, version: 0 })));
+    return forms.size === 1 && versions[0] !== undefined && !(versions[0].reach === "except" && door === "open");
+  });
+}
+
+/** Returns what is wrong, if anything. `outcome` is undefined if the request has not ended. */
+export function judge(visit: Visit, outcome: Outcome | undefined, evidence: Evidence): string | undefined {
+  const { states, hasReachedBackend, mayBeDrained, hasLoginTimedOut } = evidence;
+  if (visit.isStranger && hasReachedBackend) return "has SKIPPED ITS GUARD";
+  if (visit.leaves) return undefined;
+  if (outcome === undefined) return "hangs";
+  if (!ruleStays(visit, states)) return undefined;
+  if (outcome.kind === "reset") return mayBeDrained ? undefined : "was reset";
+  const { status, headers, body } = outcome;
+  if (visit.place === "login" && hasLoginTimedOut && status === 401) return undefined;
+  const expected = visit.isStranger ? 403 : visit.kind === "websocket" ? 101 : 200;
+  if (status !== expected) return `got ${status} instead of ${expected} (${body.slice(0, 80).trim()})`;
+  if (visit.isStranger) return undefined;
+  if (body !== "ok") return mayBeDrained && "ok".startsWith(body) ? undefined : `got the body "${body.slice(0, 80)}"`;
+  const skipped = stayingExtensions(visit, states).find((name) => headers[markOf(name)] === undefined);
+  return skipped && `has SKIPPED THE EXTENSION ${skipped}`;
+}
