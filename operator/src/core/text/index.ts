@@ -1,1 +1,8 @@
-export { type OffsetMessage, readYaml, type YamlDocument, type YamlOptions, type YamlPosition } from "./yaml-read.ts";
+export {
+  limitAliases,
+  type OffsetMessage,
+  readYaml,
+  type YamlDocument,
+  type YamlOptions,
+  type YamlPosition,
+} from "./yaml-read.ts";

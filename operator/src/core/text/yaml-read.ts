@@ -1,5 +1,6 @@
 // Reads YAML as kubectl does, from js-yaml's events: the last of several equal keys wins, a merge key replaces earlier
-// keys, and aliases may make up only a share of all values. https://pkg.go.dev/sigs.k8s.io/yaml
+// keys, and aliases may make up only a share of all values. Unlike kubectl, it also limits their length.
+// https://pkg.go.dev/sigs.k8s.io/yaml
 import {
   COLLECTION_STYLE,
   type Event,
@@ -45,7 +46,18 @@ export type YamlOptions = {
   readonly isJson?: boolean;
   /** Also return the position of each value, which takes more memory than the values. */
   readonly isTraced?: boolean;
+  /** Called for each alias, with the characters that it stands for. Returns why that is too much, if it is. */
+  readonly countAlias?: (length: number) => string | undefined;
 };
+
+/** The most that aliases may add to a file. They cost nothing here, but whoever reads the values pays for each copy. */
+const maxAliasLength = 16 * 1024 * 1024;
+
+/** A `countAlias` that returns `problem` once all aliases together are longer than `room`. */
+export const limitAliases =
+  (room = maxAliasLength, problem = `the aliases of the file expand to more than ${maxAliasLength / 2 ** 20} MiB`) =>
+  (length: number): string | undefined =>
+    (room -= length) < 0 ? problem : undefined;
 
 export function readYaml(text: string, options: YamlOptions = {}): YamlDocument {
   try {
@@ -99,12 +111,12 @@ function fail(message: string, offset: number): never {
 
 type CollectionEvent = Extract<Event, { readonly type: typeof EVENT_ID.SEQUENCE | typeof EVENT_ID.MAPPING }>;
 
-type Anchor = { readonly value: unknown; readonly isOpen: boolean; readonly size: number };
+type Anchor = { readonly value: unknown; readonly isOpen: boolean; readonly size: number; readonly length: number };
 
 /** Builds a document from the parser's events. `origin` maps an offset to the original text. */
 function composeDocument(
   text: string,
-  { isJson = false, isTraced = false }: YamlOptions,
+  { isJson = false, isTraced = false, countAlias = limitAliases() }: YamlOptions,
   origin = (offset: number) => offset,
 ): YamlDocument {
   const events = parseEvents(text, { maxDepth });
@@ -118,6 +130,8 @@ function composeDocument(
   /** The number of values, those of aliases included. */
   let count = 0;
   let aliased = 0;
+  /** The characters of all keys and scalars, with aliases written out, and without what separates them. */
+  let scalarLength = 0;
   /** The position of the last value, if requested. */
   let lastPosition: YamlPosition | undefined;
   /** The end of the last value, since an empty value has no position of its own. */
@@ -159,16 +173,17 @@ function composeDocument(
       return readAlias(text.slice(event.anchorStart, event.anchorEnd), event.anchorStart - 1);
     if (event.type === EVENT_ID.DOCUMENT || event.type === EVENT_ID.POP)
       return fail("the text ends in the middle of a value", lastValueEnd);
-    const countBefore = count++;
+    const [countBefore, lengthBefore] = [count++, scalarLength];
     const name = range(event.anchorStart, event.anchorEnd);
-    if (name !== "") anchors.set(name, { value: undefined, isOpen: true, size: 0 });
+    if (name !== "") anchors.set(name, { value: undefined, isOpen: true, size: 0, length: 0 });
     const value =
       event.type === EVENT_ID.SCALAR
         ? readScalar(event)
         : event.type === EVENT_ID.SEQUENCE
           ? readCollection(event, readSequence)
           : readCollection(event, readMapping);
-    if (name !== "") anchors.set(name, { value, isOpen: false, size: count - countBefore });
+    if (name !== "")
+      anchors.set(name, { value, isOpen: false, size: count - countBefore, length: scalarLength - lengthBefore });
     return value;
   }
 
@@ -178,6 +193,10 @@ function composeDocument(
     if (anchor.isOpen) return fail(`&${name} contains itself`, offset);
     count += anchor.size + 1;
     aliased += anchor.size;
+    scalarLength += anchor.length;
+    // Each value needs two characters around it, such as `: ` or `[]`.
+    const excess = countAlias(anchor.length + 2 * anchor.size);
+    if (excess !== undefined) fail(excess, offset);
     if (aliased > 100 && count > 1000 && aliased / count > maxAliasShare(count))
       fail("its aliases expand to too many values", offset);
     if (isTraced) lastPosition = { offset: origin(offset) };
@@ -198,6 +217,7 @@ function composeDocument(
     if (flowDepth > 0 && isPlain && /^:|\?/.test(source))
       fail("within brackets, text that begins with : or contains ? must be in quotes", offset);
     const written = fast ? range(valueStart, valueEnd) : getScalarValue(text, event);
+    scalarLength += written.length;
     const tag = range(event.tagStart, event.tagEnd);
     const value = tag !== "" ? resolveTaggedScalar(tag, written) : isPlain ? resolvePlainScalar(written) : written;
     if (value === undefined) return fail(`the value does not match its tag ${tag}`, offset);

@@ -2,6 +2,7 @@
 import { getHeapStatistics } from "node:v8";
 import { fieldsOf, listOf } from "../../../core/lib/index.ts";
 import type { Change } from "../../../core/store/index.ts";
+import { limitAliases } from "../../../core/text/index.ts";
 
 const MiB = 1024 * 1024;
 
@@ -18,6 +19,10 @@ const maxObjectLength = 4 * MiB;
 
 export const objectSizeProblem = (text: string): string | undefined =>
   text.length > maxObjectLength ? `the object is larger than ${maxObjectLength / MiB} MiB` : undefined;
+
+/** The limit also holds for the text with its aliases written out. */
+export const limitAliasesOfObject = (text: string): ReturnType<typeof limitAliases> =>
+  limitAliases(maxObjectLength - text.length, `its aliases expand to more than ${maxObjectLength / MiB} MiB`);
 
 export const objectCountProblem = (count: number): string | undefined =>
   count > maxObjects ? `the file has ${count} objects, more than the limit of ${maxObjects}: split it` : undefined;

@@ -1,5 +1,5 @@
 // Parses one YAML or JSON document of a manifest, and rejects what kubectl would.
-import { objectSizeProblem } from "./limits.ts";
+import { limitAliasesOfObject, objectSizeProblem } from "./limits.ts";
 import { createLineTable, lineOfFirstContent } from "./locate.ts";
 import type { DocumentText } from "./split.ts";
 import { explainSyntax, slashCommentMessage } from "./syntax-errors.ts";
@@ -24,7 +24,7 @@ export function parseDocument({ text, isJson, refusal }: DocumentText, isBrief =
     return { kind: "problem", message: rejection, line: lineOfFirstContent(text), column: 1 };
   const refused = findKubectlRejection(text);
   if (refused !== undefined) return { kind: "problem", ...withPosition(text, refused) };
-  const read = readYaml(text, { isJson });
+  const read = readYaml(text, { isJson, countAlias: limitAliasesOfObject(text) });
   // YAML reads a comment in JSON style as text that continues on the next lines.
   if (read.kind === "value" && typeof read.value === "string" && /^\/[/*]/.test(read.value))
     return { kind: "problem", message: slashCommentMessage, line: lineOfFirstContent(text), column: 1 };

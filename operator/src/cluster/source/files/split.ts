@@ -1,5 +1,7 @@
 import { parseJson } from "../../../core/lib/index.ts";
+import { limitAliases, readYaml } from "../../../core/text/index.ts";
 import { endOfValue, skipMatch, type TextRange } from "./json-extents.ts";
+import { limitAliasesOfObject, objectSizeProblem } from "./limits.ts";
 import { splitJsonList, splitYamlList } from "./split-list.ts";
 
 /** The text of a document, or of an item if the document is a List. */
@@ -9,12 +11,12 @@ export type DocumentText = {
   readonly linesBefore: number;
   /** The text is JSON, whose escapes differ from YAML's. */
   readonly isJson: boolean;
-  /** Why kubectl ignores the text. */
+  /** Why the text is not read: kubectl ignores it, or it exceeds a limit of its file. */
   readonly refusal?: string;
 };
 
 /**
- * Splits a file into documents as kubectl does, without parsing them, so that unchanged ones need not be parsed again.
+ * Splits a file into documents as kubectl does, so that unchanged ones need not be read again.
  * A file may contain several JSON objects, or YAML separated by `---` lines, which separate even within block scalars.
  * Documents without content are omitted. https://pkg.go.dev/k8s.io/apimachinery/pkg/util/yaml#YAMLOrJSONDecoder
  */
@@ -32,7 +34,29 @@ export function splitDocuments(text: string): readonly DocumentText[] {
       documents.push({ text: itemText(part, item), linesBefore: countLines(start + item.start), isJson });
   };
   splitYaml(text, splitJson(text, add), add);
-  return documents;
+  return refuseLongAliases(documents);
+}
+
+const mayHaveAliases = ({ text, isJson, refusal }: DocumentText): boolean =>
+  !isJson && refusal === undefined && text.includes("*") && text.includes("&") && !objectSizeProblem(text);
+
+/** Refuses the documents with aliases if these are too long together, which the limit for one document cannot see. */
+function refuseLongAliases(documents: readonly DocumentText[]): readonly DocumentText[] {
+  const countInFile = limitAliases();
+  let refusal: string | undefined;
+  const withAliases = new Set<DocumentText>();
+  for (const document of documents.filter(mayHaveAliases)) {
+    const countInObject = limitAliasesOfObject(document.text);
+    const countAlias = (length: number) => {
+      withAliases.add(document);
+      return countInObject(length) ?? (refusal ??= countInFile(length));
+    };
+    readYaml(document.text, { countAlias });
+  }
+  const found = refusal;
+  return found === undefined
+    ? documents
+    : documents.map((each) => (withAliases.has(each) ? { ...each, refusal: found } : each));
 }
 
 /**
