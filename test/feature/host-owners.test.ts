@@ -1,6 +1,7 @@
 // What statuses and tables say with `hostOwners`. test/e2e/laws/owners*.test.ts send requests.
 import assert from "node:assert/strict";
 import type { HostOwner } from "@gatewright/crd-types/config/v1";
+import type { Graph, Table } from "../../operator/src/core/lib/index.ts";
 import { createTranslation, validateMeshConfig } from "../../operator/src/gatewayapi/index.ts";
 import { createLastKnownGoodStore } from "../../operator/src/serve/reconcile/last-known-good.ts";
 import { checkExtension } from "../../operator/src/xds/index.ts";
@@ -30,7 +31,13 @@ const listeners = [
 const basics = [platform, "shop", "blog", "pay"].flatMap((team) => basicsOf(team));
 
 function openWorld(ofClass: readonly HostOwner[] | undefined, ofGateway?: readonly HostOwner[]) {
-  const world = createWorld((graph, inputs) => {
+  let reads = 0;
+  const world = createWorld((plainGraph, inputs) => {
+    function counted<T extends Table<unknown>>(table: T): T {
+      const { get } = table;
+      return Object.assign(table, { get: (key: string) => (reads++, get(key)) });
+    }
+    const graph: Graph = { ...plainGraph, map: (name, options) => counted(plainGraph.map(name, options)) };
     const memory = createLastKnownGoodStore(graph);
     const translation = createTranslation(graph, { ...inputs, checkExtension, memory: memory.table });
     return { ...translation, remember: memory.follow(inputs.store, translation) };
@@ -57,7 +64,7 @@ function openWorld(ofClass: readonly HostOwner[] | undefined, ofGateway?: readon
 
   const teamsAt = (name: string) =>
     world.ir.virtualHosts.get(`${platform}/gw|80/${name}`)?.routes.map(({ origin }) => origin.namespace);
-  return { ...world, apply, accepted, verdictOn, teamsAt };
+  return { ...world, apply, accepted, verdictOn, teamsAt, reads: () => reads };
 }
 
 const fine = "True Accepted";
@@ -284,6 +291,22 @@ describe("hostOwners", () => {
     });
 
   // HOST_OWNERS=1000 counts with 1,000 entries and 10,000 routes.
+  for (const kind of ["HTTPRoute", "TLSRoute"] as const)
+    it(`reads tables in proportion to the teams, if each owns a host and has a wildcard ${kind}`, () => {
+      function readsWith(count: number): number {
+        const teams = Array.from({ length: count }, (_, at) => `t${at}`);
+        const world = openWorld(teams.map((team) => ({ hostname: `${team}.test`, namespaces: [team] })));
+        const routeOf = (team: string): TeamRoute =>
+          kind === "TLSRoute" ? { kind, hostnames: ["*.test"] } : { rules: [onPath(`/${team}`)] };
+        const before = world.reads();
+        world.apply(teams.map((team) => teamRoute(`${team}/r`, routeOf(team))));
+        if (kind === "HTTPRoute") assert.deepEqual([...new Set(world.teamsAt("t1.test"))], ["t1"]);
+        return world.reads() - before;
+      }
+      const [few, many] = [readsWith(20), readsWith(80)];
+      assert.ok(many < 4.4 * few, `${few} and ${many}`);
+    });
+
   describe("the work for an edit", function () {
     this.timeout(300_000);
     const size = Number(process.env["HOST_OWNERS"] ?? 30);

@@ -17,9 +17,19 @@ export type HostBorders = {
   readonly hostsIn: (routeTable: string) => readonly string[];
   /** The paths of a host that an attached route may use: all, or some prefixes. `route` is a `routeKey`. */
   readonly shareOf: (route: string, routeTable: string, host: string) => HostShare;
+  /**
+   * Of the routes that are attached to `wider`, at least those with a share in `host`. Undefined if that may be any.
+   * With this, each team's host need not look at the wildcard routes of all other teams.
+   */
+  readonly routesSharing: (routeTable: string, host: string, wider: string) => readonly string[] | undefined;
 };
 
 const namespaceOfRoute = (route: string) => namespaceOf(parseRouteKey(route).key);
+
+const isBounded = (attachment: AttachmentView | undefined) => attachment?.parents.some((parent) => parent.isBounded);
+
+/** Stands in the place of the namespace for the routes that no list restricts. */
+const unbounded = "";
 
 export function createHostBorders(
   graph: Graph,
@@ -27,17 +37,22 @@ export function createHostBorders(
   shares: HostShares,
   served: ServedHosts,
 ): HostBorders {
-  const wildcards = graph.index("boundedWildcards", attachments, ({ parents }, route) =>
-    parents
-      .flatMap(({ isBounded, listeners }) => (isBounded ? listeners : []))
+  const wildcardRoutes = graph.index("wildcardRoutesOfNamespace", attachments, (attachment, route) => {
+    const namespace = isBounded(attachment) ? namespaceOfRoute(route) : unbounded;
+    return attachment.parents
+      .flatMap(({ listeners }) => listeners)
       .flatMap(({ routeTable, hosts }) =>
-        hosts.filter(isWildcard).map((host) => `${namespaceOfRoute(route)} ${virtualHostKey(routeTable, host)}`),
-      ),
-  );
-  const borders = graph.join("bordersOfWildcard", {
-    keysOf: [wildcards],
-    compute: (key): readonly string[] => {
-      const [namespace = "", hostKey = ""] = key.split(" ");
+        hosts.filter(isWildcard).map((host) => `${namespace} ${virtualHostKey(routeTable, host)}`),
+      );
+  });
+  const boundedWildcards = graph.index("boundedWildcards", wildcardRoutes, (_, key) => {
+    const [namespace, hostKey = ""] = key.split(" ");
+    return namespace === unbounded ? [] : [hostKey];
+  });
+  const borders = graph.map("bordersOfWildcard", {
+    from: boundedWildcards,
+    compute: (uses, hostKey): readonly string[] => {
+      const namespaces = new Set([...uses].flatMap((use) => use.split(" ", 1)));
       const { routeTable, host: wildcard } = parseVirtualHostKey(hostKey);
       const { proxy, port } = parseRouteTableKey(routeTable);
       const gateway = gatewayOf(proxy);
@@ -46,7 +61,7 @@ export function createHostBorders(
           (each) => !coversHostname(each, wildcard) && served.at(gateway, port, each).size,
         );
       return shares
-        .bordersWithin(gateway, namespace, wildcard)
+        .bordersWithin(gateway, namespaces, wildcard)
         .filter((host) => !hasCloserListener(host))
         .map((host) => virtualHostKey(routeTable, host));
     },
@@ -57,8 +72,17 @@ export function createHostBorders(
     hosts,
     hostsIn: (routeTable) => [...(byRouteTable.get(routeTable) ?? [])].map((key) => parseVirtualHostKey(key).host),
     shareOf: (route, routeTable, host) =>
-      attachments.get(route)?.parents.some(({ isBounded }) => isBounded)
+      isBounded(attachments.get(route))
         ? shares.shareOf(gatewayOf(parseRouteTableKey(routeTable).proxy), namespaceOfRoute(route), host)
         : "all",
+    routesSharing: (routeTable, host, wider) => {
+      const sharers = isWildcard(wider)
+        ? shares.sharersOf(gatewayOf(parseRouteTableKey(routeTable).proxy), host)
+        : undefined;
+      const hostKey = virtualHostKey(routeTable, wider);
+      return (
+        sharers && [unbounded, ...sharers].flatMap((each) => [...(wildcardRoutes.get(`${each} ${hostKey}`) ?? [])])
+      );
+    },
   };
 }

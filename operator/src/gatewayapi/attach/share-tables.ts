@@ -17,8 +17,10 @@ export type HostShares = {
   readonly listedWithin: (gateway: string, wildcard: string) => readonly string[];
   /** Those of `listedWithin` in which the namespace has a share by an entry that names it. */
   readonly givenWithin: (gateway: string, namespace: string, wildcard: string) => readonly string[];
-  /** Those of `listedWithin` in which the namespace has another share than in the hosts around them. */
-  readonly bordersWithin: (gateway: string, namespace: string, wildcard: string) => readonly string[];
+  /** Those of `listedWithin` in which one of the namespaces has another share than in the hosts around them. */
+  readonly bordersWithin: (gateway: string, namespaces: ReadonlySet<string>, wildcard: string) => readonly string[];
+  /** A list with each namespace that has a share in a host. Undefined if every namespace has one. */
+  readonly sharersOf: (gateway: string, host: string) => readonly string[] | undefined;
 };
 
 export type HostOwnerSources = {
@@ -27,6 +29,9 @@ export type HostOwnerSources = {
   /** The lists by their names, which have no spaces. */
   readonly lists: readonly Table<readonly HostOwner[]>[];
 };
+
+/** A namespace that no entry can name. */
+const unnamed = "-";
 
 export function createHostShares(graph: Graph, { uses, lists }: HostOwnerSources): HostShares {
   // A key has the content of an entry, so an edit of a list reaches the next table only for the entries that differ.
@@ -69,27 +74,35 @@ export function createHostShares(graph: Graph, { uses, lists }: HostOwnerSources
       .reduce(intersectShares, "all");
   }
 
+  const namespacesAt = (gateway: string, host: string) =>
+    listsOf(gateway)
+      .flatMap((list) => [host, ...widerHostnames(host)].flatMap((hostname) => hosts.get(`${list} ${hostname}`) ?? []))
+      .flatMap(namespacesIn)
+      .filter((namespace) => namespace !== namespaceOf(gateway));
+
+  /** All other namespaces have the same share in a host, so `unnamed` can stand for them. */
+  const namedAt = (gateway: string, host: string) => new Set([namespaceOf(gateway), ...namespacesAt(gateway, host)]);
+
   return {
     hasOwners: (gateway) => listsByGateway.get(gateway) !== undefined,
     shareOf,
-    namespacesAt: (gateway, host) =>
-      listsOf(gateway)
-        .flatMap((list) =>
-          [host, ...widerHostnames(host)].flatMap((hostname) => hosts.get(`${list} ${hostname}`) ?? []),
-        )
-        .flatMap(namespacesIn)
-        .filter((namespace) => namespace !== namespaceOf(gateway)),
+    namespacesAt,
     listedWithin: (gateway, wildcard) => hostnamesIn(hostsByWildcard, gateway, wildcard),
     givenWithin: (gateway, namespace, wildcard) =>
       hostnamesIn(hostsByNamespace, gateway, namespace, "*").filter(
         (host) =>
           host !== wildcard && coversHostname(wildcard, host) && !isEmptyShare(shareOf(gateway, namespace, host)),
       ),
-    bordersWithin: (gateway, namespace, wildcard) =>
+    bordersWithin: (gateway, namespaces, wildcard) =>
       hostnamesIn(hostsByWildcard, gateway, wildcard).filter((host) => {
         const [around = wildcard] = widerHostnames(host);
-        return !deepEqual(shareOf(gateway, namespace, host), shareOf(gateway, namespace, around));
+        const named = namedAt(gateway, host).intersection(namespaces);
+        return [...(named.size < namespaces.size ? [unnamed] : []), ...named].some(
+          (namespace) => !deepEqual(shareOf(gateway, namespace, host), shareOf(gateway, namespace, around)),
+        );
       }),
+    sharersOf: (gateway, host) =>
+      isEmptyShare(shareOf(gateway, unnamed, host)) ? [...namedAt(gateway, host)] : undefined,
   };
 }
 

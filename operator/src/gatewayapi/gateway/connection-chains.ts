@@ -88,9 +88,14 @@ export function createConnectionChains(
   /** The route that serves each host of a listener: the most specific hostname wins, then the oldest route. */
   function servingRoutesByHost(routeTable: string): ReadonlyMap<string, ConnectionCandidate | undefined> {
     const candidates = candidatesOf(routeTable);
+    const byRoute = new Map([...candidates].map(([host, all]) => [host, Map.groupBy(all, ({ key }) => key)]));
+    const candidatesFor = (host: string, stated: string) =>
+      borders?.routesSharing(routeTable, host, stated)?.flatMap((key) => byRoute.get(stated)?.get(key) ?? []) ??
+      candidates.get(stated) ??
+      [];
     const servingRouteOf = (host: string) =>
       [host, ...widerHostnames(host)]
-        .flatMap((hostname) => candidates.get(hostname) ?? [])
+        .flatMap((hostname) => candidatesFor(host, hostname))
         .filter(({ key }) => (borders?.shareOf(key, routeTable, host) ?? "all") === "all")
         .toSorted(compareL4Routes)[0];
     return new Map(

@@ -155,7 +155,7 @@ export function createVirtualHosts(
     const candidates = new Map<string, readonly CandidateRoute[]>();
     for (const stated of [host, ...widerHostnames(host)]) {
       const key = virtualHostKey(routeTable, stated);
-      for (const routeKey of routesOf.get(key) ?? []) {
+      for (const routeKey of borders?.routesSharing(routeTable, host, stated) ?? routesOf.get(key) ?? []) {
         if (candidates.has(routeKey)) continue;
         const share = borders?.shareOf(routeKey, routeTable, host) ?? "all";
         if (!isEmptyShare(share))
