@@ -13,13 +13,13 @@ const maxDataBytes = 1024 * 1024;
 export function completeSecret({ stringData, ...secret }: Fields): CompletedObject {
   const { bytes, violations } = normalizeBase64Values(secret["data"], ["data"]);
   const texts = Object.entries(fieldsOf(stringData));
-  const nonStringEntries = texts.filter(([, text]) => typeof text !== "string" && text !== null);
+  const nonStringEntries = texts.filter(([, text]) => typeof text !== "string");
   const merged = {
     ...bytes,
     ...Object.fromEntries(texts.map(([key, text]) => [key, Buffer.from(textOf(text)).toString("base64")])),
   };
   const rawData = secret["data"] ?? {};
-  const isStringDataMistyped = stringData !== undefined && stringData !== null && !isFields(stringData);
+  const isStringDataMistyped = stringData !== undefined && !isFields(stringData);
   return {
     object: {
       ...secret,
@@ -53,7 +53,6 @@ function normalizeBase64Values(
 ): { readonly bytes: Fields; readonly violations: readonly ApiViolation[] } {
   const violations: ApiViolation[] = [];
   const bytes = Object.entries(fieldsOf(data)).map(([key, text]): [string, unknown] => {
-    if (text === null) return [key, ""];
     if (typeof text !== "string") return [key, text];
     const decoded = decodeBase64(text);
     if (decoded.kind === "bytes") return [key, decoded.bytes.toString("base64")];

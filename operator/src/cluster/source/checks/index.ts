@@ -8,3 +8,4 @@ export { overlaidFieldsOf, overlayAdvice, overlaySchemaOf } from "./overlay.ts";
 export { completeBuiltin, metadataViolationsOf, objectViolations, schemaOfKind } from "./object.ts";
 export { withCurrentFields } from "./former-fields.ts";
 export { readPod } from "./pod.ts";
+export { metadataWithoutNulls } from "./nulls.ts";

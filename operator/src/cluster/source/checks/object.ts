@@ -14,6 +14,7 @@ import {
 import { endpointSliceViolations } from "./endpoint-slice.ts";
 import { metadataViolations } from "./metadata.ts";
 import { labelViolations, qualifiedNameViolations } from "./names.ts";
+import { withoutNulls } from "./nulls.ts";
 import { overlaySchemaOf } from "./overlay.ts";
 import { completeService, serviceViolations } from "./service.ts";
 import { type ApiViolation, invalid } from "./violation.ts";
@@ -73,7 +74,8 @@ export const metadataViolationsOf = (kind: StoredKind, object: Fields): readonly
   });
 
 /** Completes an object as the API server does before it validates the schema. */
-export function completeBuiltin(kind: StoredKind, object: Fields): CompletedObject {
+export function completeBuiltin(kind: StoredKind, manifest: Fields): CompletedObject {
+  const object = kind in builtinChecks ? withoutNulls(schemasByKind[kind], manifest) : manifest;
   if (kind === "Secret") return completeSecret(object);
   if (kind === "Service") return { object: completeService(object), violations: [] };
   // In Go `spec` is a struct, which is always present.

@@ -24,6 +24,7 @@ import {
   type ApiViolation,
   completeBuiltin,
   metadataViolationsOf,
+  metadataWithoutNulls,
   objectViolations,
   readPod,
   schemaOfKind,
@@ -297,22 +298,11 @@ function withStoredIdentity(kind: StoredKind, manifest: Fields): Fields {
   const { endpointSliceObjects } = fieldsOf(kind === "ServiceImport" ? status : undefined);
   const object =
     endpointSliceObjects === undefined ? withoutStatus : { ...withoutStatus, status: { endpointSliceObjects } };
-  const { namespace, ...metadata } = completeMetadata(fieldsOf(manifest["metadata"]));
+  const { namespace, ...metadata } = metadataWithoutNulls(fieldsOf(manifest["metadata"]));
   const apiVersion = storedVersion(kind, String(manifest["apiVersion"]));
   if (!storedKinds[kind].namespaced)
     return { ...object, apiVersion, metadata: kind === "Namespace" ? withNameLabel(metadata) : metadata };
   return { ...object, apiVersion, metadata: { ...metadata, namespace: namespace || "default" } };
-}
-
-/** Gives labels and annotations without a value an empty one. */
-function completeMetadata(metadata: Fields): Fields {
-  const complete = (texts: Fields) => Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, text ?? ""]));
-  const { labels, annotations } = metadata;
-  return {
-    ...metadata,
-    ...(isFields(labels) && { labels: complete(labels) }),
-    ...(isFields(annotations) && { annotations: complete(annotations) }),
-  };
 }
 
 /** The version that translation reads. All versions of a kind have the same fields here. */

@@ -8,6 +8,7 @@ import type { RawObject } from "../../kubernetes/index.ts";
 import { type Change, type StoredKind, storeKeyOf } from "../../../core/store/index.ts";
 // These checks are imported directly, because the index of their folder would also load the CEL library.
 import { withCurrentFields } from "../checks/former-fields.ts";
+import { metadataWithoutNulls } from "../checks/nulls.ts";
 import { overlaySchemaOf } from "../checks/overlay.ts";
 import { readPod } from "../checks/pod.ts";
 import { findUnreadFields, withTypesOf } from "./unread-fields.ts";
@@ -30,7 +31,7 @@ export function readClusterObject(kind: StoredKind, raw: RawObject, keepsAllData
   // List items have no kind. Objects are stored in the version that translation reads.
   const { apiVersion } = kinds[kind];
   const schema = overlaySchemaOf(kind, trimmed) ?? schemas[kind];
-  const metadata = slimMetadata(raw.metadata);
+  const metadata = slimMetadata(metadataWithoutNulls(raw.metadata));
   // Drop the status that the schema's defaults have added. The object's real status, if any, is put back below.
   const { status: _, ...defaulted } = fieldsOf(applyDefaults(schema, { ...trimmed, apiVersion, kind, metadata }));
   const unread = findUnreadFields(kind, schema, defaulted);
