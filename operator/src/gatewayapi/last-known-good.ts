@@ -92,19 +92,23 @@ export const lastGoodCertificates = (
 ): readonly UsableCertificate[] =>
   kept?.kind === "Secret" ? [kept.certificate, ...(kept.earlier ?? [])].filter((each) => each.uid === uid) : [];
 
-/** Enough for two bad renewals that come before Envoy has judged the first. */
-const maxEarlierCertificates = 2;
+/** Renewals that no Envoy has judged yet may be good, too. */
+const maxRecentCertificates = 2;
 
-/**
- * Adds the earlier certificates to the entry that replaces `before`. An ACK cannot say when they are no longer needed:
- * a replica may have no Envoy, and Envoy accepts a certificate unchecked while its listener lacks another secret.
- */
-export function withEarlierCertificates(next: LastKnownGood, before: LastKnownGood | undefined): LastKnownGood {
-  if (next.kind !== "Secret") return next;
-  const { uid, certificate } = next.certificate;
+/** Adds to the entry that replaces `before` the most recent earlier certificates, and those whose chain is in `needed`. */
+export function withEarlierCertificates(
+  next: LastKnownGood & { readonly kind: "Secret" },
+  before: LastKnownGood | undefined,
+  needed: ReadonlySet<string>,
+): LastKnownGood {
+  const { uid, certificate, fault } = next.certificate;
   const known = lastGoodCertificates(before, uid);
-  const start = known.findIndex((each) => each.certificate.certificateChain === certificate.certificateChain) + 1;
-  const earlier = known.slice(start, start + maxEarlierCertificates);
+  const at = known.findIndex((each) => each.certificate.certificateChain === certificate.certificateChain);
+  // A fallback has passed over the newer ones for their faults. If the owner has put an older one back, they may be good.
+  const others = known.filter((_, index) => (fault === undefined ? index !== at : index > at));
+  const earlier = others.filter(
+    (each, index) => index < maxRecentCertificates || needed.has(each.certificate.certificateChain),
+  );
   return earlier.length === 0 ? next : { ...next, earlier };
 }
 

@@ -177,9 +177,9 @@ describe("TLS that Envoy rejects", function () {
     await apply(site("odd", { "gatewright.dev/min-version": "1.3" }));
     await othersAreServed("second");
     await presents("odd", first);
-    // Nobody judges these two before the second has replaced the first.
+    // Nobody judges these before the next has replaced them.
     await envoy.kill();
-    for (const _ of [1, 2]) await apply(secret("odd", hybrid.make(hostOf("odd"))));
+    for (let count = 0; count < 8; count++) await apply(secret("odd", hybrid.make(hostOf("odd"))));
     envoy = await startDataPlane(folder);
     await presents("odd", first);
     await says("ListenerSet odd", hybrid.says);

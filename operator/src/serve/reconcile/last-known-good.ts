@@ -9,10 +9,10 @@ import {
   supersedes,
   toSavedMeshConfig,
   type Translation,
-  withEarlierCertificates,
   withRevision,
 } from "../../gatewayapi/index.ts";
-import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { secretOfCertificate } from "../../core/ir/index.ts";
+import { type Clock, deepEqual, type Graph, systemClock, type Table, type XdsAck } from "../../core/lib/index.ts";
 import {
   type Change,
   changeOf,
@@ -22,11 +22,14 @@ import {
   retentionCauseOf,
   type Store,
 } from "../../core/store/index.ts";
+import { createCertificateHistory } from "./certificate-history.ts";
 
 export type LastKnownGoodStore = {
   readonly table: Table<LastKnownGood>;
   /** Takes an entry that another replica has saved, unless this one has seen the same version or a later one. */
   readonly restore: (entry: LastKnownGood) => void;
+  /** Notes which certificates Envoy accepts, so that they stay as fallbacks. */
+  readonly answered: (ack: XdsAck) => void;
   /** Returns a function that takes the names of the entries that changed or were restored since its last call. */
   readonly watch: () => () => readonly LastKnownGoodName[];
   /**
@@ -36,13 +39,15 @@ export type LastKnownGoodStore = {
   readonly follow: (store: Store, translation: Translation) => () => boolean;
 };
 
-export function createLastKnownGoodStore(graph: Graph): LastKnownGoodStore {
+export function createLastKnownGoodStore(graph: Graph, clock: Clock = systemClock): LastKnownGoodStore {
+  const history = createCertificateHistory(clock.now ?? (() => 0));
   const table = graph.source<LastKnownGood>("memory", deepEqual);
   /** The keys of the entries that were restored from another replica's copy, and have not changed since. */
   const fromOtherReplica = new Set<string>();
   const restored: LastKnownGoodName[] = [];
   const watchers: LastKnownGoodName[][] = [];
   let hasStarted = false;
+  const entryOfSecret = (key: string) => lastKnownGood({ memory: table }, "Secret", key);
 
   function restore(entry: LastKnownGood): void {
     const name = lastKnownGoodKey(entry);
@@ -54,7 +59,7 @@ export function createLastKnownGoodStore(graph: Graph): LastKnownGoodStore {
     )
       return;
     fromOtherReplica.add(name);
-    table.set(name, withEarlierCertificates(entry, localEntry));
+    table.set(name, history.renew(entry, localEntry));
     // In a cluster that is being restored from a backup, settings may arrive before their class or XMesh.
     if (hasStarted || (entry.kind !== "GatewayClass" && entry.kind !== "XMesh")) restored.push(entry);
   }
@@ -73,7 +78,10 @@ export function createLastKnownGoodStore(graph: Graph): LastKnownGoodStore {
       hasStarted = true;
       let hasChanged = false;
       for (const entryName of [...restored.splice(0), ...watches.flatMap((take) => take())]) {
-        const [name, next] = [lastKnownGoodKey(entryName), desiredEntryByKind[entryName.kind](entryName.key, tables)];
+        const name = lastKnownGoodKey(entryName);
+        const desired = desiredEntryByKind[entryName.kind](entryName.key, tables);
+        if (desired === undefined && entryName.kind === "Secret") history.forget(entryName.key);
+        const next = desired && history.renew(desired, table.get(name));
         if (deepEqual(next, table.get(name))) continue;
         table.set(name, next);
         fromOtherReplica.delete(name);
@@ -88,6 +96,13 @@ export function createLastKnownGoodStore(graph: Graph): LastKnownGoodStore {
     table,
     restore,
     follow,
+    answered: ({ kind, type, resources }) => {
+      if (type !== "secret") return;
+      for (const { name, version } of resources) {
+        const entry = entryOfSecret(name) ?? entryOfSecret(secretOfCertificate(name));
+        if (entry !== undefined) history.answered(entry, version, kind === "accepted");
+      }
+    },
     watch: () => {
       const changed: LastKnownGoodName[] = [];
       watchers.push(changed);
@@ -144,8 +159,7 @@ const desiredEntryByKind: Readonly<
   },
   Secret: (key, tables) => {
     const certificate = tables.translation.certificates?.get(key);
-    if (certificate?.kind !== "usable") return undefined;
-    return withEarlierCertificates({ kind: "Secret", key, certificate }, lastKnownGood(tables, "Secret", key));
+    return certificate?.kind === "usable" ? { kind: "Secret", key, certificate } : undefined;
   },
   // The source puts a restored guard or spec into the store, which can take some rounds. Its entry waits for that.
   Guard: (key, tables) => {

@@ -38,7 +38,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
         "a translation step failed; this is a bug; its last result stays in effect",
       ),
   });
-  const sources = createSources(graph);
+  const sources = createSources(graph, clock);
   const time = createTranslationTime(graph, clock, () => loop.wake());
   const tables = createTables(graph, sources, time.table, options);
   const { store, rejections } = sources;
@@ -164,6 +164,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
 
   const unsubscribeAcks = publisher?.onVerdict((ack) =>
     loop.between(() => {
+      sources.memory.answered(ack);
       if (acks.handle(ack)) loop.wake();
       transitions.answered(ack.proxy, ack.kind === "refused");
     }),

@@ -10,7 +10,7 @@ import {
   type UnservedRule,
 } from "../../gatewayapi/index.ts";
 import type { NodeReport, ProviderState, ScriptLimitViolation, TrafficExtension } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, type Sensitive } from "../../core/lib/index.ts";
+import { type Clock, deepEqual, type Graph, type Sensitive } from "../../core/lib/index.ts";
 import type { DatabaseState, ModuleState } from "../../modules/index.ts";
 import { createStore, isStoredKind } from "../../core/store/index.ts";
 import { createLastKnownGoodStore } from "./last-known-good.ts";
@@ -19,7 +19,7 @@ import { createRejectionTables } from "./rejections.ts";
 export type ReconcilerSources = ReturnType<typeof createSources>;
 
 /** The input tables of translation, which the reconciler writes. All other tables are derived from them. */
-export function createSources(graph: Graph) {
+export function createSources(graph: Graph, clock: Clock) {
   const store = createStore(graph);
   const modules = graph.source<ReadonlyMap<string, ModuleState>>("moduleStates", deepEqual);
 
@@ -36,7 +36,7 @@ export function createSources(graph: Graph) {
     modules,
     contentOfSuspect,
     rejections: createRejectionTables(graph, contentOfSuspect),
-    memory: createLastKnownGoodStore(graph),
+    memory: createLastKnownGoodStore(graph, clock),
     runningExtensions: graph.source<readonly TrafficExtension[]>("runningExtensions", deepEqual),
     placements: graph.source<Placement>("placements"),
     proxyStates: graph.source<ProxyState>("proxyStates", deepEqual),
