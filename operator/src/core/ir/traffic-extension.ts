@@ -1,5 +1,6 @@
 // The IR of TrafficExtensions: users' Lua, wasm or dynamic modules in Envoy's filter chains. A guard is one in the
 // phase AUTHN or AUTHZ.
+import { objectKey } from "../lib/index.ts";
 import type { ScriptFailClosedMode, ScriptLimitOverrides } from "./lua-sandbox.ts";
 import type { Origin } from "./origin.ts";
 
@@ -107,8 +108,11 @@ export const buildSuffix = ({ sha256 }: Pick<ModuleFile, "sha256">): string => `
 export const withoutBuildSuffix = (filter: string): string => filter.replace(/@\w+$/, "");
 
 /** `namespace/name` of the TrafficExtension; undefined for the name of another filter. */
-export const parseExtensionName = (name: string): string | undefined =>
-  name.startsWith(extensionNamePrefix) ? name.slice(extensionNamePrefix.length).replace(".", "/") : undefined;
+export function parseExtensionName(filter: string): string | undefined {
+  if (!filter.startsWith(extensionNamePrefix)) return undefined;
+  const [namespace = "", ...name] = filter.slice(extensionNamePrefix.length).split(".");
+  return objectKey(namespace, name.join("."));
+}
 
 /**
  * The variable in a wasm plugin's environment that lists its `callouts`, separated by commas. `serve/relay` restricts

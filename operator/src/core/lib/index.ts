@@ -84,7 +84,7 @@ export {
 } from "./incremental.ts";
 export { normalPath, normalPathRegex } from "./normal-path.ts";
 export { type Logger, silentLogger } from "./logger.ts";
-export { namespaceOf, objectKey } from "./object-key.ts";
+export { isImpossibleKey, namespaceOf, objectKey } from "./object-key.ts";
 export { allowsPlainHttp, isListedHost } from "./plain-http.ts";
 export { parsePem, type PemBlock } from "./pem.ts";
 export { compareText, counted, messageOf, more } from "./text.ts";

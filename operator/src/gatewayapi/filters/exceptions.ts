@@ -4,10 +4,18 @@ import {
   exceptedRouteKey,
   type FilterException,
   maxRegexProgramSize,
+  originAt,
   parseRanges,
   type PathMatch,
 } from "../../core/ir/index.ts";
-import { expressionsProblem, isAbsolutePath, normalPath, normalPathRegex, regexProblem } from "../../core/lib/index.ts";
+import {
+  expressionsProblem,
+  isAbsolutePath,
+  normalPath,
+  normalPathRegex,
+  objectKey,
+  regexProblem,
+} from "../../core/lib/index.ts";
 import { type FormProblem, isUnambiguousPath, patternIgnoringParameters } from "../../filters/index.ts";
 
 type DeclaredException = NonNullable<HTTPFilterSpec["except"]>[number] & { field: string; isPublicPath: boolean };
@@ -38,7 +46,9 @@ export function translateExceptions(
       ...(clientCIDRs && { clients: parseRanges(clientCIDRs) }),
       ...(routes && {
         routes: routes.flatMap((route) =>
-          exceptedRouteKindsOf(route).map((kind) => exceptedRouteKey({ namespace, ...route, kind })),
+          exceptedRouteKindsOf(route).map((kind) =>
+            exceptedRouteKey(originAt(kind, objectKey(route.namespace ?? namespace, route.name))),
+          ),
         ),
       }),
     });

@@ -1,5 +1,6 @@
 // Translates every HTTPFilter to its Envoy config, with its Secrets, identity providers and servers resolved.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
+import { objectKey } from "../../core/lib/index.ts";
 import { moduleConfigOf } from "../../core/ir/index.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
@@ -72,7 +73,7 @@ function moduleOverrideProblem(
   grants: Grants,
 ): Problem | undefined {
   if (moduleOverride === undefined) return undefined;
-  const key = `${moduleOverride.namespace ?? namespace}/${moduleOverride.name}`;
+  const key = objectKey(moduleOverride.namespace ?? namespace, moduleOverride.name);
   const problem =
     overrideProblem(key, { kind: "HTTPFilter", namespace }, inputs, grants) ??
     overrideTestFailure(key, { config: moduleConfigOf(moduleOverride).text }, inputs);

@@ -3,7 +3,7 @@
 import { PolicyReasonTargetNotFound } from "@gatewright/crd-types/gateway/v1";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
 import { ruleOfReason } from "../../core/ir/index.ts";
-import { deepEqual } from "../../core/lib/index.ts";
+import { deepEqual, objectKey } from "../../core/lib/index.ts";
 import type { StoredKind } from "../../core/store/index.ts";
 import {
   dataRefsOf,
@@ -136,8 +136,8 @@ function reportNotAdmitted(
 
 /** Whether the Gateway of this ListenerSet admits ListenerSets by the labels of their namespaces. */
 function selectsListenerSetsByLabel({ objects }: Translated["store"], key: string): boolean {
-  const { namespace = namespaceOf(key), name } = objects.ListenerSet.get(key)?.spec.parentRef ?? {};
-  return needsNamespaceLabels(objects.Gateway.get(`${namespace}/${name}`)?.spec.allowedListeners?.namespaces);
+  const { namespace = namespaceOf(key), name = "" } = objects.ListenerSet.get(key)?.spec.parentRef ?? {};
+  return needsNamespaceLabels(objects.Gateway.get(objectKey(namespace, name))?.spec.allowedListeners?.namespaces);
 }
 
 /**

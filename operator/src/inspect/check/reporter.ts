@@ -1,4 +1,5 @@
 // Turns a problem from translation into a finding of `check`, with a file position, a rule and a severity.
+import { isImpossibleKey } from "../../core/lib/index.ts";
 import { type CauseSubject, type Problem, ruleOfWarning } from "../../gatewayapi/index.ts";
 import { parseFieldPath, type WrittenObject } from "./documents.ts";
 import type { ObjectIdentity } from "./finding.ts";
@@ -48,6 +49,8 @@ export const orderHint =
 const meshConfigHint = "the MeshConfig of the GatewayClass may allow it, but that MeshConfig is not in the files";
 const loginHint =
   "in the cluster, an authentication filter that is not in the files may run before it; with --complete this is an error";
+const impossibleNameHint = "no object can have this name; each %XX is a character that names must not contain";
+const impossibleNameRule = (reason: string): RuleId => (reason === "" ? "not-among-files" : ruleOfReason(reason));
 const missingHint = "a cluster may have it; with --complete this is an error";
 
 export function createFindingReporter({
@@ -79,6 +82,8 @@ export function createFindingReporter({
     if (reason === "ClaimsUnknown" && !isComplete)
       return report({ ...finding, rule: reason, severity: "warning", hint: loginHint });
     if (subject === undefined) return report({ ...finding, rule: ruleOfReason(reason) });
+    if (isImpossibleKey(subject.key))
+      return report({ ...finding, rule: impossibleNameRule(reason), hint: impossibleNameHint });
     switch (subject.trouble) {
       case "missing":
         return reportMissing(finding, subject);

@@ -13,7 +13,7 @@ import {
   sliceLabelsByKind,
   targetedBackend,
 } from "../../gatewayapi/index.ts";
-import { createGraph, fieldOf, namespaceOf, type Table } from "../../core/lib/index.ts";
+import { createGraph, fieldOf, namespaceOf, objectKey, type Table } from "../../core/lib/index.ts";
 import {
   type BackendKind,
   backendKinds,
@@ -196,7 +196,7 @@ export function createDanglingReferences(
     field: string,
     ownNamespace: string,
   ): readonly DanglingProblem[] {
-    const key = `${namespace ?? ownNamespace}/${name}`;
+    const key = objectKey(namespace ?? ownNamespace, name);
     if (group === gatewayGroup && (kind === "Gateway" || kind === "ListenerSet"))
       return problemIfMissing(kind, key, field);
     if ((group === "" || group === "core") && kind === "Service")
@@ -211,7 +211,7 @@ export function createDanglingReferences(
     if (slice === undefined) return [];
     const owners = sliceLabelsByKind.flatMap(([kind, label]) => {
       const name = slice.metadata.labels?.[label];
-      return name === undefined ? [] : [{ kind, key: `${namespaceOf(key)}/${name}`, label }];
+      return name === undefined ? [] : [{ kind, key: objectKey(namespaceOf(key), name), label }];
     });
     if (owners.length === 0)
       return [
@@ -261,7 +261,7 @@ export function createDanglingReferences(
     const { targetRefs = [] } = objects.XTelemetryPolicy.get(key)?.spec ?? {};
     const gateways = targetRefs.flatMap(({ group, kind, name }, index) =>
       group === gatewayGroup && kind === "Gateway"
-        ? [problemIfMissing(kind, `${namespaceOf(key)}/${name}`, `spec.targetRefs[${index}]`)]
+        ? [problemIfMissing(kind, objectKey(namespaceOf(key), name), `spec.targetRefs[${index}]`)]
         : [],
     );
     return gateways.length > 0
@@ -334,13 +334,13 @@ function danglingInFilter(filter: HTTPFilter | undefined, isUsed: boolean): read
 /** The keys of the HTTPFilters that a route, Gateway or ListenerSet refers to. */
 const referencedFilters = (referrer: unknown, namespace: string): readonly string[] =>
   refsIn(referrer, ["extensionRef"]).flatMap(({ group, kind, name }) =>
-    group === filterGroup && kind === "HTTPFilter" ? [`${namespace}/${String(name)}`] : [],
+    group === filterGroup && kind === "HTTPFilter" ? [objectKey(namespace, String(name))] : [],
   );
 
 /** The keys of the MeshConfigs that a GatewayClass, Gateway or XMesh refers to. */
 const referencedMeshConfigs = (referrer: unknown, namespace: string): readonly string[] =>
   refsIn(referrer, ["parametersRef"]).flatMap(({ kind, namespace: at = namespace, name }) =>
-    kind === "MeshConfig" ? [`${String(at)}/${String(name)}`] : [],
+    kind === "MeshConfig" ? [objectKey(String(at), String(name))] : [],
   );
 
 /** The names of the backends, alone and with their ports, that rules, mirrors and filters refer to. */

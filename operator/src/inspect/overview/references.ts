@@ -1,5 +1,5 @@
 // Finds the references between Kubernetes objects, such as from a route to its Services, for offline analysis.
-import { fieldOf, type Fields, isFields, namespaceOf, textOf } from "../../core/lib/index.ts";
+import { fieldOf, type Fields, isFields, namespaceOf, objectKey, textOf } from "../../core/lib/index.ts";
 import { isStoredKind, type Store, storedKinds } from "../../core/store/index.ts";
 import { defaultRateLimitService, selectsLabels, sliceLabelsByKind } from "../../gatewayapi/index.ts";
 
@@ -28,7 +28,7 @@ export function findReferences({ kind, key }: ObjectFieldRef, object: unknown): 
     const isClusterScoped = isStoredKind(target) && !storedKinds[target].namespaced;
     const to = {
       kind: target,
-      key: isClusterScoped ? name : `${textOf(fields["namespace"]) || namespaceOf(key)}/${name}`,
+      key: isClusterScoped ? name : objectKey(textOf(fields["namespace"]) || namespaceOf(key), name),
     };
     if (name !== "") found.push({ from: { kind, key, field }, to, fields });
   }

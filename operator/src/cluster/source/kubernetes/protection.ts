@@ -1,6 +1,16 @@
 // Classifies the changes that can expose a route if they are applied before an earlier change of another kind. A guard
 // is a filter or extension that refuses or authenticates requests.
-import { deepEqual, fieldOf, fieldsOf, listOf, namespaceOf, parseDurationMs, textOf } from "../../../core/lib/index.ts";
+import {
+  deepEqual,
+  fieldOf,
+  fieldsOf,
+  isImpossibleKey,
+  listOf,
+  namespaceOf,
+  objectKey,
+  parseDurationMs,
+  textOf,
+} from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
 import type { CatchUpScope } from "../../kubernetes/index.ts";
 
@@ -142,7 +152,9 @@ export function catchUpScopesFor(
     listOf(spec["rules"]).flatMap((rule) => listOf(fieldOf(rule, "backendRefs"))),
     "Service",
   );
-  const involved = [{ kind: own, namespace, name: key.slice(namespace.length + 1) }, ...parents, ...backends];
+  // A name goes into a field selector, where a `,` or `=` would make the list fail, and with it everybody's changes wait.
+  const referenced = [...parents, ...backends].filter((ref) => !isImpossibleKey(objectKey(ref.namespace, ref.name)));
+  const involved = [{ kind: own, namespace, name: key.slice(namespace.length + 1) }, ...referenced];
   const hasUnnamedGateway = spec["useDefaultGateways"] === "All" || parents.some((ref) => ref.kind === "ListenerSet");
   if (hasUnnamedGateway && (kind === "Gateway" || kind === "HTTPFilter")) return undefined;
   if (kind === "HTTPFilter" || kind === "BackendTLSPolicy")
