@@ -40,7 +40,11 @@ export function filterPlaces(kinds: ReadonlyMap<string, FilterView>): Readonly<R
       cluster: () => undefined,
     };
     const stated = { filters: refsTo(ofRule), backendRefs: [{ ...backendRef, filters: refsTo(ofRef) }] };
-    const rule = translateRule(stated, { kind: "HTTPRoute", namespace: "a", route: "a", index: 0 }, references);
+    const rule = translateRule(
+      stated,
+      { kind: "HTTPRoute", namespace: "a", route: "a", index: 0, label: "0" },
+      references,
+    );
     const routes = rule.routes.map(({ route }) =>
       withFiltersInRunOrder(routeForClass(at, rule, route, "HTTPRoute"), [], () => at),
     );

@@ -164,3 +164,4 @@ export { subjectTitleOf, warningMs, warningTimeOf } from "./trust/index.ts";
 export { guardedTargetsOf, isProtectedFromPruning, prunedGuardWarning } from "./warnings/index.ts";
 export { translateBuffers } from "./buffers.ts";
 export { budgetBytesOf } from "./namespace-budget.ts";
+export { ruleLabelOf } from "./route-prefixes.ts";

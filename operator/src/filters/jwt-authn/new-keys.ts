@@ -28,7 +28,9 @@ function addRefetchingProviders({ config, keySources = [] }: RequestFilter<Exten
   const addedRequirements = keySources.flatMap(({ name = "", ...source }) => {
     const provider = message.providers[name];
     if (provider === undefined) return [];
-    const value = `${name}/new`;
+    let value = `${name}/new`;
+    // A provider's name may be any text, so another provider may have this one.
+    while (Object.hasOwn(message.providers, value)) value += "/new";
     const remote = create(RemoteJwksSchema, buildOnDemandRemoteJwks(source));
     message.providers[value] = { ...provider, jwksSourceSpecifier: { case: "remoteJwks", value: remote } };
     return create(JwtRequirementSchema, { requiresType: { case: "providerName", value } });

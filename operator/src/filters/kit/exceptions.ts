@@ -92,7 +92,7 @@ export const backendCredentialName = "backendCredential";
 export function skipFlagOfFilter({ filter, config, origin, except, exceptOnHost = except }: RequestFilter): string {
   if (filter === extensionGateName) return skipFlagOfExtension(`${origin?.namespace}/${origin?.name}`);
   return filter === exceptionGateName || filter === backendCredentialName
-    ? `${skipFlagPrefix}${origin?.namespace}/${origin?.name}${config === hostWideResponseGateKind ? "/host-wide" : ""}`
+    ? `${skipFlagPrefix}${origin?.namespace}/${origin?.name}${config === hostWideResponseGateKind ? "+host-wide" : ""}`
     : `${skipFlagPrefix}${hash("sha256", JSON.stringify([origin, exceptOnHost])).slice(0, 12)}`;
 }
 

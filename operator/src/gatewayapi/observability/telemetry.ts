@@ -10,6 +10,7 @@
 // cannot reach an Envoy in the host's network.
 import type { LoggedRoute, MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { XTelemetryPolicy } from "@gatewright/crd-types/gateway-x/v1alpha1";
+import { objectKey } from "../../core/lib/index.ts";
 import { configurationTraits, type GatewayKey, type Telemetry } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { type Store, storedKinds, storeKeyOf } from "../../core/store/index.ts";
@@ -32,7 +33,7 @@ import type { MeshView } from "../mesh/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { isInFolder } from "../proxy-settings.ts";
 import type { Grants } from "../refs/index.ts";
-import { routePrefixes } from "../route-prefixes.ts";
+import { routePrefixes, ruleLabelOf } from "../route-prefixes.ts";
 import { unreadProblem } from "../unread.ts";
 import type { ClassView, TelemetryView } from "../views.ts";
 import { resolveCollector } from "./collector.ts";
@@ -240,13 +241,18 @@ function unknownRouteWarnings({ metadata, spec }: MeshConfig, { objects }: Store
     "accessLog.exceptRoutes": accessLog?.exceptRoutes,
     untracedRoutes,
   };
-  function whyMissing({ kind, name, namespace = metadata.namespace, sectionName }: LoggedRoute): string | undefined {
-    const key = `${namespace}/${name}`;
+  function whyMissing({
+    kind,
+    name,
+    namespace = metadata.namespace ?? "",
+    sectionName,
+  }: LoggedRoute): string | undefined {
+    const key = objectKey(namespace, name);
     const routes = (kind ? [kind] : (["HTTPRoute", "GRPCRoute"] as const)).flatMap(
       (each) => objects[each].get(key) ?? [],
     );
     if (routes.length === 0) return `there is no ${kind ?? "route"} ${key}`;
-    const rules = routes.flatMap((route) => route.spec.rules?.map((rule, index) => rule.name ?? String(index)) ?? []);
+    const rules = routes.flatMap(({ spec: { rules: all = [] } }) => all.map((_, index) => ruleLabelOf(all, index)));
     return sectionName === undefined || rules.includes(sectionName) ? undefined : `${key} has no rule ${sectionName}`;
   }
   return Object.entries(lists).flatMap(([field, routes = []]) =>

@@ -1,6 +1,6 @@
 // Lists the backends and filters that a request reaches according to `explain`, as data for programs.
-import { backendOfCluster, isSameDestination } from "../../gatewayapi/index.ts";
-import { fieldOf, listOf, textOf } from "../../core/lib/index.ts";
+import { backendOfCluster, isSameDestination, ruleLabelOf } from "../../gatewayapi/index.ts";
+import { fieldOf, listOf, objectKey, textOf } from "../../core/lib/index.ts";
 import { getStoredObject } from "../overview/index.ts";
 import { namespaceOf, type ObjectFieldRef, parseRef, type TranslationTables } from "./context.ts";
 import type { RequestExplanation } from "./explanation.ts";
@@ -41,12 +41,12 @@ export function appliedFilters(
   const filtersWithSteps = steps.filter((step) => !isSkipped(step)).map((step) => parseRef(step.object ?? ""));
   // Some filters have no step, because they become settings of the route. They come last.
   const owner = parseRef(object);
-  const rule = listOf(fieldOf(fieldOf(getStoredObject(store, owner), "spec"), "rules")).find(
-    (each, index) => (textOf(fieldOf(each, "name")) || String(index)) === route.split("/")[2],
-  );
+  const rules = listOf(fieldOf(fieldOf(getStoredObject(store, owner), "spec"), "rules"));
+  const names = rules.map((each) => ({ name: textOf(fieldOf(each, "name")) || undefined }));
+  const rule = rules.find((_, index) => ruleLabelOf(names, index) === route.split("/")[2]);
   const ruleFilters = listOf(response ? [] : fieldOf(rule, "filters"))
     .map((filter) => textOf(fieldOf(fieldOf(filter, "extensionRef"), "name")))
-    .flatMap((name) => (name === "" ? [] : { kind: "HTTPFilter", key: `${namespaceOf(owner.key)}/${name}` }))
+    .flatMap((name) => (name === "" ? [] : { kind: "HTTPFilter", key: objectKey(namespaceOf(owner.key), name) }))
     // A filter with exceptions has a step wherever it acts.
     .filter(({ key }) => store.objects.HTTPFilter.get(key)?.spec.except === undefined);
   const all = [...filtersWithSteps, ...ruleFilters].filter(

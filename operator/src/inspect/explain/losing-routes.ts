@@ -11,6 +11,7 @@ import {
   type ParentView,
   type PrecedenceKey,
   routesWithinShare,
+  ruleLabelOf,
 } from "../../gatewayapi/index.ts";
 import { isSubstituteResponse, type Route } from "../../core/ir/index.ts";
 import { compareText, editDistance, fieldOf, listOf, textOf } from "../../core/lib/index.ts";
@@ -199,14 +200,14 @@ function losingRules(
   ranking: CompetingRoute,
   winner: CompetingRoute | undefined,
 ): readonly Loser[] {
-  return (context.rules.get(routeKeyOf(ranking.ref))?.rules ?? []).flatMap(({ name, routes }, index) => {
+  return (context.rules.get(routeKeyOf(ranking.ref))?.rules ?? []).flatMap(({ routes }, index, rules) => {
     const ref = { ...ranking.ref, field: `spec.rules[${index}]` };
     if (winner !== undefined && isSameRef(winner.ref, ref) && winner.rank.rule === index) return [];
     const invalidRuleReason = (): LossReason => {
       const [problem] = problemsOfRule(context, ref, position.entry?.owner.key ?? "");
       return { by: "invalid", text: problem?.message ?? "it is not sent to Envoy", distance: distances.condition };
     };
-    if (routes.length === 0) return [{ ref, route: `${ref.key}/${name ?? index}`, ...invalidRuleReason() }];
+    if (routes.length === 0) return [{ ref, route: `${ref.key}/${ruleLabelOf(rules, index)}`, ...invalidRuleReason() }];
     const userRoutes = routes.filter(({ route }) => !route.skips);
     return userRoutes.map(({ route, rank }): Loser => {
       const loserIdentity = { ref, route: route.name };

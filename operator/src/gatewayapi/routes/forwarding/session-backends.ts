@@ -1,5 +1,6 @@
 // Implements `sessionPersistence` for a rule with several backends, by merging their endpoints into one cluster.
 import { createHash } from "node:crypto";
+import { routeKey } from "../../route-objects.ts";
 import {
   type Cluster,
   destinationOf,
@@ -39,10 +40,12 @@ export function mergeForSessions(
   const template = clusters.find(isConnectable) ?? clusters[0];
   if (difference !== undefined || template === undefined) return undefined;
   const { namespace, name } = origin;
+  // An HTTPRoute and a GRPCRoute may have the same name and backends, but other weights.
+  const kind = origin.kind === "GRPCRoute" ? origin.kind : "HTTPRoute";
   // The cluster's name includes a hash of the backends. So an edit of the backends creates a new cluster, instead of
   // changing one that the old routes still use.
   const backendsHash = createHash("sha256")
-    .update(JSON.stringify([rule, backends.map(({ cluster }) => cluster)]))
+    .update(JSON.stringify([routeKey(kind, rule), backends.map(({ cluster }) => cluster)]))
     .digest("hex");
   const mergedName = weightedClusterName(namespace, name, backendsHash.slice(0, 16), tlsUseOf(template.name));
   // The shared cluster gets a traffic policy only if all backends agree on it, because the health check of one Service

@@ -40,7 +40,7 @@ function translate(stated: unknown) {
   const rule: HTTPRouteRule = JSON.parse(JSON.stringify(stated));
   const { routes, invalid, unresolved } = translateRule(
     rule,
-    { kind: "HTTPRoute", namespace: "n", route: "r", index: 2 },
+    { kind: "HTTPRoute", namespace: "n", route: "r", index: 2, label: rule.name ?? "2" },
     references,
   );
   return { routes: routes.map(({ route }) => route), ranks: routes.map(({ rank }) => rank), invalid, unresolved };

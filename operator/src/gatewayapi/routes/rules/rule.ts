@@ -38,6 +38,8 @@ export type RuleLocation = {
   readonly namespace: string;
   readonly route: string;
   readonly index: number;
+  /** By `ruleLabelOf`. */
+  readonly label: string;
 };
 
 export type TranslatedRule = RuleProblems &
@@ -90,7 +92,7 @@ function translateRuleVariant(
 ): TranslatedRule & { readonly gates: readonly RequestFilter[] } {
   const report = createRuleReport(location.index, unread);
   const matches = matchesOf(rule);
-  const name = ruleName(rule, location);
+  const name = ruleName(location);
   const session = translateSession(rule, `${location.kind} ${name}`, report);
   const context = {
     rule: `${location.kind} ${name}`,
@@ -122,7 +124,7 @@ function translateRuleVariant(
   const closed = () => failClosedBehaviour(rule, location, references, causes);
   const behaviour = fails ? closed() : withRecordedBackends(rule, location, references, served);
   const routes = translated.flatMap((match, index): readonly RankedRoute[] =>
-    match === undefined ? [] : [rankedRoute(match, index, rule, location, behaviour)],
+    match === undefined ? [] : [rankedRoute(match, index, location, behaviour)],
   );
   const { invalid, unresolved, remarks } = report;
   const order = fails ? undefined : writtenOrderOf(report.lists);
@@ -134,7 +136,7 @@ function translateRuleVariant(
     ...withInvalidMatches(
       routes,
       matches.flatMap((writtenMatch, index) =>
-        translated[index] ? [] : failClosedMatch(widenInvalidMatch(writtenMatch), index, rule, location, closed()),
+        translated[index] ? [] : failClosedMatch(widenInvalidMatch(writtenMatch), index, location, closed()),
       ),
       (route) => filters.blockers.length > 0 || forward.hidesGuard || refusesClients({ ...route, ...served }),
     ),
@@ -167,10 +169,9 @@ function withInvalidMatches(
 const failClosedMatch = (
   { match, rank }: ReturnType<typeof widenInvalidMatch>,
   index: number,
-  rule: HTTPRouteRule,
   location: RuleLocation,
   closed: RouteBehaviour,
-): RankedRoute => rankedRoute(match, index, rule, location, closed, rank);
+): RankedRoute => rankedRoute(match, index, location, closed, rank);
 
 const failClosedBehaviour = (
   rule: HTTPRouteRule,
@@ -261,10 +262,9 @@ export function failClosedNackedRule(
   const report = createRuleReport(location.index);
   return matchesOf(rule).flatMap((writtenMatch, index): readonly RankedRoute[] => {
     const match = translateMatch(writtenMatch, `matches[${index}]`, report);
-    if (match && !hasRegex(match))
-      return [failClosedMatch({ match, rank: rankOf(match) }, index, rule, location, closed)];
+    if (match && !hasRegex(match)) return [failClosedMatch({ match, rank: rankOf(match) }, index, location, closed)];
     const wider = widenInvalidMatch(writtenMatch, (part) => !hasRegex(part));
-    return mayHaveGuard ? [failClosedMatch(wider, index, rule, location, closed)] : [];
+    return mayHaveGuard ? [failClosedMatch(wider, index, location, closed)] : [];
   });
 }
 
@@ -282,7 +282,6 @@ export const failClosedOversizedRule = (
     const { route, rank } = failClosedMatch(
       match ? { match, rank: rankOf(match) } : widenInvalidMatch(small),
       index,
-      rule,
       location,
       failClosedBehaviour(rule, location, references, [cause]),
     );
@@ -312,8 +311,7 @@ const behaviourOf = (
   ...(cors !== undefined && { cors }),
 });
 
-const ruleName = ({ name }: HTTPRouteRule, { namespace, route, index }: RuleLocation): string =>
-  `${namespace}/${route}/${name ?? index}`;
+const ruleName = ({ namespace, route, label }: RuleLocation): string => `${namespace}/${route}/${label}`;
 
 const originOf = ({ kind, namespace, route, index }: RuleLocation): Origin => ({
   kind,
@@ -325,7 +323,6 @@ const originOf = ({ kind, namespace, route, index }: RuleLocation): Origin => ({
 function rankedRoute(
   match: Route["match"],
   index: number,
-  rule: HTTPRouteRule,
   location: RuleLocation,
   behaviour: RouteBehaviour,
   rank = rankOf(match),
@@ -333,7 +330,7 @@ function rankedRoute(
   const { kind } = location;
   return {
     route: withRewritesAtPickers({
-      name: `${ruleName(rule, location)}/${index}`,
+      name: `${ruleName(location)}/${index}`,
       origin: originOf(location),
       match,
       ...behaviour,

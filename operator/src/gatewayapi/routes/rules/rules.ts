@@ -1,5 +1,6 @@
 // Translates all rules of an HTTPRoute or GRPCRoute, or makes them fail closed if Envoy has NACKed the route.
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
+import { ruleLabelOf } from "../../route-prefixes.ts";
 import { expressionsProblem, withoutSpareCapacity } from "../../../core/lib/index.ts";
 import { createdAt } from "../../created-at.ts";
 import { deriveClusterVariant } from "../../backends/index.ts";
@@ -11,7 +12,7 @@ import { httpRulesOf } from "../matches/grpc.ts";
 import { describeProblem, type Problem } from "../../problem.ts";
 import { regexesOfMatch } from "./stand-ins.ts";
 import { failClosedStatus, type HttpRouteKind } from "../close.ts";
-import { failClosedNackedRule, failClosedOversizedRule, translateRule } from "./rule.ts";
+import { failClosedNackedRule, failClosedOversizedRule, type RuleLocation, translateRule } from "./rule.ts";
 import { targetedBy, unknownRuleWarnings } from "./targeting.ts";
 import { conditionsOfRules } from "./rule-conditions.ts";
 import { unreadFieldsOf } from "../../../core/store/index.ts";
@@ -28,13 +29,17 @@ export const isHttpOrGrpc = (route: RouteObject): route is HttpOrGrpcRoute =>
 const rulesOf = (route: HttpOrGrpcRoute): readonly HTTPRouteRule[] =>
   (route.kind === "GRPCRoute" ? httpRulesOf(route.object) : route.object.spec.rules) ?? defaultRules;
 
+function locationOf({ kind, object }: HttpOrGrpcRoute, rules: readonly HTTPRouteRule[], index: number): RuleLocation {
+  const { namespace = "", name = "" } = object.metadata;
+  return { kind, namespace, route: name, index, label: ruleLabelOf(rules, index) };
+}
+
 export function translateRules(
   route: HttpOrGrpcRoute,
   references: References,
   targeting: readonly TargetingFilter[] = [],
 ): RulesView {
   const { kind, object } = route;
-  const { namespace = "", name = "" } = object.metadata;
   const rules = rulesOf(route);
   const tooLarge = expressionsProblem(rules.flatMap(({ matches = [] }) => matches.flatMap(regexesOfMatch)));
   if (tooLarge !== undefined) {
@@ -48,7 +53,7 @@ export function translateRules(
   const translated = rules.map((rule, index) =>
     translateRule(
       rule,
-      { kind, namespace, route: name, index },
+      locationOf(route, rules, index),
       references,
       unreadFieldsOf(object, ["rules", index]),
       targeting,
@@ -91,13 +96,12 @@ function failClosedRulesView(
   targeting: readonly TargetingFilter[],
   close: typeof failClosedNackedRule,
 ): RulesView {
-  const { kind, object } = route;
-  const { namespace = "", name = "" } = object.metadata;
+  const { object } = route;
   const rules = rulesOf(route);
   return {
     createdAt: createdAt(object),
     rules: rules.map((rule, index) =>
-      ruleView(rule, { routes: close(rule, { kind, namespace, route: name, index }, references, problem, targeting) }),
+      ruleView(rule, { routes: close(rule, locationOf(route, rules, index), references, problem, targeting) }),
     ),
     clusters: [],
     ...targetedBy(rules, targeting),

@@ -10,6 +10,7 @@ import {
   parseBackendName,
   parseRouteKey,
   type Problem,
+  ruleLabelOf,
   type RulesView,
   targetedBackend,
   type Translation,
@@ -28,7 +29,7 @@ import { uncoveredHosts } from "./certificates.ts";
 import type { FailingClusters } from "./connections.ts";
 import { describeFilters, describeUserFilters, extensionsByPort } from "./filters.ts";
 import { backendId, listenerId, parseObjectName, toObjectName } from "./names.ts";
-import { sumOf } from "../../../core/lib/index.ts";
+import { objectKey, sumOf } from "../../../core/lib/index.ts";
 
 type RuleSpec = { readonly name?: string; readonly backendRefs?: readonly BackendRef[] };
 
@@ -145,7 +146,7 @@ function describeRule(
   const [first] = routes;
   const filters = first ? describeFilters(first) : [];
   return {
-    name: name ?? String(index),
+    name: name ?? ruleLabelOf(view.rules, index),
     matches: routes.map(({ match }) => describeMatch(match)),
     ...(sample && { sample }),
     ...(first?.action.kind === "redirect" && { redirect: describeRedirect(first.action) }),
@@ -167,7 +168,7 @@ function failoverBackendsOf(backends: readonly Pick<WeightedBackend, "members">[
 
 function backendIdOfRef(ref: BackendRef, namespace: string): string {
   const name = targetedBackend(ref, namespace);
-  if (name === undefined) return backendId(`${namespace}/${ref.name}`, ref.port);
+  if (name === undefined) return backendId(objectKey(namespace, ref.name), ref.port);
   return backendId(name, backendDefinitionOf(parseBackendName(name).kind).portOf(ref.port));
 }
 
