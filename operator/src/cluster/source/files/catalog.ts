@@ -15,6 +15,11 @@ export type FileCatalog = {
   /** Sets the content of a file. */
   readonly put: (file: string, content: FileContent) => void;
   readonly remove: (file: string) => void;
+  readonly hasObjects: (file: string) => boolean;
+  /** Whether each object of a file has appeared in another file, as after a rename, and was no duplicate before. */
+  readonly isSuperseded: (file: string) => boolean;
+  /** Whether the next `take` removes an object. */
+  readonly hasRemovals: () => boolean;
   /** Returns the changes since the last call. */
   readonly take: () => readonly Change[];
   /** Whether an unchanged object has moved to another line or file since the last call. */
@@ -157,6 +162,12 @@ export function createFileCatalog(): FileCatalog {
   return {
     put,
     remove: (file) => replaceFileEntries(file, files.get(file), undefined),
+    hasObjects: (file) => (files.get(file)?.entries.size ?? 0) > 0,
+    isSuperseded: (file) =>
+      [...(files.get(file)?.entries.keys() ?? [])].every(
+        (name) => !duplicates.has(name) && (filesByObject.get(name)?.size ?? 0) > 1,
+      ),
+    hasRemovals: () => dirtyObjectNames.values().some((name) => effective.has(name) && !filesByObject.has(name)),
     take: () => {
       const changes = [...dirtyObjectNames].flatMap((name) => resolveObject(name) ?? []);
       dirtyObjectNames.clear();

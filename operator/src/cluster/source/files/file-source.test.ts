@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { chmod, mkdir, rename, rm, symlink, writeFile } from "node:fs/promises";
+import { chmod, link, mkdir, rename, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import fc from "fast-check";
 import { makeCertificate } from "../../../../../test/support/certificates.ts";
@@ -68,6 +68,8 @@ describe("createFileSource()", function () {
       logger: silentLogger,
       watch,
       pollMs: 50,
+      // With the real clock, tests wait for real removals.
+      ...(clock === systemClock && { emptyMs: 50 }),
       onChanges: (changes) => {
         for (const { kind, key, object } of changes) {
           if (object === undefined) objects.delete(`${kind} ${key}`);
@@ -344,6 +346,118 @@ describe("createFileSource()", function () {
     writeFileSync(join(folder, "a.yaml"), "");
     (await clock.waited(1_000))();
     await until(() => objects.size === 0);
+  });
+
+  describe("with links", () => {
+    const elsewhere = (...parts: string[]) => join(base, "elsewhere", ...parts);
+    async function retarget(path: string, target: string): Promise<void> {
+      await symlink(target, `${path}.new`);
+      await rename(`${path}.new`, path);
+    }
+    const follows = (times: number) => until(() => generation("ConfigMap default/x") === times);
+
+    beforeEach(async () => {
+      for (const version of ["1", "2"]) {
+        await mkdir(elsewhere(version), { recursive: true });
+        await writeFile(elsewhere(version, "a.yaml"), config("x", version));
+      }
+      await symlink("1", elsewhere("..data"));
+      await symlink(join("..data", "a.yaml"), elsewhere("a.yaml"));
+    });
+
+    const ways: Readonly<Record<string, () => Promise<unknown>>> = {
+      "a linked file": () => symlink(elsewhere("a.yaml"), join(folder, "a.yaml")).then(() => open()),
+      "a linked folder": () => symlink(elsewhere("..data"), join(folder, "conf.d")).then(() => open()),
+      "a link that is made later": () => open().then(() => symlink(elsewhere("a.yaml"), join(folder, "a.yaml"))),
+      "a link that is given as a path": () => open([elsewhere("a.yaml")]),
+      "a link that was broken at first": async () => {
+        await symlink(elsewhere("later"), join(folder, "conf.d"));
+        await open();
+        await symlink("..data", elsewhere("later"));
+      },
+    };
+    for (const [name, start] of Object.entries(ways))
+      it(`follows ${name} through an edit, a replaced target and a switched link on the way`, async () => {
+        await start();
+        await follows(1);
+        await writeFile(elsewhere("1", "a.yaml"), config("x", "edited"));
+        await follows(2);
+        await writeFile(elsewhere("new"), config("x", "replaced"));
+        await rename(elsewhere("new"), elsewhere("1", "a.yaml"));
+        await follows(3);
+        await retarget(elsewhere("..data"), "2");
+        await follows(4);
+        await rm(elsewhere("2", "a.yaml"));
+        await until(() => objects.size === 0);
+        await writeFile(elsewhere("2", "a.yaml"), config("x"));
+        await follows(5);
+      });
+
+    it("follows a hard link", async () => {
+      await link(elsewhere("1", "a.yaml"), join(folder, "a.yaml"));
+      await open();
+      await writeFile(elsewhere("1", "a.yaml"), config("x", "edited"));
+      await follows(2);
+    });
+  });
+
+  describe("while files are replaced", () => {
+    const at = (name: string) => join(folder, name);
+    const both = "ConfigMap default/guard ConfigMap default/route";
+    let seen: Set<string>;
+    let clock: ReturnType<typeof manualClock>;
+
+    beforeEach(async () => {
+      await mkdir(at("sub"));
+      await put("sub/guard.yaml", config("guard"));
+      await put("route.yaml", config("route"));
+      clock = manualClock();
+      await open([folder], true, clock);
+      seen = new Set();
+      told.push(() => seen.add([...names(), ...texts()].join(" ")));
+    });
+
+    for (const [what, name] of [
+      ["a file", "sub/guard.yaml"],
+      ["a folder", "sub"],
+      ["the given folder", "."],
+    ] as const)
+      it(`keeps the objects of ${what} that is away for a moment`, async () => {
+        await rename(at(name), join(base, "backup"));
+        await clock.waited(1_000);
+        await rename(join(base, "backup"), at(name));
+        await put("route.yaml", config("route", "2"));
+        await until(() => generation("ConfigMap default/route") === 2);
+        assert.deepEqual([...seen], [both]);
+      });
+
+    it("holds other changes until a missing file is back under another name, and reports no duplicate", async () => {
+      await rm(at("sub/guard.yaml"));
+      await clock.waited(1_000);
+      await put("route.yaml", config("route", "2"));
+      const generations = new Set<string>();
+      told.push(() =>
+        generations.add(`${generation("ConfigMap default/route")} ${generation("ConfigMap default/guard")}`),
+      );
+      await clock.waited(5_000);
+      await put("z.yaml", config("guard", "2"));
+      await until(() => generation("ConfigMap default/guard") === 2);
+      assert.deepEqual([[...seen], [...generations]], [[both], ["2 2"]]);
+    });
+
+    it("keeps the last valid version if a missing file comes back broken", async () => {
+      await rm(at("sub/guard.yaml"));
+      await clock.waited(1_000);
+      await put("sub/guard.yaml", "a: [");
+      await until(() => problems.length > 0);
+      assert.equal(names().join(" "), both);
+    });
+
+    it("removes the objects of a file that stays away", async () => {
+      await rm(at("sub/guard.yaml"));
+      (await clock.waited(1_000))();
+      await until(() => !objects.has("ConfigMap default/guard"));
+    });
   });
 
   it("does not read pipes", async () => {

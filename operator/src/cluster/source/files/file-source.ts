@@ -1,9 +1,10 @@
 // Reads Kubernetes objects from manifest files and folders, and watches them for changes.
-import { readFile, stat } from "node:fs/promises";
+import { lstat, readFile, stat } from "node:fs/promises";
 import { basename, dirname, isAbsolute, normalize } from "node:path";
 import { type Clock, type Logger, messageOf, systemClock } from "../../../core/lib/index.ts";
 import type { Change } from "../../../core/store/index.ts";
 import { createFileCatalog } from "./catalog.ts";
+import { createEditInProgress, type EditInProgress } from "./edit-in-progress.ts";
 import {
   type FileContent,
   type FilePosition,
@@ -30,9 +31,9 @@ export type FileSourceOptions = {
   readonly clock?: Clock;
   /** How long to wait for more changes after one: editors write a file in several steps. Default: 10. */
   readonly settleMs?: number;
-  /** How often to check paths that cannot be watched. Default: 1,000. */
+  /** How often to check links, and paths that cannot be watched. Default: 1,000. */
   readonly pollMs?: number;
-  /** How long an emptied file keeps its objects: many programs truncate a file before they write it. Default: 1,000. */
+  /** How long an empty or missing file keeps its objects: many programs replace a file in two steps. Default: 1,000. */
   readonly emptyMs?: number;
 };
 
@@ -62,8 +63,14 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   /** Folders that cannot be listed, and given paths that do not exist. */
   const listingProblems = new Map<string, SourceProblem>();
   const changedPaths = new Set<string>();
-  /** Files that were truncated and may be written again in a moment. */
-  const truncatedFiles = new Map<string, { readonly cancel: () => void; isOver: boolean }>();
+  /**
+   * The paths whose content can change without an event in a watched folder: links, and the given paths, which may be
+   * mounts or lie below links. Each pass checks them.
+   */
+  const indirectPaths = new Set<string>();
+  let hasBrokenLinks = false;
+  /** Exists from the first report on, if the files are watched. */
+  let edit: EditInProgress | undefined;
   let needsScan = false;
   let reportedProblems = "[]";
   let passQueue: Promise<void> = Promise.resolve();
@@ -73,24 +80,41 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   let closed = false;
 
   /** Processes all changes noted so far. Passes run one after the other. */
-  function runPass(): Promise<void> {
+  function runPass(mayWait = true): Promise<void> {
+    cancelTimer?.();
     cancelTimer = undefined;
     passQueue = passQueue.then(async () => {
       if (closed) return;
-      const isFullScan = needsScan;
-      const pathsToCheck = [...changedPaths];
-      needsScan = false;
-      changedPaths.clear();
-      const needsRelist = isFullScan ? [] : await Promise.all(pathsToCheck.map(checkPath));
-      if (isFullScan || needsRelist.includes(true)) await scan();
+      const mustWait = edit?.beginReading();
+      await readChanges();
+      for (const file of edit?.awaited() ?? []) if (catalog.isSuperseded(file)) forget(file);
+      if (closed || (mayWait && mustWait?.(catalog.hasRemovals()))) return;
+      edit?.end();
       emitChanges();
     });
     return passQueue;
   }
 
+  async function readChanges(): Promise<void> {
+    const isFullScan = needsScan || folderWatch?.isReplaced(indirectPaths) === true;
+    const pathsToCheck = [...changedPaths];
+    const indirectFiles = [...indirectPaths].filter((path) => knownFiles.has(path) && !changedPaths.has(path));
+    needsScan = false;
+    changedPaths.clear();
+    if (!isFullScan) {
+      const [needsRelist] = await Promise.all([
+        Promise.all(pathsToCheck.map(checkPath)),
+        Promise.all(indirectFiles.map(rereadIfChanged)),
+      ]);
+      if (!needsRelist.includes(true)) return;
+    }
+    await scan();
+  }
+
   /** Processes a path that may have changed. Returns true if the folders must be listed again. */
   async function checkPath(path: string): Promise<boolean> {
     const name = basename(path);
+    if (isVisibleName(name) && (await isLink(path))) return true;
     if (knownFiles.has(path)) await rereadIfChanged(path);
     // Kubernetes updates a mounted volume by switching a link named `..data`, which changes every file below it.
     else if (name.startsWith("..") || folders.has(path) || listingProblems.size > 0) return true;
@@ -115,6 +139,7 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   function noteChange(path: string): void {
     if (!isUnderRoots(path)) return;
     changedPaths.add(path);
+    if (isVisibleName(basename(path))) edit?.touch(path);
     cancelTimer ??= clock.after(settleMs, () => void runPass());
   }
 
@@ -123,7 +148,7 @@ export function createFileSource(options: FileSourceOptions): FileSource {
     // List again after watching new folders: files may have appeared in between.
     for (let times = 0; times < maxListings && folderWatch?.follow(folders) === true; times++)
       found = await listAllFiles();
-    for (const file of knownFiles.keys()) if (!found.has(file)) forget(file);
+    for (const file of knownFiles.keys()) if (!found.has(file) && !mayComeBack(file)) forget(file);
     for (const file of found) {
       if (closed) return;
       await rereadIfChanged(file);
@@ -135,15 +160,20 @@ export function createFileSource(options: FileSourceOptions): FileSource {
     const found = new Set<string>();
     folders.clear();
     listingProblems.clear();
+    indirectPaths.clear();
+    hasBrokenLinks = false;
     for (const path of roots) {
       const kind = await kindOf(path);
       // Watch the parent, too, to notice when the path itself is replaced.
       folders.add(dirname(path));
+      indirectPaths.add(path).add(dirname(path));
       if (kind === "file") found.add(path);
       else if (kind === "folder") {
-        const { files, folders: inside, failures } = await listFolder(path);
+        const { files, folders: inside, links, failures } = await listFolder(path);
         for (const file of files) found.add(file);
         for (const folder of inside) folders.add(folder);
+        for (const link of links) indirectPaths.add(link.path);
+        hasBrokenLinks ||= links.some(({ isBroken }) => isBroken);
         for (const failure of failures)
           listingProblems.set(failure.path, { severity: "error", file: failure.path, message: failure.message });
       } else {
@@ -155,7 +185,7 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   }
 
   function forget(file: string): void {
-    cancelEmptyWait(file);
+    edit?.stopAwaiting(file);
     knownFiles.delete(file);
     catalog.remove(file);
   }
@@ -163,45 +193,33 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   async function rereadIfChanged(file: string): Promise<void> {
     const before = knownFiles.get(file);
     try {
-      const { size, mtimeMs, ctimeMs, ino, dev } = await stat(file);
+      const found = await stat(file);
+      if (!found.isFile()) return noteGone(file);
+      const { size, mtimeMs, ctimeMs, ino, dev, nlink } = found;
+      if (nlink > 1) indirectPaths.add(file);
       const signature = [dev, ino, size, mtimeMs, ctimeMs].join(":");
-      if (signature === before?.signature) return;
-      if (size === 0 && isInTruncationGrace(file, before)) return;
-      cancelEmptyWait(file);
-      const content =
-        size > maxFileBytes ? tooLargeContent(file) : readFileContent(file, await readFile(file), before?.content);
+      if (signature === before?.signature) return edit?.stopAwaiting(file);
+      const bytes = size > maxFileBytes ? undefined : await readFile(file);
+      if (bytes?.length === 0 && mayComeBack(file)) return;
+      const content = bytes === undefined ? tooLargeContent(file) : readFileContent(file, bytes, before?.content);
       storeFile(file, { signature, content });
     } catch (error) {
-      if (isGone(error)) forget(file);
+      if (isGone(error)) noteGone(file);
       // Keep the objects until the file is readable again.
-      else
-        storeFile(file, {
-          signature: "",
-          content: unreadableContent(file, messageOf(error)),
-        });
+      else storeFile(file, { signature: "", content: unreadableContent(file, messageOf(error)) });
     }
   }
 
-  /** Whether a truncated file keeps its objects for the moment. */
-  function isInTruncationGrace(file: string, before: KnownFile | undefined): boolean {
-    if (!options.watch || before === undefined || before.content.documents.length === 0) return false;
-    const waiting = truncatedFiles.get(file);
-    if (waiting !== undefined) return !waiting.isOver;
-    const state = { isOver: false, cancel: clock.after(emptyMs, () => endWait()) };
-    const endWait = () => {
-      state.isOver = true;
-      noteChange(file);
-    };
-    truncatedFiles.set(file, state);
-    return true;
-  }
+  /** Whether a file that is missing or empty keeps its objects for the moment. */
+  const mayComeBack = (file: string): boolean => catalog.hasObjects(file) && edit?.awaits(file) === true;
 
-  function cancelEmptyWait(file: string): void {
-    truncatedFiles.get(file)?.cancel();
-    truncatedFiles.delete(file);
+  function noteGone(file: string): void {
+    if (!mayComeBack(file)) forget(file);
   }
 
   function storeFile(file: string, now: KnownFile): void {
+    edit?.stopAwaiting(file);
+    if (now.signature !== "") edit?.touch(file);
     // Remember the content, so that the next read can skip the file, or those of its documents that are unchanged.
     knownFiles.set(file, now);
     catalog.put(file, now.content);
@@ -220,15 +238,12 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   const currentProblems = (): readonly SourceProblem[] => [...listingProblems.values(), ...catalog.problems()];
 
   function startWatching(): void {
-    // If one of these folders is replaced, no watch may report it, since the folder above it may not be watched. So each
-    // poll checks that their paths still lead to the same folders.
-    const rootFolders = new Set(roots.flatMap((root) => [root, dirname(root)]));
     const unwatched = new Set<string>();
     const poll = () => {
       cancelPoll = clock.after(pollMs, () => {
-        needsScan ||= unwatched.size > 0 || listingProblems.size > 0 || folderWatch?.isReplaced(rootFolders) === true;
+        needsScan ||= unwatched.size > 0 || listingProblems.size > 0 || hasBrokenLinks;
         unwatched.clear();
-        if (needsScan) void runPass();
+        void runPass();
         poll();
       });
     };
@@ -240,14 +255,19 @@ export function createFileSource(options: FileSourceOptions): FileSource {
   }
 
   return {
-    start: () => {
+    start: async () => {
       if (options.watch) startWatching();
       needsScan = true;
-      return runPass();
+      await runPass();
+      if (!options.watch || closed) return;
+      edit = createEditInProgress(clock, emptyMs, (isFileGone) => {
+        needsScan ||= isFileGone;
+        void runPass();
+      });
     },
     reload: () => {
       needsScan = true;
-      return runPass();
+      return runPass(false);
     },
     problems: currentProblems,
     place: catalog.place,
@@ -255,7 +275,8 @@ export function createFileSource(options: FileSourceOptions): FileSource {
       closed = true;
       cancelTimer?.();
       cancelPoll?.();
-      for (const { cancel } of truncatedFiles.values()) cancel();
+      edit?.close();
+      edit = undefined;
       folderWatch?.close();
       // A pass that is under way must open no watcher.
       folderWatch = undefined;
@@ -273,6 +294,12 @@ async function kindOf(path: string): Promise<"file" | "folder" | "other" | "none
     return "none";
   }
 }
+
+const isLink = (path: string): Promise<boolean> =>
+  lstat(path).then(
+    (found) => found.isSymbolicLink(),
+    () => false,
+  );
 
 const isGone = (error: unknown): boolean =>
   error instanceof Error && "code" in error && (error.code === "ENOENT" || error.code === "ENOTDIR");

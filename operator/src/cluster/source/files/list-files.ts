@@ -18,6 +18,8 @@ export type FolderListing = {
   readonly files: readonly string[];
   /** The folder and all folders below it. */
   readonly folders: readonly string[];
+  /** The symbolic links among the entries of these folders, and whether each leads anywhere. */
+  readonly links: readonly { readonly path: string; readonly isBroken: boolean }[];
   /** Paths that could not be listed, with the reason. */
   readonly failures: readonly { readonly path: string; readonly message: string }[];
 };
@@ -26,12 +28,13 @@ export type FolderListing = {
 export async function listFolder(folder: string, seen: ReadonlySet<string> = new Set()): Promise<FolderListing> {
   const files: string[] = [];
   const folders = [folder];
+  const links: { path: string; isBroken: boolean }[] = [];
   const failures: { path: string; message: string }[] = [];
   try {
     const { dev, ino } = await stat(folder);
     const identity = `${dev}:${ino}`;
     // A link to a parent folder is skipped, because following it would never end.
-    if (seen.has(identity)) return { files, folders: [], failures };
+    if (seen.has(identity)) return { files, folders: [], links, failures };
     const entries = await readdir(folder, { withFileTypes: true });
     for (const entry of entries.toSorted((left, right) => compareText(left.name, right.name))) {
       if (!isVisibleName(entry.name)) continue;
@@ -43,6 +46,7 @@ export async function listFolder(folder: string, seen: ReadonlySet<string> = new
           : entry.isFile()
             ? "file"
             : "other";
+      if (entry.isSymbolicLink()) links.push({ path, isBroken: kind === "none" });
       if (kind === "file" && isManifestName(entry.name)) files.push(path);
       // A broken link without an extension may have pointed to a folder.
       if (kind === "none" && (isManifestName(entry.name) || extname(entry.name) === ""))
@@ -51,12 +55,13 @@ export async function listFolder(folder: string, seen: ReadonlySet<string> = new
       const below = await listFolder(path, new Set([...seen, identity]));
       files.push(...below.files);
       folders.push(...below.folders);
+      links.push(...below.links);
       failures.push(...below.failures);
     }
   } catch (error) {
     failures.push({ path: folder, message: messageOf(error) });
   }
-  return { files, folders, failures };
+  return { files, folders, links, failures };
 }
 
 async function kindOfTarget(path: string): Promise<"folder" | "file" | "other" | "none"> {
