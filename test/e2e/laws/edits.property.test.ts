@@ -60,7 +60,10 @@ describe(`edits while requests wait (seed ${seed})`, function () {
           counts.requests += requests;
           counts.held += held.length;
           for (const place of held) heldAt.add(place);
-          const input = JSON.stringify(round, (_, value) => (value === undefined ? "none" : value));
+          const input = JSON.stringify(round, (_, value) => (value === undefined ? "none" : value)).replace(
+            /"from":.*?"backend"/,
+            (from) => from.replaceAll(/"\w+":0,/g, ""),
+          );
           assert.ok(faults.length === 0, `${faults.length} faults:\n${faults.slice(0, 12).join("\n")}\n${input}`);
         });
     });

@@ -8,7 +8,7 @@ import { freePort } from "../../../support/free-port.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { controllerName, rootNamespace } from "../../../support/translation.ts";
 import { patienceMs, until } from "../../../support/wait.ts";
-import { certificates, host, objectsOf, type Setting } from "./objects.ts";
+import { authority, host, objectsOf, type Setting } from "./objects.ts";
 import {
   createApplier,
   describeStatuses,
@@ -38,7 +38,7 @@ export async function startGateway(
     verbose: false,
     drainMs: 0,
     bindAddress: "127.0.0.1",
-    logger: createLogger({ level: "warn", format: "text", write: (line) => (log = `${log}${line}`.slice(-8_000)) }),
+    logger: createLogger({ level: "error", format: "text", write: (line) => (log = `${log}${line}`.slice(-8_000)) }),
     display: () => createLogDisplay(silentLogger),
     place: () => undefined,
   });
@@ -71,7 +71,7 @@ export async function startGateway(
         : connectTls(ports.tls, "127.0.0.1", {
             servername: host,
             ALPNProtocols: ["h2"],
-            ca: certificates.map(({ certificate }) => certificate),
+            ca: authority.certificate,
           }),
     scheme: "https",
     count: async (pattern) => {

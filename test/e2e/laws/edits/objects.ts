@@ -1,5 +1,5 @@
 // The objects of a state.
-import { type Certificate, makeCertificate } from "../../../support/certificates.ts";
+import { makeCertificate } from "../../../support/certificates.ts";
 import { root } from "../../../support/extension-manifests.ts";
 import { filterRef, type Manifest, manifest, opaque } from "../../../support/manifest.ts";
 import { scriptOf } from "./code.ts";
@@ -9,7 +9,8 @@ import { type Extension, type ExtensionName, extensionNames, type State } from "
 
 export const host = "shop.example.com";
 
-export const certificates: readonly Certificate[] = [0, 1].map(() => makeCertificate({ dnsNames: [host] }));
+export const authority = makeCertificate({ dnsNames: ["authority"], authority: true });
+const certificates = [0, 1].map(() => makeCertificate({ dnsNames: [host], issuer: authority }));
 
 /** The shortest time for which Envoy can keep an idle gRPC client. The operator keeps an unused cluster as long. */
 export const timerSeconds = 5;
@@ -182,7 +183,11 @@ function extensionOf(name: ExtensionName, { kind, reach, phase, version }: Exten
   const backendRefs = [{ namespace: "team-a", name: "callee", port: 80 }];
   const code = {
     lua: { backendRefs, lua: { inlineCode: scriptOf(name, version) } },
-    wasm: { backendRefs, wasm: { ...servers.sourceOf(`/wasm/${name}`), pluginConfig: { version } } },
+    wasm: {
+      // Only the root namespace may let a plugin make calls.
+      ...(reach !== "service" && { backendRefs }),
+      wasm: { ...servers.sourceOf(`/wasm/${name}`), pluginConfig: { version } },
+    },
     native: { dynamicModule: { name, filterConfig: { version } } },
   };
   const where = { all: {}, except: exceptOpen, service: { ...toBackends, atGateways: true } };

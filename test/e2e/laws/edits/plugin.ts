@@ -52,7 +52,7 @@ function encodeHeaders(...texts: readonly string[]): Buffer {
   return Buffer.concat([Buffer.from(sizes.buffer), Buffer.from(`${texts.join("\0")}\0`)]);
 }
 
-/** It sets the response header `mark`. A request with `x-plugin-calls` waits for a call to the cluster of that name. */
+/** It sets the response header `mark`. A request with `x-plugin-calls` waits for a call to that cluster, if it may call. */
 export function buildPlugin(mark: string): Buffer {
   const texts: number[] = [];
   function text(value: string | Buffer): number[] {
@@ -67,7 +67,9 @@ export function buildPlugin(mark: string): Buffer {
     store(constant(at.length), constant(0)),
     call("proxy_get_header_map_value", ofRequest, text("x-plugin-calls"), constant(at.pointer), constant(at.length)),
     ifZero(load(constant(at.length)), [...proceed, leave]),
+    store(constant(at.token), constant(0)),
     call("proxy_http_call", cluster, text(headers), text(""), text(""), constant(300_000), constant(at.token)),
+    ifZero(load(constant(at.token)), [...proceed, leave]),
     store(callerOf(load(constant(at.token))), parameter(0)),
     pause,
   ];

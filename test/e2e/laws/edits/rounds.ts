@@ -16,9 +16,10 @@ export const statesOf = ({ from, edits }: Round): readonly State[] =>
 
 /** Whether a state has what makes a request wait at a place. */
 function canWait(state: State, place: Place): boolean {
-  const kinds = extensionNames.map((name) => state[name]?.kind);
+  const extensions = extensionNames.flatMap((name) => state[name] ?? []);
   if (place === "listener") return state.listenerAuth > 0;
-  return place === "script" ? kinds.includes("lua") : place !== "plugin" || kinds.includes("wasm");
+  if (place === "script") return extensions.some(({ kind }) => kind === "lua");
+  return place !== "plugin" || extensions.some(({ kind, reach }) => kind === "wasm" && reach !== "service");
 }
 
 export function drawRound(dice: Dice): Round {
