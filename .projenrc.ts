@@ -56,7 +56,12 @@ new JsonFile(project, typedocFile, { obj: typedocSettings });
 new JsonFile(project, ".mocharc.json", {
   obj: {
     "node-option": ["conditions=source"],
-    require: ["./test/support/generated.ts", "./test/support/resolve-once.ts", "./test/support/own-cache.ts"],
+    require: [
+      "./test/support/generated.ts",
+      "./test/support/resolve-once.ts",
+      "./test/support/own-cache.ts",
+      "./test/support/envoy-watch.ts",
+    ],
     ignore: ["**/node_modules/**", "**/dist/**"],
     reporter: "test/support/reporter.ts",
     timeout: 90000,

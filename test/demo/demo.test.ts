@@ -14,10 +14,10 @@ describe("npm run demo", function () {
   const program = fileURLToPath(new URL("demo.ts", import.meta.url));
 
   it("shows what it promises, ends by itself and leaves nothing behind", async () => {
-    await envoyBinary();
+    const env = { ...process.env, GATEWRIGHT_ENVOY: await envoyBinary() };
     const folders = async () => (await readdir(tmpdir())).filter((name) => name.startsWith("gatewright-demo-"));
     const before = await folders();
-    const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=source", program]);
+    const { stdout } = await promisify(execFile)(process.execPath, ["--conditions=source", program], { env });
     assert.match(stdout, /POST \/cart from https:\/\/other.example +403/);
     assert.match(stdout, /refused at synthesis:\n.*\[shop\/same-origin\] .*filterEnabled/);
     assert.match(stdout, /GET \/pay, with the bundle deleted +5\d\d .* the backend gets nothing/);

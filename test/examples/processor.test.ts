@@ -17,12 +17,13 @@ describe("docs/guides/typescript-filter.md", function () {
 
   before(async () => {
     needProgram("openssl");
-    const start = 'cd examples/processor; export NODE_OPTIONS=--conditions=source PATH="$PWD/bin:$PATH"';
+    const start =
+      'cd examples/processor; export NODE_OPTIONS="$NODE_OPTIONS --conditions=source" PATH="$PWD/bin:$PATH"';
     const inside = (command: readonly string[]) => command.map((word) => word.replace("\n", `\n${start}\n`));
     reader = await openReaderOnFreePorts({ inside });
     const project = path.join(reader.folder, "examples/processor");
     await mkdir(path.join(project, "bin"));
-    const script = `#!/bin/sh\nNODE_OPTIONS= exec ${[process.execPath, ...gatewrightMain].join(" ")} "$@" --drain-seconds=0\n`;
+    const script = `#!/bin/sh\nNODE_OPTIONS=\${NODE_OPTIONS% *} exec ${[process.execPath, ...gatewrightMain].join(" ")} "$@" --drain-seconds=0\n`;
     await writeFile(path.join(project, "bin/gatewright"), script, { mode: 0o755 });
     const app = await readFile(path.join(project, "shop.ts"), "utf8");
     origin = `http://localhost:${/Listener\.http\(\{ port: (\d+)/.exec(app)?.[1]}`;

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { unlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { killEnvoy } from "../../support/envoy-watch.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, startLoad } from "../../support/http-client.ts";
@@ -63,7 +64,7 @@ describe("bugs reported for other implementations: many Gateways", function () {
     );
     // The death of an Envoy.
     const [, pid] = /Envoy is ready .*gateway=team-a\/c envoyPid=(\d+)/.exec(gateway.output()) ?? assert.fail();
-    process.kill(Number(pid), "SIGKILL");
+    killEnvoy(Number(pid));
     await gateway.outputWhen((text) => /Envoy exited unexpectedly .*gateway=team-a\/c/.test(text));
     // The end of another.
     await gateway.remove("d.yaml");

@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { describeCrash, exitCodeOf } from "../../../operator/src/serve/envoy/crash.ts";
 import { directResponseBootstrap } from "../../../operator/src/serve/envoy/testing/direct-response.ts";
 import { buildBootstrap } from "../../../operator/src/xds/index.ts";
+import { expectEnvoyDeaths } from "../../support/envoy-watch.ts";
 import { poll } from "../../support/wait.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { freePort } from "../../support/free-port.ts";
@@ -21,6 +22,7 @@ describe("an Envoy that hangs", function () {
   this.timeout(120_000);
 
   it("ends after the time that the docs state, and that counts as a crash", async () => {
+    expectEnvoyDeaths();
     const { watchdogs } = buildBootstrap({ nodeCluster: "a/b", ads: { path: "/ads" }, admin: { path: "/admin" } });
     assert.deepEqual(watchdogs, {
       main_thread_watchdog: { kill_timeout: "300s" },

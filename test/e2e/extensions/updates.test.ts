@@ -12,6 +12,7 @@ import {
   onRequest,
   root,
 } from "../../support/extension-manifests.ts";
+import { killEnvoy } from "../../support/envoy-watch.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send } from "../../support/http-client.ts";
 import { openHttp1 } from "../../support/kept-connections.ts";
@@ -255,7 +256,7 @@ describe("an update of TrafficExtensions", function () {
     await gateway.stamps("x-greeting", "cleaned");
     assert.doesNotMatch(gateway.product.output(), /exited unexpectedly/);
     const [, pid] = /gateway=team-a\/gw envoyPid=(\d+)/.exec(gateway.product.output()) ?? assert.fail();
-    process.kill(Number(pid), "SIGKILL");
+    killEnvoy(Number(pid));
     await gateway.product.outputWhen((text) => text.includes("exited unexpectedly"));
     await gateway.stamps("x-greeting", "cleaned");
   });

@@ -1,5 +1,6 @@
 // An HTTPFilter applies only where it is referenced, and an invalid one affects nothing else.
 import assert from "node:assert/strict";
+import { killEnvoy } from "../../support/envoy-watch.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions } from "../../support/http-client.ts";
@@ -203,7 +204,7 @@ describe("HTTPFilter, with real traffic", function () {
     const pids = [...gateway.output().matchAll(/"?envoyPid"?[:=] ?(\d+)/g)].map((match) => Number(match[1]));
     const pid = pids.at(-1);
     assert.ok(pid !== undefined, "the log names Envoy's process");
-    process.kill(pid, "SIGKILL");
+    killEnvoy(pid);
     await until("poisoned", "/fine", ({ status }) => status === 200);
     assert.equal((await get("poisoned", "/bad")).status, 500);
     await goodCheck("after-envoy");

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { needNetworks, type TestPod } from "../../../operator/src/commands/node/testing/index.ts";
+import { killEnvoy } from "../../support/envoy-watch.ts";
 import { poll } from "../../support/wait.ts";
 import { guard, httpFilter } from "../support/filters.ts";
 import { eventually, type MeshNode } from "../support/mesh-node.ts";
@@ -116,7 +117,7 @@ describe("failure modes of a mesh node", function () {
     apply(guarded);
     await untilIn("filtered6", clusterIPv6);
     const logged = node.untilLogged("captures have lapsed", "SIGKILL");
-    for (const pid of node.envoys()) process.kill(pid, "SIGKILL");
+    for (const pid of node.envoys()) killEnvoy(pid);
     await logged;
     const metrics = node.network.run("curl", "-s", "--noproxy", "*", "http://127.0.0.1:15090/metrics");
     assert.match(metrics, /^gatewright_mesh_capture_lapses_total 1$/m);

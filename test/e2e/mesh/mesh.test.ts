@@ -13,6 +13,7 @@ import {
   url,
 } from "../support/mesh-shop.ts";
 import { eventually, type MeshNode } from "../support/mesh-node.ts";
+import { killEnvoy } from "../../support/envoy-watch.ts";
 
 describe("a mesh node", function () {
   this.timeout(60_000);
@@ -145,7 +146,7 @@ describe("a mesh node", function () {
   it("sends requests to the Service directly while Envoy is dead, and captures them again", async () => {
     const [pid] = node.envoys();
     assert.ok(pid !== undefined);
-    process.kill(pid, "SIGKILL");
+    killEnvoy(pid);
     await eventually(() => shopClient().send(url), hasMark(undefined), 2_000);
     await eventually(() => shopClient().send(url), hasMark("late"));
     assert.notEqual(node.envoys()[0], pid);

@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parse } from "yaml";
+import { expectEnvoyDeaths } from "../../support/envoy-watch.ts";
 import { captureIo } from "../../support/capture-io.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { envoyFilter, extension } from "../../support/extension-manifests.ts";
@@ -73,6 +74,7 @@ describe("gatewright module", function () {
   });
 
   it("test names a library that the default image lacks, each wrong answer, and the request that crashes Envoy", async () => {
+    expectEnvoyDeaths();
     const crash = ['"nobody", 6) == 0) {', '"nobody", 6) == 0) { abort();'] as [string, string];
     const file = await build("libfaulty.so", crash, "-Wl,--no-as-needed", "-l:libgcc_s.so.1", "-lm");
     const requests = [

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
+import { expectEnvoyDeaths } from "../../support/envoy-watch.ts";
 import { calloutGrant, envoyFilter, extension, grant, root } from "../../support/extension-manifests.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
 import { buildModule, buildUnlinkable } from "../../support/native-module.ts";
@@ -142,6 +143,7 @@ describe("a bad module in standalone mode", function () {
   });
 
   it("is withdrawn after a request has crashed Envoy, until the next edit", async () => {
+    expectEnvoyDeaths();
     const good = await build({ GREETING: "good" });
     await use(good);
     await gateway.stamps("x-greeting", "good");

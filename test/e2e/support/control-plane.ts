@@ -118,7 +118,7 @@ export async function startDataPlane(
   await writeFile(config, JSON.stringify(alter(bootstrap)));
   const child = spawn(
     await envoyBinary(),
-    ["-c", config, "--use-dynamic-base-id", "--concurrency", String(workers), "--log-level", "off"],
+    ["-c", config, "--use-dynamic-base-id", "--concurrency", String(workers), "--log-level", "error"],
     { stdio: "ignore", env: { ...process.env, ...env } },
   );
   const exited = once(child, "exit");

@@ -5,6 +5,7 @@ import { createServer } from "node:http";
 import { once } from "node:events";
 import { join } from "node:path";
 import { parseAllDocuments } from "yaml";
+import { killEnvoy } from "../../../../test/support/envoy-watch.ts";
 import { backends, demoHost, filter, gateway, routes } from "../../../../test/support/demo-manifests.ts";
 import { type EchoBackend, startEchoBackend } from "../../../../test/support/echo-backend.ts";
 import { envoyBinary } from "../../../../test/support/envoy.ts";
@@ -96,7 +97,7 @@ describe("startSession()", function () {
     assert.equal(board.gateways()[0]?.state, "serving");
     const pid = members().get("demo/web")?.pid;
     assert(pid !== undefined);
-    process.kill(pid, "SIGKILL");
+    killEnvoy(pid);
     await eventually({ port, host: demoHost }, "/", ({ status }) => status === 200);
     assert.match(lines.join(""), /Envoy exited unexpectedly \(SIGKILL\)/);
   });

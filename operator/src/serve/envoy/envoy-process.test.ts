@@ -5,6 +5,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import { expectEnvoyDeaths, killEnvoy } from "../../../../test/support/envoy-watch.ts";
 import { envoyBinary } from "../../../../test/support/envoy.ts";
 import { freePort } from "../../../../test/support/free-port.ts";
 import { send } from "../../../../test/support/http-client.ts";
@@ -76,7 +77,7 @@ describe("startEnvoyProcess()", () => {
     assert(first !== undefined);
     const pending = states.next(({ kind }) => kind === "pending");
     const again = states.next(isReadyState);
-    process.kill(first, "SIGKILL");
+    killEnvoy(first);
     assert.match(JSON.stringify(await pending), /SIGKILL/);
     await again;
     assert.notEqual(running.pid(), first);
@@ -85,6 +86,7 @@ describe("startEnvoyProcess()", () => {
   });
 
   it("keeps restarting an Envoy that fails at every start, with the reason in the state and Envoy's errors in the log", async () => {
+    expectEnvoyDeaths();
     const failing = states.next(
       (state) => state.kind === "pending" && state.message.includes("exit code 1") && errors.length > 3,
     );
