@@ -4,7 +4,7 @@
 // It depends only on the status: the reason would tell unauthenticated clients about the cluster. It is part of the
 // filter chain, so any edit of this file's output drains the connections of each Gateway that has the page.
 import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
-import type { LocalReplyConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
+import type { ResponseMapperSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { Init } from "../core/proto/index.ts";
 import { textFormat } from "../filters/index.ts";
 import { allLogFilters, celLogFilter, headerLogFilter, statusAtLeast } from "./log-filter.ts";
@@ -74,18 +74,14 @@ const isNonBrowserCel = [
   "'content-type' in request.headers && request.headers['content-type'].startsWith('application/grpc')",
 ].join(" || ");
 
-export const buildErrorPage = (skipsNonBrowsers: boolean): Init<typeof LocalReplyConfigSchema> => ({
-  mappers: [
-    {
-      filter: allLogFilters([
-        statusAtLeast(400),
-        headerLogFilter("accept", "contains", "text/html"),
-        ...(skipsNonBrowsers ? [celLogFilter(`!(${isNonBrowserCel})`)] : []),
-        // A `directResponse` with a body has its content type by now.
-        celLogFilter(`!('content-type' in response.headers) && (${isEnvoyReplyCel})`),
-      ]),
-      headersToAdd: [{ header: { key: "cache-control", value: "no-store" }, appendAction: Append.ADD_IF_ABSENT }],
-      bodyFormatOverride: { format: textFormat(pageTemplate), contentType: "text/html; charset=utf-8" },
-    },
-  ],
+export const buildErrorPage = (skipsNonBrowsers: boolean): Init<typeof ResponseMapperSchema> => ({
+  filter: allLogFilters([
+    statusAtLeast(400),
+    headerLogFilter("accept", "contains", "text/html"),
+    ...(skipsNonBrowsers ? [celLogFilter(`!(${isNonBrowserCel})`)] : []),
+    // A `directResponse` with a body has its content type by now.
+    celLogFilter(`!('content-type' in response.headers) && (${isEnvoyReplyCel})`),
+  ]),
+  headersToAdd: [{ header: { key: "cache-control", value: "no-store" }, appendAction: Append.ADD_IF_ABSENT }],
+  bodyFormatOverride: { format: textFormat(pageTemplate), contentType: "text/html; charset=utf-8" },
 });

@@ -38,7 +38,8 @@ import { buildErrorPage } from "./error-page.ts";
 import { buildHttpFilters, upgradeTypes } from "./filters/index.ts";
 import { forwardingSettings, schemeSettings } from "./forwarding.ts";
 import { configuredHttp2Options, preserveHeaderCaseOptions } from "./http-options.ts";
-import { callersEntry, receiverSettings } from "./mesh/index.ts";
+import { callersEntry, podUnreachedMapper, receiverSettings } from "./mesh/index.ts";
+import { moduleRefusalMapper } from "./module-refusals.ts";
 import { buildRequestLogs } from "./request-logs.ts";
 import { withTracing } from "./tracing.ts";
 
@@ -59,6 +60,11 @@ export type ManagerOptions = {
   /** How client certificates are validated. Set if the filter chain asks for them. */
   readonly validation?: ClientValidation;
 };
+
+function replyMappers({ clients = {}, isReceiver }: ManagerOptions) {
+  if (isReceiver) return [podUnreachedMapper];
+  return clients.errorPage ? [buildErrorPage(clients.errorPageSkipsPrograms === true)] : [];
+}
 
 /**
  * The settings are those that Envoy recommends for an edge proxy, unless a comment says otherwise:
@@ -85,7 +91,7 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
       ...(accessLog === undefined ? [] : buildLogsOfRequests(accessLog, http.tracing !== undefined, isFast)),
       ...buildRequestLogs(http),
     ],
-    ...(clients.errorPage && { localReplyConfig: buildErrorPage(clients.errorPageSkipsPrograms === true) }),
+    localReplyConfig: { mappers: [...replyMappers(options), moduleRefusalMapper] },
     ...withTracing(
       isReceiver
         ? receiverSettings

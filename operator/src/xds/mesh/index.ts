@@ -21,6 +21,7 @@ export {
   podClusterSettings,
   receivedFirewallMark,
   receiverListenerSettings,
+  podUnreachedMapper,
   receiverSettings,
 } from "./receiver.ts";
 export { removeMeshMtls } from "./static-mtls.ts";

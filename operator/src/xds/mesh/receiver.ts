@@ -14,6 +14,7 @@ import {
   HttpConnectionManager_ForwardClientCertDetails as Forwarding,
   type HttpConnectionManagerSchema,
   type HttpFilterSchema,
+  type ResponseMapperSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { CustomHeaderConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/http/original_ip_detection/custom_header/v3/custom_header_pb";
 import {
@@ -78,14 +79,12 @@ export const receiverSettings: Init<typeof HttpConnectionManagerSchema> = {
   skipXffAppend: true,
   forwardClientCertDetails: Forwarding.SANITIZE_SET,
   setCurrentClientCertDetails: { uri: true },
-  localReplyConfig: {
-    mappers: [
-      {
-        filter: { filterSpecifier: { case: "responseFlagFilter", value: { flags: ["UF"] } } },
-        headersToAdd: [{ header: { key: podUnreachedHeader, value: "true" } }],
-      },
-    ],
-  },
+};
+
+/** Tells the caller's Envoy that the receiver could not connect to the pod. */
+export const podUnreachedMapper: Init<typeof ResponseMapperSchema> = {
+  filter: { filterSpecifier: { case: "responseFlagFilter", value: { flags: ["UF"] } } },
+  headersToAdd: [{ header: { key: podUnreachedHeader, value: "true" } }],
 };
 
 export const callersFilter = "gatewright.callers";
