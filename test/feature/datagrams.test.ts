@@ -1,7 +1,10 @@
 // UDPRoutes on a real Envoy: each backend answers a datagram with its name.
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
+import { promisify } from "node:util";
+import { needProgram, skipWithout } from "../support/needs.ts";
 import { type ServedGateway, serveGateway, serviceAt } from "../support/served-gateway.ts";
 
 const route = (name: string, listener: string, backends: string, year = 2026) => `
@@ -38,6 +41,17 @@ spec:
   route("invalid", "broken", "[{name: missing, port: 80}]"),
   route("refused", "tcp", "[{name: one, port: 80}]"),
 ];
+
+/** Sends three datagrams in one piece (UDP_SEGMENT), as a network card delivers them, and prints the responses. */
+const batchClient = `
+import socket, sys
+client = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+client.settimeout(30)
+client.setsockopt(socket.SOL_UDP, 103, 4)
+client.sendto(b"aaaabbbbcc", ("127.0.0.1", int(sys.argv[1])))
+responses = []
+while not responses or not responses[-1].endswith("cc"): responses.append(client.recv(100).decode())
+print(responses, end="")`;
 
 describe("UDPRoute, with real traffic", function () {
   this.timeout(60_000);
@@ -94,6 +108,13 @@ describe("UDPRoute, with real traffic", function () {
 
   it("passes datagrams and their answers, from the oldest route's backend", async () => {
     assert.deepEqual([...(await answersOn(53, 20)).keys()], ["one"]);
+  });
+
+  it("keeps datagrams apart that the kernel has joined", async () => {
+    if (process.platform !== "linux") skipWithout("Linux");
+    needProgram("python3");
+    const { stdout } = await promisify(execFile)("python3", ["-c", batchClient, String(gateway.portOf(53))]);
+    assert.equal(stdout, "['one aaaa', 'one bbbb', 'one cc']");
   });
 
   it("shares clients by weight", async () => {

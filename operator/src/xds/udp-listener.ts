@@ -17,11 +17,18 @@ import { typedFilter, unresolvedCluster } from "./typed-config.ts";
 /** The largest possible datagram. By default Envoy drops those above 1,500 bytes. */
 const maxDatagramConfig = { maxRxDatagramSize: 65_535n };
 
+/**
+ * Envoy 1.40 always lets the kernel join the datagrams that a listener receives (UDP_GRO), but splits them again only
+ * with this setting: https://github.com/envoyproxy/envoy/pull/48214
+ */
+const splitsDatagrams = { preferGro: true };
+
 /** How a listener for HTTP/3 differs from the one for TCP. QUIC reads the server name itself, and has no PROXY header. */
 export const quicListenerSettings = ({ bind }: Listener): Init<typeof ListenerSchema> => ({
   address: boundAddress(bind, SocketAddress_Protocol.UDP),
   listenerFilters: [],
   udpListenerConfig: {
+    downstreamSocketConfig: splitsDatagrams,
     quicOptions: {
       // The larger windows of the named defaults are not for HTTP/3, whose streams Envoy cannot reset by their size.
       quicProtocolOptions: {
@@ -47,7 +54,7 @@ export function buildUdpListener({ name, bind, accessLog }: Listener, udp: UdpPr
     name,
     statPrefix: name,
     address: boundAddress(bind, SocketAddress_Protocol.UDP),
-    udpListenerConfig: { downstreamSocketConfig: maxDatagramConfig },
+    udpListenerConfig: { downstreamSocketConfig: { ...maxDatagramConfig, ...splitsDatagrams } },
     listenerFilters: [typedFilter("envoy.filters.udp_listener.udp_proxy", proxy)],
   });
 }
