@@ -14,8 +14,7 @@ function envoy_on_request(handle)
   end
 end
 
-function envoy_on_response(handle)
-  local headers = handle:headers()
+local function markEtag(handle, headers)
   local given = headers:get("x-gatewright-etag")
   if not given then return end
   headers:remove("x-gatewright-etag")
@@ -23,4 +22,14 @@ function envoy_on_response(handle)
   -- A 304 must name the response that the client has stored.
   local sent = headers:get(":status") == "304" and handle:streamInfo():dynamicMetadata():get(namespace) or {}
   if headers:get("etag") == "W/" .. given or (sent["if-none-match"] or ""):find(marked, 1, true) then headers:replace("etag", marked) end
+end
+
+function envoy_on_response(handle)
+  local headers = handle:headers()
+  markEtag(handle, headers)
+  -- If an HTTP/2 backend ends these in a later frame, Envoy 1.40 compresses nothing into bytes, which would break the
+  -- client's connection. Skipping the compressor would lose its `Vary`.
+  if headers:get("content-encoding") and (headers:get(":status") == "304" or handle:requestHeaders():get(":method") == "HEAD") then
+    for chunk in handle:bodyChunks() do chunk:setBytes("") end
+  end
 end

@@ -25,6 +25,9 @@ const maxZstdLevel = 9;
  */
 function prepareCompressor(config: Compressor): Partial<PreparedFilter> {
   capCompressionSettings(config);
+  // Envoy 1.40 would add a body if an HTTP/2 backend ends the response in a later frame. See also etags.lua.
+  const skippedCodes = config.responseDirectionConfig?.uncompressibleResponseCodes;
+  if (skippedCodes?.includes(204) === false) skippedCodes.push(204);
   const isZstd = config.compressorLibrary?.typedConfig?.typeUrl.endsWith(`/${ZstdCompressorSchema.typeName}`) === true;
   const common = config.responseDirectionConfig?.commonConfig;
   // A response of unknown length is given a fake length of 0 (`kit/envoy-filter.ts`). The compressor skips it only if
