@@ -9,8 +9,8 @@ import { type Init, packAny } from "../core/proto/index.ts";
 
 /**
  * A cluster whose only endpoint is a DNS name. Envoy treats all addresses of the name as one endpoint, and so behaves
- * like a client that resolves an ExternalName for each connection. With one endpoint per address, Envoy would close
- * connections whenever DNS returns a different subset of the addresses.
+ * like a client that resolves an ExternalName for each connection. When the addresses change, Envoy 1.40 lets
+ * running requests finish and opens new connections, while 1.41 keeps them. Neither fails a request.
  */
 export const dnsDiscovery = (
   loadAssignment: ClusterLoadAssignment,
