@@ -55,6 +55,9 @@ function outputOf(tables: XdsTables, show: readonly ResourceType[]) {
   ]);
 }
 
+const compositeType = "envoy.extensions.filters.http.composite.";
+const hasComposite = (resource: JsonObject): boolean => JSON.stringify(resource).includes(compositeType);
+
 describe("golden: xds", function () {
   this.timeout(120_000);
 
@@ -70,7 +73,8 @@ describe("golden: xds", function () {
   }
 
   // Running Envoys would get the new content while they still have the routes of their own release: see ADR 38.
-  // So an entry keeps its name only if it runs those routes as before.
+  // So an entry keeps its name only if it runs those routes as before. A version with slots must not change at all,
+  // since Envoy would free them under waiting requests: see ADR 16.
   it("changes the entries that all chains share only on purpose", () => {
     const versions = [...sharedEntries].map(([name, content]) => [
       name,
@@ -79,7 +83,22 @@ describe("golden: xds", function () {
     assert.deepEqual(Object.fromEntries(versions), {
       "gatewright.listener": ["QzDpTy8G9Cq", "oqOcaFQBstH"],
       "gatewright.route": ["ubAUvY5MMap", "ubAUvY5MMap"],
-      "gatewright.route.limited": ["ZY871o_AqWT", "Yc9Rx_nPYEw"],
+      "gatewright.route.limited": ["Hce6R92U9ed", "Yc9Rx_nPYEw"],
+    });
+  });
+
+  it("has composite filters in no ECDS resource that may be replaced", () => {
+    const published = cases.flatMap(({ input }) => dumpByType(build(input.ir), proxy, "extension"));
+    assert.deepEqual(new Set(published.filter(hasComposite).map(({ name }) => name)), new Set(["gatewright.route"]));
+    const withSlots = [...sharedEntries].map(([name, content]) => [
+      name,
+      [false, true].map((hasBackstops) => Buffer.from(content(hasBackstops).value).includes(compositeType)),
+    ]);
+    assert.deepEqual(Object.fromEntries(withSlots), {
+      "gatewright.listener": [false, false],
+      "gatewright.route": [true, true],
+      // The first yields to the second.
+      "gatewright.route.limited": [false, true],
     });
   });
 

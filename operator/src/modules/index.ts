@@ -42,6 +42,7 @@ export type {
   WithheldOverride,
 } from "./types.ts";
 export { userStoreOptions } from "./user-store.ts";
+export { hideSkippedRequests } from "./wasm/hide-skipped-requests.ts";
 export { restrictCalls } from "./wasm/restrict-calls.ts";
 /** What only `gatewright module` needs. Other commands do not pay for loading it. */
 export const loadAuthoring = () => import("./authoring/index.ts");

@@ -20,7 +20,7 @@ export const xdsResourceTypes = [
 /** An Envoy resource as it goes over the wire. */
 export type EncodedResource = Pick<
   XdsResource,
-  "version" | "typeUrl" | "body" | "isSentAlone" | "facts" | "variantAt" | "preferred" | "compact"
+  "version" | "typeUrl" | "body" | "isSentAlone" | "yieldsTo" | "facts" | "variantAt" | "preferred" | "compact"
 >;
 
 /** A resource that a proxy needs. */

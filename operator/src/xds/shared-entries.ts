@@ -1,12 +1,19 @@
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
 import { type ConfigurationKey, type Ir, parseResourceUseKey, resourceUseKey } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
-import { entriesNeedingBackstops, type FastPath, listenerEntryName, sharedEntries } from "./filters/index.ts";
+import {
+  entriesNeedingBackstops,
+  type FastPath,
+  limitedRouteEntryName,
+  listenerEntryName,
+  sharedEntries,
+} from "./filters/index.ts";
 import { type EncodedResource, encodeResource } from "./resource.ts";
 
 /**
  * The ECDS resources of the HTTP filters that all chains have, by `resourceUseKey`. Envoy creates them for each chain,
  * and backstops (second rate limiters that survive route updates) take memory. So they come only with a rate limit.
+ * Those of routes then stay until Envoy restarts.
  */
 export function createSharedEntries(graph: Graph, ir: Ir, limitedHosts: Table<unknown>, fastPaths: Table<FastPath>) {
   const uses = graph.index("xds entry uses", ir.listeners, ({ proxy, filterChains }) =>
@@ -40,11 +47,8 @@ export function createSharedEntries(graph: Graph, ir: Ir, limitedHosts: Table<un
 /** Caches the encoded entries, which all proxies share. */
 const encodedEntryCache = new Map<string, EncodedResource>();
 
-function buildEntry(name: string, hasBackstops: boolean): EncodedResource {
-  const key = `${name} ${hasBackstops}`;
-  const encoded =
-    encodedEntryCache.get(key) ??
-    encodeResource(TypedExtensionConfigSchema, { name, typedConfig: sharedEntries.get(name)?.(hasBackstops) });
-  encodedEntryCache.set(key, encoded);
-  return encoded;
-}
+const buildEntry = (name: string, hasBackstops: boolean): EncodedResource =>
+  encodedEntryCache.getOrInsertComputed(`${name} ${hasBackstops}`, () => ({
+    ...encodeResource(TypedExtensionConfigSchema, { name, typedConfig: sharedEntries.get(name)?.(hasBackstops) }),
+    ...(name === limitedRouteEntryName && !hasBackstops && { yieldsTo: buildEntry(name, true).version }),
+  }));

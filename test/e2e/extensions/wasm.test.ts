@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { connect } from "node:http2";
+import { text } from "node:stream/consumers";
 import { calloutGrant, extension, greeting } from "../../support/extension-manifests.ts";
 import { send } from "../../support/http-client.ts";
 import { openHttp1 } from "../../support/kept-connections.ts";
@@ -38,7 +40,7 @@ describe("a TrafficExtension with wasm", function () {
     await gateway.stamps("x-plugin-config", 'mode = "block"');
   });
 
-  it("runs at the Gateway for the Service that it targets, and for no other", async () => {
+  it("runs at the Gateway for the Service that it targets, and learns nothing of other requests", async () => {
     await gateway.configure({ rootNamespace: "team-a" });
     const spec = {
       targetRefs: [{ kind: "Service", name: "helper" }],
@@ -49,6 +51,21 @@ describe("a TrafficExtension with wasm", function () {
     await gateway.apply(extension("plugin", spec, "team-a"), httpRoute("helper", "app.example", rules(rule)));
     await gateway.when(({ echo, headers }) => echo?.backend === "helper" && headers["x-greeting"] === "2", "/helper");
     await gateway.stamps("x-greeting", undefined);
+
+    // Each worker has a VM of its own, and a connection stays with its worker.
+    const session = connect(`http://127.0.0.1:${gateway.target.port}`);
+    const open = (path: string, headers = {}) =>
+      session.request({ ":method": "POST", ":path": path, ":authority": gateway.target.host, ...headers });
+    const uploads = ["/other", "/other", "/helper/open"].map((path) => open(path));
+    for (const path of ["/other", "/admin", "/helper/ended"]) await text(open(path).end());
+    const [contexts, ...logged] = (await text(open("/helper", { "x-seen": "1" }).end())).split(" ");
+    await Promise.all(uploads.map((upload) => text(upload.end())));
+    session.close();
+    assert.equal(contexts, "3", "the plugin's root, its open upload, and the question");
+    assert.deepEqual(
+      logged.filter((path) => path !== "/helper"),
+      ["/helper/ended"],
+    );
     await gateway.configure({});
   });
 

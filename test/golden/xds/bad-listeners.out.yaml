@@ -33,7 +33,7 @@ listener:
                         string_match:
                           safe_regex:
                             regex: "[^?]*/\\.\\.?;.*"
-                - name: gatewright.authn/https-443
+                - name: gatewright.stage.authn/https-443
                   config_discovery:
                     config_source:
                       ads: {}
@@ -74,7 +74,7 @@ listener:
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.Composite
                   disabled: true
-                - name: gatewright.authz/https-443
+                - name: gatewright.stage.authz/https-443
                   config_discovery:
                     config_source:
                       ads: {}
@@ -112,7 +112,7 @@ listener:
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
                   disabled: true
-                - name: gatewright.last/https-443
+                - name: gatewright.stage.last/https-443
                   config_discovery:
                     config_source:
                       ads: {}
@@ -120,6 +120,10 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.last/https-443
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                  disabled: true
                 - name: envoy.filters.http.router
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router

@@ -30,7 +30,7 @@ listener:
                         string_match:
                           safe_regex:
                             regex: "[^?]*/\\.\\.?;.*"
-                - name: gatewright.authn/tcp-80
+                - name: gatewright.stage.authn/tcp-80
                   config_discovery:
                     config_source:
                       ads: {}
@@ -137,7 +137,7 @@ listener:
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.Composite
                   disabled: true
-                - name: gatewright.authz/tcp-80
+                - name: gatewright.stage.authz/tcp-80
                   config_discovery:
                     config_source:
                       ads: {}
@@ -190,7 +190,7 @@ listener:
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
                   disabled: true
-                - name: gatewright.last/tcp-80
+                - name: gatewright.stage.last/tcp-80
                   config_discovery:
                     config_source:
                       ads: {}
@@ -198,6 +198,10 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.last/tcp-80
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                  disabled: true
                 - name: envoy.filters.http.router
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router
@@ -320,7 +324,7 @@ listener:
                         string_match:
                           safe_regex:
                             regex: "[^?]*/\\.\\.?;.*"
-                - name: gatewright.authn/tcp-80
+                - name: gatewright.stage.authn/tcp-80
                   config_discovery:
                     config_source:
                       ads: {}
@@ -427,7 +431,7 @@ listener:
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.Composite
                   disabled: true
-                - name: gatewright.authz/tcp-80
+                - name: gatewright.stage.authz/tcp-80
                   config_discovery:
                     config_source:
                       ads: {}
@@ -480,7 +484,7 @@ listener:
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
                   disabled: true
-                - name: gatewright.last/tcp-80
+                - name: gatewright.stage.last/tcp-80
                   config_discovery:
                     config_source:
                       ads: {}
@@ -488,6 +492,10 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.last/tcp-80
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                  disabled: true
                 - name: envoy.filters.http.router
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router

@@ -189,7 +189,7 @@ listener:
                         string_match:
                           safe_regex:
                             regex: "[^?]*/\\.\\.?;.*"
-                - name: gatewright.authn/http-80
+                - name: gatewright.stage.authn/http-80
                   config_discovery:
                     config_source:
                       ads: {}
@@ -296,7 +296,7 @@ listener:
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.Composite
                   disabled: true
-                - name: gatewright.authz/http-80
+                - name: gatewright.stage.authz/http-80
                   config_discovery:
                     config_source:
                       ads: {}
@@ -349,7 +349,7 @@ listener:
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
                   disabled: true
-                - name: gatewright.last/http-80
+                - name: gatewright.stage.last/http-80
                   config_discovery:
                     config_source:
                       ads: {}
@@ -357,6 +357,10 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.last/http-80
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                  disabled: true
                 - name: envoy.filters.http.router
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router

@@ -49,15 +49,15 @@ endpoint:
     cluster_name: team-a/app|80
 extension:
   - "@type": type.googleapis.com/envoy.config.core.v3.TypedExtensionConfig
-    name: gatewright.authn/http-80
+    name: gatewright.stage.authn/http-80
     typed_config:
       "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
   - "@type": type.googleapis.com/envoy.config.core.v3.TypedExtensionConfig
-    name: gatewright.authz/http-80
+    name: gatewright.stage.authz/http-80
     typed_config:
       "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
   - "@type": type.googleapis.com/envoy.config.core.v3.TypedExtensionConfig
-    name: gatewright.last/http-80
+    name: gatewright.stage.last/http-80
     typed_config:
       "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
 listener:
@@ -96,7 +96,7 @@ listener:
                         string_match:
                           safe_regex:
                             regex: "[^?]*/\\.\\.?;.*"
-                - name: gatewright.authn/http-80
+                - name: gatewright.stage.authn/http-80
                   config_discovery:
                     config_source:
                       ads: {}
@@ -203,7 +203,7 @@ listener:
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.Composite
                   disabled: true
-                - name: gatewright.authz/http-80
+                - name: gatewright.stage.authz/http-80
                   config_discovery:
                     config_source:
                       ads: {}
@@ -256,7 +256,7 @@ listener:
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
                   disabled: true
-                - name: gatewright.last/http-80
+                - name: gatewright.stage.last/http-80
                   config_discovery:
                     config_source:
                       ads: {}
@@ -264,6 +264,10 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.last/http-80
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                  disabled: true
                 - name: envoy.filters.http.router
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router

@@ -37,7 +37,7 @@ listener:
                         string_match:
                           safe_regex:
                             regex: "[^?]*/\\.\\.?;.*"
-                - name: gatewright.authn/https-443
+                - name: gatewright.stage.authn/https-443
                   config_discovery:
                     config_source:
                       ads: {}
@@ -78,7 +78,7 @@ listener:
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.Composite
                   disabled: true
-                - name: gatewright.authz/https-443
+                - name: gatewright.stage.authz/https-443
                   config_discovery:
                     config_source:
                       ads: {}
@@ -116,7 +116,7 @@ listener:
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
                   disabled: true
-                - name: gatewright.last/https-443
+                - name: gatewright.stage.last/https-443
                   config_discovery:
                     config_source:
                       ads: {}
@@ -124,6 +124,10 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.last/https-443
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                  disabled: true
                 - name: envoy.filters.http.router
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router
@@ -228,7 +232,7 @@ listener:
                         string_match:
                           safe_regex:
                             regex: "[^?]*/\\.\\.?;.*"
-                - name: gatewright.authn/https-443
+                - name: gatewright.stage.authn/https-443
                   config_discovery:
                     config_source:
                       ads: {}
@@ -335,7 +339,7 @@ listener:
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.Composite
                   disabled: true
-                - name: gatewright.authz/https-443
+                - name: gatewright.stage.authz/https-443
                   config_discovery:
                     config_source:
                       ads: {}
@@ -388,7 +392,7 @@ listener:
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
                   disabled: true
-                - name: gatewright.last/https-443
+                - name: gatewright.stage.last/https-443
                   config_discovery:
                     config_source:
                       ads: {}
@@ -396,6 +400,10 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.last/https-443
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                  disabled: true
                 - name: envoy.filters.http.router
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router
@@ -497,7 +505,7 @@ listener:
                         string_match:
                           safe_regex:
                             regex: "[^?]*/\\.\\.?;.*"
-                - name: gatewright.authn/https-443
+                - name: gatewright.stage.authn/https-443
                   config_discovery:
                     config_source:
                       ads: {}
@@ -538,7 +546,7 @@ listener:
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.Composite
                   disabled: true
-                - name: gatewright.authz/https-443
+                - name: gatewright.stage.authz/https-443
                   config_discovery:
                     config_source:
                       ads: {}
@@ -576,7 +584,7 @@ listener:
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
                   disabled: true
-                - name: gatewright.last/https-443
+                - name: gatewright.stage.last/https-443
                   config_discovery:
                     config_source:
                       ads: {}
@@ -584,6 +592,10 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.last/https-443
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                  disabled: true
                 - name: envoy.filters.http.router
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router
@@ -693,7 +705,7 @@ listener:
                         string_match:
                           safe_regex:
                             regex: "[^?]*/\\.\\.?;.*"
-                - name: gatewright.authn/https-443
+                - name: gatewright.stage.authn/https-443
                   config_discovery:
                     config_source:
                       ads: {}
@@ -734,7 +746,7 @@ listener:
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.composite.v3.Composite
                   disabled: true
-                - name: gatewright.authz/https-443
+                - name: gatewright.stage.authz/https-443
                   config_discovery:
                     config_source:
                       ads: {}
@@ -772,7 +784,7 @@ listener:
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
                   disabled: true
-                - name: gatewright.last/https-443
+                - name: gatewright.stage.last/https-443
                   config_discovery:
                     config_source:
                       ads: {}
@@ -780,6 +792,10 @@ listener:
                       resource_api_version: V3
                     type_urls:
                       - type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                - name: gatewright.last/https-443
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.filters.http.filter_chain.v3.FilterChainConfig
+                  disabled: true
                 - name: envoy.filters.http.router
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.filters.http.router.v3.Router

@@ -2,13 +2,15 @@
 
 // A plugin for tests, written against https://github.com/proxy-wasm/spec. It reports its configuration and environment
 // in response headers, calls the cluster in the request header x-call or the service in x-grpc (base64), reads x-file,
-// crashes on x-crash, and as a network filter replaces the path /old with /new.
+// crashes on x-crash, tells on x-seen what it knows of other requests,
+// and as a network filter replaces the path /old with /new.
 package main
 
 import (
 	"encoding/base64"
 	"encoding/binary"
 	"os"
+	"strconv"
 	"strings"
 	"syscall"
 	"unsafe"
@@ -26,6 +28,8 @@ var (
 	// configs are by context, callers by the token of their call.
 	configs = map[uint32]string{}
 	callers = map[uint32]uint32{}
+	// logged are the paths of the requests that have ended.
+	logged []string
 )
 
 func main() {}
@@ -100,6 +104,10 @@ func onRequest(context, _, _ uint32) uint32 {
 	if header(requestHeaders, "x-crash") != "" {
 		panic("asked to crash")
 	}
+	if header(requestHeaders, "x-seen") != "" {
+		respond(202, "", strconv.Itoa(countContexts(context))+" "+strings.Join(logged, " "), "", -1)
+		return pause
+	}
 	if target, _ := base64.StdEncoding.DecodeString(header(requestHeaders, "x-grpc")); len(target) > 0 {
 		return report(grpcStream(string(target), "a", "b", "", &token) == 0)
 	}
@@ -117,6 +125,19 @@ func onRequest(context, _, _ uint32) uint32 {
 	callers[token] = context
 	return pause
 }
+
+// countContexts returns to how many contexts the plugin can switch.
+func countContexts(own uint32) (count int) {
+	for context := uint32(1); context <= own; context++ {
+		if setContext(context) == 0 {
+			count++
+		}
+	}
+	return count
+}
+
+//go:wasmexport proxy_on_log
+func onLog(_ uint32) { logged = append(logged, header(requestHeaders, ":path")) }
 
 func report(succeeded bool) uint32 {
 	respond(map[bool]uint32{true: 202, false: 424}[succeeded], "", "", "", -1)

@@ -81,9 +81,9 @@ describe("gatewright translate", function () {
       "extension",
       "envoy.config.core.v3.TypedExtensionConfig",
       [
-        "gatewright.authn/http-8080",
-        "gatewright.authz/http-8080",
-        "gatewright.last/http-8080",
+        "gatewright.stage.authn/http-8080",
+        "gatewright.stage.authz/http-8080",
+        "gatewright.stage.last/http-8080",
         "gatewright.listener",
         "gatewright.route",
         "gatewright.route.limited",

@@ -27,6 +27,8 @@ export type XdsResource = {
    * filter unchecked.
    */
   readonly isSentAlone?: true;
+  /** Another version of this resource that serves as well, and that Envoy must not free. An Envoy that has it keeps it. */
+  readonly yieldsTo?: string;
   /**
    * For endpoints with topology hints: the variant that an Envoy at this location gets instead. Undefined: it gets the
    * resource itself.

@@ -60,6 +60,13 @@ export class WasmCursor {
     return items;
   }
 
+  /** Returns the bytes that `skip` reads. */
+  span(skip: (cursor: WasmCursor) => void): Buffer {
+    const start = this.#at;
+    skip(this);
+    return this.#bytes.subarray(start, this.#at);
+  }
+
   valueType(): void {
     const type = this.byte();
     if (!valueTypes.has(type)) throw unsupportedWasm("type", type);

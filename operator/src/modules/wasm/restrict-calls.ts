@@ -7,8 +7,9 @@
 //
 // Native modules cannot be confined like this. `dlsym` and raw system calls bypass a list of imports. seccomp and
 // Landlock apply to threads, which a module shares with Envoy, and the module could still read keys from memory.
+import { addFunctions } from "./add-functions.ts";
+import { block, breakIf, call, constant, functionBody, get, loadByte, notEqual, returns } from "./assembly.ts";
 import { encodeInteger } from "./binary.ts";
-import { wrapImports } from "./wrap-imports.ts";
 
 /**
  * Limits a host function to calls for one of `targets`. The function's first two parameters are the address and length
@@ -58,33 +59,36 @@ export function restrictCalls(
     }).filter(([name]) => capabilities.includes(name)),
   );
   if (restrictions.size === 0) return undefined;
-  return wrapImports(plugin, (name, index) => {
-    const restriction = restrictions.get(name);
-    return restriction && buildWrapperBody(restriction, index);
-  });
+  return addFunctions(plugin, ({ imports }) =>
+    imports.flatMap((name, index) => {
+      const restriction = restrictions.get(name);
+      if (restriction === undefined) return [];
+      return {
+        parameters: restriction.parameters,
+        results: 1,
+        body: buildWrapperBody(restriction, index),
+        replaces: index,
+      };
+    }),
+  );
 }
 
-const [noLocals, end] = [0x00, 0x0b];
-const block = (...code: number[][]) => [0x02, 0x40, ...code.flat(), end];
-const parameter = (index: number) => [0x20, index];
-const constant = (value: number) => [0x41, ...encodeInteger(value)];
-const loadByte = (offset: number) => [0x2d, 0, ...encodeInteger(offset)];
-const breakUnlessEquals = (value: number) => [...constant(value), 0x47, 0x0d, 0];
-const callAndReturn = (index: number) => [0x10, ...encodeInteger(index), 0x0f];
+const breakUnlessEquals = (value: number) => [...constant(value), ...notEqual, ...breakIf];
 
 /**
  * Builds the code that checks the target of a call. The permitted targets are constants in that code, which a plugin
  * cannot overwrite as it can its memory.
  */
 function buildWrapperBody({ parameters, targets, status }: Restriction, hostFunction: number): Buffer {
-  const checks = targets.flatMap((target) =>
+  const checks = targets.map((target) =>
     block(
-      parameter(1),
+      get(1),
       breakUnlessEquals(target.length),
-      ...[...target].flatMap((byte, offset) => [parameter(0), loadByte(offset), breakUnlessEquals(byte)]),
-      ...Array.from({ length: parameters }, (_, index) => parameter(index)),
-      callAndReturn(hostFunction),
+      ...[...target].flatMap((byte, offset) => [get(0), loadByte(offset), breakUnlessEquals(byte)]),
+      ...Array.from({ length: parameters }, (_, index) => get(index)),
+      call(hostFunction),
+      returns,
     ),
   );
-  return Buffer.from([noLocals, ...checks, ...constant(status), end]);
+  return functionBody(0, ...checks, constant(status));
 }

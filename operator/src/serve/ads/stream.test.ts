@@ -97,6 +97,31 @@ describe("delta: subscriptions", () => {
     assert.deepEqual(client.take(), ["cluster a", "endpoint a"]);
   });
 
+  it("sends no version to a client that has the one to which it yields, also after a reconnect", () => {
+    const large = makeResource("extension", "e", { edition: 2 });
+    const small = { ...makeResource("extension", "e"), yieldsTo: large.version };
+    const client = new ScriptedStream();
+    const sentAfter = (resource: typeof large) => {
+      client.publish({ type: "extension", name: "e", resource });
+      const sent = client.take();
+      if (sent.length > 0) client.ack("extension");
+      return sent;
+    };
+    client.publish();
+    client.ask("cluster");
+    client.ack("cluster");
+    client.ask("extension", { subscribe: ["e"] });
+    client.ack("extension");
+    client.take();
+    assert.deepEqual([small, large, small].map(sentAfter), [["extension e"], ["extension e"], []]);
+    assert.ok(client.stream.isCurrent);
+    const again = new ScriptedStream("delta", client.proxy);
+    again.ask("cluster");
+    again.ack("cluster");
+    again.ask("extension", { subscribe: ["e"], has: { e: large.version } });
+    assert.deepEqual(again.take(), ["cluster"]);
+  });
+
   it("stops sending after an unsubscribe", () => {
     const client = settled();
     client.ask("endpoint", { unsubscribe: ["a"] });

@@ -353,8 +353,8 @@ export class TypeSession {
       const needsNoRemoval =
         resource === undefined &&
         (previousVersion === absent || previousVersion === reportedAbsent || this.#options.form === "partial");
-      if (needsNoRemoval || (resource !== undefined && resource.version === previousVersion))
-        this.#outdatedVersions.delete(name);
+      const isUpToDate = previousVersion === resource?.version || previousVersion === resource?.yieldsTo;
+      if (needsNoRemoval || isUpToDate) this.#outdatedVersions.delete(name);
       else items.push({ name, resource, had: previousVersion });
     }
     return items;

@@ -34,9 +34,13 @@ import { WasmSchema as HttpWasmSchema } from "@gatewright/crd-types/proto/envoy/
 import { DynamicModuleNetworkFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/dynamic_modules/v3/dynamic_modules_pb";
 import { RBACSchema as NetworkRbacSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/rbac/v3/rbac_pb";
 import { WasmSchema as NetworkWasmSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/wasm/v3/wasm_pb";
-import type { PluginConfig } from "@gatewright/crd-types/proto/envoy/extensions/wasm/v3/wasm_pb";
+import {
+  type PluginConfig,
+  SanitizationConfigSchema,
+} from "@gatewright/crd-types/proto/envoy/extensions/wasm/v3/wasm_pb";
 import { buildSuffix, calloutsVariable } from "../../core/ir/index.ts";
-import { restrictCalls } from "../../modules/index.ts";
+import { hideSkippedRequests, restrictCalls } from "../../modules/index.ts";
+import { contextCapabilities } from "../../xds/native/index.ts";
 import { filterOfBuild, type NativeBuild } from "./build.ts";
 import { buildGeoipFilter, type DatabasePathLookup, mayHavePlaceholders, placeholderName } from "./geoip.ts";
 import { downloadName, formatReference, type ModuleReference, parseReference } from "./reference.ts";
@@ -234,7 +238,7 @@ function localSource(
 ): DataSource["specifier"] | undefined {
   if (plugin !== undefined) {
     const bytes = readFileSync(path);
-    const restricted = restrictWasmCalls(bytes, plugin);
+    const restricted = confinePlugin(bytes, plugin);
     // Send wasm inline rather than let Envoy download it: Envoy reports an unfinished download with the same error as
     // broken wasm, so we could not tell them apart.
     if (restricted !== undefined || downloadFolder !== undefined)
@@ -246,9 +250,14 @@ function localSource(
   return isPerRouteUsage(usage) ? { case: "filename", value: `${downloadFolder}/${downloadName(sha256)}` } : undefined;
 }
 
-function restrictWasmCalls(bytes: Buffer, { vm, capabilityRestrictionConfig }: PluginConfig): Buffer | undefined {
+/** Adds the checks that a plugin needs, and grants it the capabilities that wait for them. Undefined if it needs none. */
+function confinePlugin(bytes: Buffer, { vm, capabilityRestrictionConfig }: PluginConfig): Buffer | undefined {
   const clusters = vm.value?.environmentVariables?.keyValues[calloutsVariable]?.split(",") ?? [];
-  return restrictCalls(bytes, clusters, Object.keys(capabilityRestrictionConfig?.allowedCapabilities ?? {}));
+  const allowed = capabilityRestrictionConfig?.allowedCapabilities;
+  const restricted = restrictCalls(bytes, clusters, Object.keys(allowed ?? {}));
+  if (allowed === undefined || contextCapabilities.every((name) => name in allowed)) return restricted;
+  for (const name of contextCapabilities) allowed[name] = create(SanitizationConfigSchema);
+  return hideSkippedRequests(restricted ?? bytes);
 }
 
 /** The filter for a fail strategy. RBAC without rules allows everything; with empty rules it denies everything. */

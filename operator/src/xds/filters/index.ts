@@ -27,6 +27,7 @@ export {
   disableUnusedSlotTiers,
   entriesNeedingBackstops,
   filterChainConfigOf,
+  limitedRouteEntryName,
   listenerEntryName,
   listFilterName,
   nestedContainer,
@@ -36,7 +37,7 @@ export { routeFlagsOf } from "./route-flags.ts";
 export { hoistCommonFilters } from "./sharing.ts";
 export { canShareLists, listsOfListener, movableLists, sharedListConfigs } from "./table-lists.ts";
 export { backendFiltersOf, buildRequestFilter, filtersOfBackends } from "./steps.ts";
-export { stageName } from "./stages.ts";
+export { finalScriptsEntryName, stageName } from "./stages.ts";
 export { upgradeTypes } from "./upgrades.ts";
 export { filtersOfRoute, filtersOfRule } from "../../core/ir/index.ts";
 export { countingRouteFlag } from "./counting-route.ts";

@@ -9,7 +9,7 @@ import { dotSegmentsEntry } from "./dot-segments.ts";
 import { fastPathEntries } from "./fast-path.ts";
 import { routerFilter } from "./names.ts";
 import { earlyAuthEntry, listenerEntry, routeEntries } from "./sections.ts";
-import { stageEntry } from "./stages.ts";
+import { finalScriptsEntry, stageEntry } from "./stages.ts";
 import { tableEntries, tableEntry } from "./table-lists.ts";
 
 /** The router. It keeps adding its `x-envoy-` headers, because access logs read the original path from one of them. */
@@ -38,6 +38,7 @@ const chainOrder: readonly { readonly build: ChainBuilder; readonly reason: stri
     reason: "after all that the product adds itself, so that none of it can be cheated",
   },
   { build: stageEntry("last"), reason: "extensions see only the requests that all guards have passed" },
+  { build: finalScriptsEntry, reason: "the cache sees a request as its backend would, and a response as it was sent" },
   { build: routerEntry, reason: "ends the chain: Envoy refuses a filter after it" },
 ];
 

@@ -16,7 +16,7 @@ import { type Any, AnySchema } from "@bufbuild/protobuf/wkt";
 import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
 import { FilterChainConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/filter_chain/v3/filter_chain_pb";
 import { filtersOfRoute, type VirtualHost } from "../../core/ir/index.ts";
-import type { NamedFilter } from "../../filters/index.ts";
+import { buildRespond, type NamedFilter } from "../../filters/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { backstopNames, buildBackstops, maxCharges, splitAtBackstops } from "./backstop.ts";
 import {
@@ -104,8 +104,9 @@ const earlyAuthSlotName = "gatewright.early";
 export const earlyAuthEntry: ChainBuilder = () => [disabledEntry(earlyAuthSlotName, emptySlot)];
 
 /**
- * The entries that all chains have in common, by name. Each can be built with or without backstops, and runs the
- * filters of routes either way.
+ * The entries that all chains have in common, by name. Each can be built with or without backstops. A version with slots
+ * must never be replaced, not even by a later release: Envoy 1.40 would free the slots of the requests that wait, and
+ * these would skip their guards. docs/adr/0016-filter-chains-never-change.md
  */
 export const sharedEntries = new Map<string, (hasBackstops: boolean) => Any>([
   [
@@ -119,16 +120,29 @@ export const sharedEntries = new Map<string, (hasBackstops: boolean) => Any>([
   [routeSlotSection.first.name, () => filterChainConfigOf(buildSlotTiers(routeSlotSection.first, 0))],
   [
     routeSlotSection.last.name,
-    (hasBackstops) => filterChainConfigOf(buildMiddleAndLastParts(routeSlotSection, hasBackstops)),
+    (hasBackstops) =>
+      filterChainConfigOf(hasBackstops ? buildMiddleAndLastParts(routeSlotSection, true) : buildPartsWithoutSlots()),
   ],
 ]);
+
+/** The entry whose version with backstops has slots, so that an Envoy keeps it when the last limit goes. */
+export const limitedRouteEntryName = routeSlotSection.last.name;
+
+/**
+ * The entry for routes with limits, while no route has one. Envoy gets the full entry before the first such route. If
+ * the route overtakes it all the same, its lists still run, and its slots are refused.
+ */
+const buildPartsWithoutSlots = (): readonly NamedFilter[] => [
+  nestedContainer(routeSlotSection.middle.name, []),
+  { ...buildRespond({ status: 503 }), name: tierName(routeSlotSection.last, 0) },
+];
 
 /** The names of the entries whose backstops the host needs. */
 export const entriesNeedingBackstops = ({ filters = [], routes }: VirtualHost, fast?: FastPath): readonly string[] => [
   ...(filters.some((filter) => isLocalLimitFilter(filter) && !isLimitInChain(filter, fast))
     ? [listenerSection.last.name]
     : []),
-  ...(routes.some((route) => filtersOfRoute(route).some(isLocalLimitFilter)) ? [routeSlotSection.last.name] : []),
+  ...(routes.some((route) => filtersOfRoute(route).some(isLocalLimitFilter)) ? [limitedRouteEntryName] : []),
 ];
 
 const sharedEntry = ({ name }: SectionPart) => ({ ...ecdsEntry(name), disabled: true });

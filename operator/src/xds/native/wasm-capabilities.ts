@@ -8,7 +8,7 @@ const basicCapabilities = [
   ...prefixedNames(
     "proxy_on_",
     `configure context_create delete done downstream_connection_close downstream_data foreign_function grpc_close grpc_receive
-    grpc_receive_initial_metadata grpc_receive_trailing_metadata http_call_response log memory_allocate new_connection queue_ready
+    grpc_receive_initial_metadata grpc_receive_trailing_metadata http_call_response memory_allocate new_connection queue_ready
     request_body request_headers request_metadata request_trailers response_body response_headers response_metadata
     response_trailers tick upstream_connection_close upstream_data vm_start`,
   ),
@@ -16,8 +16,8 @@ const basicCapabilities = [
     "proxy_",
     `add_header_map_value clear_route_cache close_stream continue_request continue_response continue_stream define_metric done
     get_buffer_bytes get_buffer_status get_configuration get_current_time_nanoseconds get_header_map_pairs get_header_map_size
-    get_header_map_value get_log_level get_metric get_property get_shared_data get_status increment_metric log record_metric
-    remove_header_map_value replace_header_map_value send_local_response set_buffer_bytes set_effective_context
+    get_header_map_value get_log_level get_metric get_shared_data get_status increment_metric log record_metric
+    remove_header_map_value replace_header_map_value send_local_response set_buffer_bytes
     set_header_map_pairs set_property set_shared_data set_tick_period_milliseconds validate_configuration`,
   ),
   // Language runtimes call these when they start. They are harmless, since Envoy's WASI has no file system.
@@ -43,9 +43,18 @@ const privilegedCapabilities = prefixedNames(
   "call_foreign_function register_shared_queue resolve_shared_queue enqueue_shared_queue dequeue_shared_queue",
 );
 
-export function buildCapabilities(permissions: { readonly call: boolean; readonly isPrivileged: boolean }) {
+/**
+ * The capabilities with which a plugin could read or change the requests that skip it. A plugin that some requests skip
+ * is published without them. The relay grants them when it has hidden those requests (`hideSkippedRequests`).
+ */
+export const contextCapabilities = prefixedNames("proxy_", "on_log get_property set_effective_context");
+
+type Permissions = { readonly call: boolean; readonly isPrivileged: boolean; readonly isSkippable?: boolean };
+
+export function buildCapabilities(permissions: Permissions) {
   const allowed = [
     ...basicCapabilities,
+    ...(permissions.isSkippable ? [] : contextCapabilities),
     ...(permissions.call ? calloutCapabilities : []),
     ...(permissions.isPrivileged ? privilegedCapabilities : []),
   ];

@@ -37,7 +37,7 @@ function entriesOf(route: Route, of = host): readonly string[] {
 }
 
 describe("withFinalScripts()", () => {
-  it("configures only the last stage, and only for the route with a cache", () =>
+  it("configures only the entry of final scripts, and only for the route with a cache", () =>
     assert.deepEqual(
       [entriesOf(cached), entriesOf(plain)],
       [["gatewright.last/http-80", "gatewright.cache/script"], []],

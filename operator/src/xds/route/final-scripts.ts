@@ -1,9 +1,6 @@
-// Adds final scripts to routes: Lua scripts, such as the cache's, that must run after all filters and extensions. Envoy
-// runs the list of filters that a route gives a chain entry after that entry's own filters. So we give the scripts to
-// the entry of the last stage of extensions, and the chain need not change.
-//
-// A new entry would cost every request. Envoy takes the list from a request's first route, so on a host where filters
-// can move requests, all routes have the script, and those without a cache disable it.
+// Adds final scripts to routes: Lua scripts, such as the cache's, that must run after all filters and extensions. They
+// are a list in the chain's entry before the router. Envoy takes the list from a request's first route, so on a host
+// where filters can move requests, all routes have the script, and those without a cache disable it.
 import { HeaderValueOption_HeaderAppendAction } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { LuaPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import {
@@ -16,7 +13,7 @@ import {
 } from "../../core/ir/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { buildScript, type FinalScript, finalScriptName, finalScriptsOf } from "../../filters/index.ts";
-import { type FilterConfigs, type FilterLayout, packFilterList, stageName } from "../filters/index.ts";
+import { type FilterConfigs, type FilterLayout, finalScriptsEntryName, packFilterList } from "../filters/index.ts";
 import { unresolvedCluster } from "../typed-config.ts";
 import { labelHeader } from "../upstream-filters/index.ts";
 import type { HeaderOptionInit } from "./headers.ts";
@@ -69,7 +66,7 @@ type Scripts = ReturnType<typeof finalScriptsOf>;
 function scriptListConfigs({ routeTable }: VirtualHost, scripts: Scripts): FilterConfigs {
   if (scripts.length === 0) return {};
   const { port, httpsListener } = parseRouteTableKey(routeTable);
-  const entry = stageName("last", listenerName(httpsListener === undefined ? "http" : "tls", port));
+  const entry = finalScriptsEntryName(listenerName(httpsListener === undefined ? "http" : "tls", port));
   const filters = scripts.map(({ filter, source }) => ({
     ...buildScript(filter, source),
     name: finalScriptName(filter),

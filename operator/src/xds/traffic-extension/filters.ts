@@ -88,10 +88,9 @@ const failurePolicies = {
   FAIL_RELOAD: FailurePolicy.FAIL_RELOAD,
 };
 
-function buildWasmPlugin(
-  { origin, callouts, restarts }: TrafficExtension,
-  code: WasmCode,
-): Init<typeof PluginConfigSchema> {
+function buildWasmPlugin(extension: TrafficExtension, code: WasmCode): Init<typeof PluginConfigSchema> {
+  const { origin, callouts, restarts, stage } = extension;
+  const isSkippable = stage !== "network" && requestPredicateOf(extension) !== undefined;
   const name = `${origin.namespace}.${origin.name}`;
   return {
     name,
@@ -100,7 +99,11 @@ function buildWasmPlugin(
     failurePolicy: failurePolicies[restarts ? "FAIL_RELOAD" : code.failStrategy],
     // Envoy 1.40 deprecates this field in favour of one in the VM's configuration. We keep it, because an Envoy that
     // does not know the new field would allow everything.
-    capabilityRestrictionConfig: buildCapabilities({ call: callouts.length > 0, isPrivileged: code.isPrivileged }),
+    capabilityRestrictionConfig: buildCapabilities({
+      call: callouts.length > 0,
+      isPrivileged: code.isPrivileged,
+      isSkippable,
+    }),
     vm: {
       case: "vmConfig",
       value: {

@@ -4,10 +4,17 @@
 // stage's own filters cannot rely on per-route configuration. docs/adr/0020-extensions-run-in-fixed-stages.md
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { filtersOfRoute, type Route, type VirtualHost } from "../../core/ir/index.ts";
-import { buildSetFilterState, lockedRequestParts, type NamedFilter, reroutingFilterName } from "../filters/index.ts";
+import {
+  anyPredicate,
+  buildSetFilterState,
+  lockedRequestParts,
+  type NamedFilter,
+  reroutingFilterName,
+  stateIsTrue,
+} from "../filters/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { anyServiceExtensionFlag, buildRequestHeaderRemoval, stringMatchSpecifier } from "../../filters/index.ts";
-import { runOnlyIfFlagged } from "./marked.ts";
+import { runOnlyIf } from "./marked.ts";
 
 /** The name of all filters of the check, and the namespace of its metadata. */
 const checkFilterName = reroutingFilterName;
@@ -55,38 +62,58 @@ function isUnchangedCel(field: ReroutingField): string {
   return `filter_state[${last}] == b'-' || ${first} in filter_state == false || filter_state[${first}] == filter_state[${last}]`;
 }
 
-export const checkRerouting = (): readonly NamedFilter[] =>
-  denyUnless(
+/**
+ * Records nothing, but makes Envoy select the new route before the next filter reads its metadata. Envoy does that only
+ * when a filter looks up its per-route configuration, which this kind of filter does last.
+ */
+const selectRoute = (): NamedFilter => recordInFilterState({});
+
+export const checkRerouting = (): readonly NamedFilter[] => [
+  selectRoute(),
+  ...denyUnless(
     protectedFields.map(isUnchangedCel),
     Object.fromEntries(protectedFields.map((field) => [`gatewright.last-${field}`, routeField(field)])),
-  );
+  ),
+];
 
 /**
  * Follows the extensions of a Service, and denies a request that they have moved to any other rule. Their owner could
  * otherwise send requests to other teams' backends, with headers that the Gateway's authentication filter has not set.
  */
 export const checkServiceExtensions = (): NamedFilter =>
-  runOnlyIfFlagged(
-    checkFilterName,
-    anyServiceExtensionFlag,
-    denyUnless(["filter_state['gatewright.first-rule'] == filter_state['gatewright.service-rule']"], {
+  runOnlyIf(checkFilterName, stateIsTrue(anyServiceExtensionFlag), [
+    selectRoute(),
+    ...denyUnless(["filter_state['gatewright.first-rule'] == filter_state['gatewright.service-rule']"], {
       "gatewright.service-rule": routeField("rule"),
     }),
-  );
+  ]);
 
 /**
  * Denies a request that has skipped a guard for its path, method or host, if an extension has changed that part since. It
- * also removes the headers by which an extension could name another path or method.
+ * also removes the headers by which an extension could name another path or method. The parts share one check, since
+ * each filter costs also the requests that skip it.
  */
-export const checkLockedRequestParts = (): readonly NamedFilter[] =>
-  lockedRequestParts.map(({ mark, key, format, headers }) =>
-    runOnlyIfFlagged(checkFilterName, mark, [
-      ...(headers.length > 0 ? [buildRequestHeaderRemoval(headers)] : []),
-      ...denyUnless([`filter_state['${key}'] == filter_state['${key}.now']`], { [`${key}.now`]: format }),
-    ]),
-  );
+export const checkLockedRequestParts = (): readonly NamedFilter[] => [
+  ...lockedRequestParts.flatMap(({ mark, headers }) =>
+    headers.length > 0
+      ? runOnlyIf(checkFilterName, stateIsTrue(mark), [
+          { ...buildRequestHeaderRemoval(headers), name: checkFilterName },
+        ])
+      : [],
+  ),
+  runOnlyIf(
+    checkFilterName,
+    anyPredicate(lockedRequestParts.map(({ mark }) => stateIsTrue(mark))),
+    denyUnless(
+      lockedRequestParts.map(
+        ({ mark, key }) => `'${mark}' in filter_state == false || filter_state['${key}'] == filter_state['${key}.now']`,
+      ),
+      Object.fromEntries(lockedRequestParts.map(({ key, format }) => [`${key}.now`, format])),
+    ),
+  ),
+];
 
-/** Records `formats` for the request's present route, and denies the request unless all CEL `conditions` hold. */
+/** Records `formats`, and denies the request unless all CEL `conditions` hold. */
 function denyUnless(conditions: readonly string[], formats: Readonly<Record<string, string>>): readonly NamedFilter[] {
   const key = "gatewright.stayed";
   const matcher = stringMatchSpecifier("exact", "true".repeat(conditions.length));
@@ -95,9 +122,6 @@ function denyUnless(conditions: readonly string[], formats: Readonly<Record<stri
     principals: [{ identifier: { case: "filterState", value: { key, matcher } } } as const],
   };
   return [
-    // This filter records nothing, but makes Envoy select the new route before the next filter reads its metadata.
-    // Envoy does that only when a filter looks up its per-route configuration, which this kind of filter does last.
-    recordInFilterState({}),
     recordInFilterState({ ...formats, [key]: conditions.map((condition) => `%CEL(${condition})%`).join("") }),
     {
       name: checkFilterName,

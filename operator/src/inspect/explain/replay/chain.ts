@@ -148,21 +148,18 @@ const filtersOfEntry = (entry: HttpFilter, run: ChainRun): Iterable<NamedFilterC
     ? []
     : expandFilter(
         { name: entry.name, typedConfig: readFilter(run.sent, entry) },
-        entry.configType.case === "configDiscovery" && !entry.disabled ? narrowToStage(entry.name, run) : run,
+        entry.configType.case === "configDiscovery" && !entry.disabled ? narrowToStage(run) : run,
       );
 
 /**
  * Keeps only the per-route configs that decide which filters of a TrafficExtension stage run. The others configure
  * modules, which we cannot predict.
  */
-const narrowToStage = (stage: string, run: ChainRun): ChainRun => ({
+const narrowToStage = (run: ChainRun): ChainRun => ({
   ...run,
   levels: run.levels.map(({ typedPerFilterConfig: all }) => ({
     typedPerFilterConfig: Object.fromEntries(
-      Object.entries(all).filter(
-        ([name]) =>
-          [stage, authnExceptContainer.name, ...finalScriptNames].includes(name) || name.startsWith(skipFlagPrefix),
-      ),
+      Object.entries(all).filter(([name]) => name === authnExceptContainer.name || name.startsWith(skipFlagPrefix)),
     ),
   })),
 });
