@@ -131,6 +131,7 @@ Service both-gatewright-balancer-192-0-2-7:
     selector:
       app.kubernetes.io/component: proxy
       app.kubernetes.io/managed-by: gatewright
+      gateway.networking.k8s.io/gateway-class-name: gatewright
       gateway.networking.k8s.io/gateway-name: both
     type: LoadBalancer
 Deployment both-gatewright:
@@ -214,6 +215,7 @@ Deployment both-gatewright:
               - --component-log-level
               - misc:error,oauth2:error,http:critical
               - --disable-hot-restart
+              - --log-format-escaped
             env:
               - name: POD_NAME
                 valueFrom:
@@ -427,6 +429,7 @@ Service inside-gatewright-cluster-2:
     selector:
       app.kubernetes.io/component: proxy
       app.kubernetes.io/managed-by: gatewright
+      gateway.networking.k8s.io/gateway-class-name: gatewright
       gateway.networking.k8s.io/gateway-name: inside
     type: ClusterIP
 Service inside-gatewright-cluster-fd00--9:
@@ -462,6 +465,7 @@ Service inside-gatewright-cluster-fd00--9:
     selector:
       app.kubernetes.io/component: proxy
       app.kubernetes.io/managed-by: gatewright
+      app.kubernetes.io/name: gatewright-proxy
       gateway.networking.k8s.io/gateway-name: inside
     type: ClusterIP
 Deployment inside-gatewright:
@@ -545,6 +549,7 @@ Deployment inside-gatewright:
               - --component-log-level
               - misc:error,oauth2:error,http:critical
               - --disable-hot-restart
+              - --log-format-escaped
             env:
               - name: POD_NAME
                 valueFrom:
@@ -809,6 +814,7 @@ Deployment never-exposed-gatewright:
               - --component-log-level
               - misc:error,oauth2:error,http:critical
               - --disable-hot-restart
+              - --log-format-escaped
             env:
               - name: POD_NAME
                 valueFrom:
@@ -1076,6 +1082,7 @@ Deployment nodes-gatewright:
               - --component-log-level
               - misc:error,oauth2:error,http:critical
               - --disable-hot-restart
+              - --log-format-escaped
             env:
               - name: POD_NAME
                 valueFrom:

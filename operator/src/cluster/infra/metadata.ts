@@ -25,6 +25,27 @@ export const proxyLabels = (
   ...selectorLabels(proxy),
 });
 
+/** Sets of labels that, with the Gateway's name, each select exactly its pods. The first is that of `selectorLabels`. */
+const equivalentLabels = (
+  [
+    ["managedBy", "component"],
+    ["managedBy", "component", "name"],
+    ["managedBy", "name"],
+    ["component", "name"],
+    ["name"],
+  ] as const
+).flatMap((labels) => [labels, [...labels, "gatewayClass"] as const]);
+
+/**
+ * The selector of the Service for a Gateway's nth address. AKS Automatic rejects two Services with the same selector.
+ * A label for each address would replace the pods, so these differ in labels that all pods have anyway.
+ */
+export function serviceSelector(proxy: Proxy, index: number): Record<string, string> {
+  const chosen = [...(equivalentLabels[index % equivalentLabels.length] ?? []), "gateway" as const];
+  const labels = proxyLabels(proxy);
+  return Object.fromEntries(chosen.map((label) => [ownLabels[label], labels[ownLabels[label]] ?? ""]));
+}
+
 /** The metadata of all objects except pods. They are garbage-collected with the Gateway. */
 export const proxyMetadata = (
   proxy: Proxy,

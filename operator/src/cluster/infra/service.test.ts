@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { type Proxy, type RequestedAddress, requestedAddressKey } from "../../core/ir/index.ts";
 import { preserveInternalAddresses } from "./keep-internal.ts";
+import { proxyLabels, selectorLabels } from "./metadata.ts";
 import { addressRequestsByService, proxyServices } from "./service.ts";
 
 const proxyOf = (addresses: Proxy["addresses"], more: Partial<Proxy> = {}): Proxy => ({
@@ -39,6 +40,16 @@ describe("proxyServices()", () => {
   it("always creates the main Service", () => {
     for (const addresses of [undefined, [], ...lists])
       assert.equal(proxyServices(proxyOf(addresses))[0]?.name, "web-gatewright");
+  });
+
+  it("selects the same pods by another selector for each of ten addresses", () => {
+    const proxy = proxyOf(Array.from({ length: 10 }, (_, at) => ({ ...usual, value: `192.0.2.${at + 1}` })));
+    const selectors = proxyServices(proxy).map(({ spec }) => spec.selector ?? {});
+    const selects = (other: Proxy) =>
+      selectors.map((each) => Object.entries(each).every(([name, value]) => proxyLabels(other)[name] === value));
+    assert.deepEqual(selectors[0], selectorLabels(proxy));
+    assert.equal(new Set(selectors.map((each) => Object.keys(each).toSorted().join())).size, 10);
+    assert.ok(selects(proxy).every(Boolean) && !selects({ ...proxy, name: "other" }).includes(true));
   });
 
   describe("with a load balancer for UDP", () => {

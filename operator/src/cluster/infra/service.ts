@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import type { ServiceSpec } from "@gatewright/crd-types/core/v1";
 import { type Proxy, type ProxyPort, type RequestedAddress, requestedAddressKey } from "../../core/ir/index.ts";
-import { selectorLabels } from "./metadata.ts";
+import { serviceSelector } from "./metadata.ts";
 import { infraName, suffixedInfraName } from "./names.ts";
 import { isExposed, proxyNetwork } from "./network.ts";
 
@@ -64,7 +64,10 @@ export function proxyServices(
       request: requestedAddressKey(request),
     })),
   ];
-  const services = planned.flatMap((each) => servicesForAddress(proxy, each));
+  const suffixes = [...new Set(planned.map(({ what = "" }) => what))].toSorted();
+  const services = planned.flatMap((each) =>
+    servicesForAddress(proxy, each, serviceSelector(proxy, suffixes.indexOf(each.what ?? ""))),
+  );
   // A duplicate request needs only one Service.
   return [...new Map(services.map((service) => [service.name, service])).values()];
 }
@@ -88,14 +91,19 @@ const hasSeparateUdpService = ({ deployment, ports }: Proxy): boolean =>
 
 /**
  * The Services for one address: one, or two if `service.udp` gives the UDP ports a load balancer of their own. The UDP
- * Service keeps its name, and so its address, when TCP listeners come and go.
+ * Service keeps its name, and so its address, when TCP listeners come and go. Both have the same selector, without
+ * which MetalLB would not let them share an address.
  */
-function servicesForAddress(proxy: Proxy, planned: PlannedAddress): readonly DesiredService[] {
+function servicesForAddress(
+  proxy: Proxy,
+  planned: PlannedAddress,
+  selector: Record<string, string>,
+): readonly DesiredService[] {
   const { what: nameSuffix, type, request } = planned;
   const { annotations, udp } = proxy.deployment.service ?? {};
   const defaults = (ports: readonly ProxyPort[], changes: Partial<PlannedAddress> = {}): DesiredService => ({
     name: nameSuffix === undefined ? infraName(proxy) : suffixedInfraName(proxy, nameSuffix),
-    spec: serviceSpec(proxy, { ...planned, ...changes }, ports),
+    spec: serviceSpec(proxy, { ...planned, ...changes }, ports, selector),
     ...(annotations && { annotations }),
     ...(request !== undefined && { request }),
   });
@@ -215,6 +223,7 @@ function serviceSpec(
   proxy: Proxy,
   { what: nameSuffix, type, value, first: primaryFamily }: PlannedAddress,
   ports: readonly ProxyPort[],
+  selector: Record<string, string>,
 ): ServiceSpec {
   const { service = {} } = proxy.deployment;
   const {
@@ -230,7 +239,7 @@ function serviceSpec(
   return {
     type,
     ...(disablesNodePorts && { allocateLoadBalancerNodePorts: false }),
-    selector: selectorLabels(proxy),
+    selector,
     // Envoy listens on the same port as the listener.
     ports: (ports.length === 0 ? [placeholderPort] : ports).map(({ port, protocol }) => {
       const fixed = nodePorts.find((each) => each.port === port && (each.protocol ?? "TCP") === protocol);
