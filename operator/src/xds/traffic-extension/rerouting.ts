@@ -19,11 +19,8 @@ import { runOnlyIf } from "./marked.ts";
 /** The name of all filters of the check, and the namespace of its metadata. */
 const checkFilterName = reroutingFilterName;
 
-/**
- * What an extension must not change. The host must never change. The rule must not change in the last stage. No route
- * sets `early`, but the stages keep their check of it, so that an upgrade does not change them.
- */
-const protectedFields = ["host", "rule", "early"] as const;
+/** What an extension must not change. The host must never change. The rule must not change in the last stage. */
+const protectedFields = ["host", "rule"] as const;
 
 type ReroutingField = (typeof protectedFields)[number];
 
@@ -50,8 +47,7 @@ const recordInFilterState = (formats: Readonly<Record<string, string>>): NamedFi
 
 export const recordHost = (): NamedFilter =>
   recordInFilterState({ "gatewright.first-host": "%CEL(xds.virtual_host_name)%" });
-export const recordRule = (field: "rule" | "early"): NamedFilter =>
-  recordInFilterState({ [`gatewright.first-${field}`]: routeField(field) });
+export const recordRule = (): NamedFilter => recordInFilterState({ "gatewright.first-rule": routeField("rule") });
 
 /**
  * A CEL expression for whether the field is still what an earlier stage has recorded. A request without a record

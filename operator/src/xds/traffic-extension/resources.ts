@@ -88,8 +88,7 @@ function groupTypedConfig(group: ExtensionGroup): Any {
   const filters = [
     ...(stage === "authn" && mayReroute ? [recordHost()] : []),
     ...(stage === "authn" && extensions.some(({ skipKey }) => skipKey) ? [authnExceptContainer] : []),
-    ...(stage === "authz" && extensions.length > 0 ? [recordRule("early")] : []),
-    ...(stage === "last" && extensions.length > 0 ? [recordRule("rule")] : []),
+    ...(stage === "last" && extensions.length > 0 ? [recordRule()] : []),
     ...serviceExtensions.map(buildHttpExtension),
     ...(serviceExtensions.length > 0 ? [checkServiceExtensions()] : []),
     ...extensions.filter(({ ofService }) => ofService === undefined).map(buildHttpExtension),

@@ -9,9 +9,7 @@
 // no route configures, without an effect on the request; once it is fixed, the wrappers can go. On such a listener,
 // each edit of a route configures the module again, which loses the state in its configuration object.
 //
-// The composite filter cannot be the container: it skips the remaining filters if one waits, and they share one name.
-// Fixed entries in the chain would cost every request, and limit the number of extensions. With all extensions in the
-// table, each edit of a route would create them all again.
+// With all extensions in the table, each edit of a route would create them all again.
 import type { Any } from "@bufbuild/protobuf/wkt";
 import {
   type FilterConfigs,
