@@ -4,7 +4,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { type AdsServer, createAdsServer } from "../../../operator/src/serve/ads/index.ts";
 import { createManualClock } from "../../../operator/src/serve/ads/testing/index.ts";
-import { createDelivery } from "../../../operator/src/serve/delivery/index.ts";
+import { createDelivery, type Delivery } from "../../../operator/src/serve/delivery/index.ts";
 import { silentLogger, tickMs } from "../../../operator/src/core/lib/index.ts";
 import {
   createNodeNetwork,
@@ -31,6 +31,8 @@ export type MeshNode = {
   readonly network: NodeNetwork;
   readonly reconciler: Reconciler;
   readonly keys: MeshKeyIssuer;
+  readonly modules: Delivery;
+  readonly clients: AdsServer["clients"];
   /** Sets the clock that issues keys back, so that they are issued again and expire sooner. */
   readonly backdateKeys: (durationMs: number) => void;
   /** Waits until Envoy has accepted all that follows from the calls so far. */
@@ -109,6 +111,8 @@ export async function openMeshNode(pods: readonly string[], isBridged = false): 
     network,
     reconciler,
     keys,
+    modules,
+    clients: ads.clients,
     backdateKeys: (durationMs) => {
       backdatedMs = durationMs;
       keyClock.advance(tickMs);

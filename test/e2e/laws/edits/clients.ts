@@ -2,7 +2,7 @@
 import { type IncomingHttpHeaders, request } from "node:http";
 import { type ClientHttp2Session, connect } from "node:http2";
 import type { Readable } from "node:stream";
-import { host } from "./objects.ts";
+import { host } from "./platform.ts";
 import type { Protocol, Proxy } from "./proxy.ts";
 
 export type Sent = {

@@ -3,20 +3,14 @@ import { connect } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { createLogDisplay, startSession } from "../../../../operator/src/commands/standalone/index.ts";
 import { createLogger, silentLogger } from "../../../../operator/src/core/lib/index.ts";
-import { callAdmin, createWatchdog } from "../../../../operator/src/serve/envoy/index.ts";
+import { createWatchdog } from "../../../../operator/src/serve/envoy/index.ts";
 import { freePort } from "../../../support/free-port.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { controllerName, rootNamespace } from "../../../support/translation.ts";
 import { patienceMs, until } from "../../../support/wait.ts";
-import { authority, host, objectsOf, type Setting } from "./objects.ts";
-import {
-  createApplier,
-  describeStatuses,
-  hasStepsLeft,
-  type Proxy,
-  sumOfStatistics,
-  writeHastyEnvoy,
-} from "./proxy.ts";
+import { objectsOf } from "./objects.ts";
+import { authority, host, type Setting } from "./platform.ts";
+import { countAt, createApplier, describeStatuses, hasStepsLeft, type Proxy, writeHastyEnvoy } from "./proxy.ts";
 import type { Servers } from "./servers.ts";
 
 export type GatewayOptions = Pick<Setting, "defaults"> & Pick<Proxy, "drainsFast"> & { readonly workers: number };
@@ -57,13 +51,10 @@ export async function startGateway(
 
   return {
     serve: async (state) => {
-      apply(objectsOf(state, { defaults, ports, servers }));
+      apply(objectsOf(state, { defaults, servers, address: "127.0.0.1", entrance: { kind: "gateway", ports } }));
       reconciler.synced();
-      await until(
-        async () => hasDied() || (await isApplied()),
-        patienceMs,
-        () => `Envoy has the edit\n${log}`,
-      );
+      const explain = () => `Envoy has the edit\n${log}`;
+      await until(async () => hasDied() || (await isApplied()), patienceMs, explain);
     },
     connect: (protocol) =>
       protocol === "HTTP/1.1"
@@ -74,11 +65,7 @@ export async function startGateway(
             ca: authority.certificate,
           }),
     scheme: "https",
-    count: async (pattern) => {
-      const socketPath = member()?.adminSocketPath ?? "";
-      const answer = await callAdmin({ socketPath }, "GET", `/stats?usedonly&filter=${encodeURIComponent(pattern)}`);
-      return answer === undefined ? Number.NaN : sumOfStatistics(answer.body);
-    },
+    count: (pattern) => countAt(member()?.adminSocketPath ?? "", pattern),
     hasDied,
     drainsFast,
     log: () => log + describeStatuses(reconciler),

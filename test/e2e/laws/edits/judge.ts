@@ -8,8 +8,8 @@ export type Evidence = {
   /** The state in which the request began, and those after each edit. */
   readonly states: readonly State[];
   readonly hasReachedBackend: boolean;
-  /** Envoy may have closed the connection, because the drain time of its listener has passed. */
-  readonly mayBeDrained: boolean;
+  /** The drain time of a replaced listener may have passed, or Envoy has died, which is reported once. */
+  readonly mayBeCut: boolean;
   /** The machine was so slow that a token call has passed its fixed timeout. */
   readonly hasLoginTimedOut: boolean;
 };
@@ -31,18 +31,18 @@ function stayingExtensions({ door }: Visit, states: readonly State[]): readonly 
 
 /** Returns what is wrong, if anything. `outcome` is undefined if the request has not ended. */
 export function judge(visit: Visit, outcome: Outcome | undefined, evidence: Evidence): string | undefined {
-  const { states, hasReachedBackend, mayBeDrained, hasLoginTimedOut } = evidence;
+  const { states, hasReachedBackend, mayBeCut, hasLoginTimedOut } = evidence;
   if (visit.isStranger && hasReachedBackend) return "has SKIPPED ITS GUARD";
   if (visit.leaves) return undefined;
   if (outcome === undefined) return "hangs";
   if (!ruleStays(visit, states)) return undefined;
-  if (outcome.kind === "reset") return mayBeDrained ? undefined : "was reset";
+  if (outcome.kind === "reset") return mayBeCut ? undefined : "was reset";
   const { status, headers, body } = outcome;
   if (visit.place === "login" && hasLoginTimedOut && status === 401) return undefined;
   const expected = visit.isStranger ? 403 : visit.kind === "websocket" ? 101 : 200;
   if (status !== expected) return `got ${status} instead of ${expected} (${body.slice(0, 80).trim()})`;
   if (visit.isStranger) return undefined;
-  if (body !== "ok") return mayBeDrained && "ok".startsWith(body) ? undefined : `got the body "${body.slice(0, 80)}"`;
+  if (body !== "ok") return mayBeCut && "ok".startsWith(body) ? undefined : `got the body "${body.slice(0, 80)}"`;
   const skipped = stayingExtensions(visit, states).find((name) => headers[markOf(name)] === undefined);
   return skipped && `has SKIPPED THE EXTENSION ${skipped}`;
 }

@@ -21,7 +21,9 @@ const statistics = {
   // The admin interface counts its own requests, too.
   requests: String.raw`^http\..*downstream_rq_active$`,
   drained: String.raw`^listener_manager\.listener_(modified|removed|in_place_updated)$`,
-  loginTimeouts: String.raw`upstream_rq_timeout$`,
+  warming: String.raw`^listener_manager\.total_listeners_warming$`,
+  draining: String.raw`^listener_manager\.total_(listeners|filter_chains)_draining$`,
+  timeouts: String.raw`upstream_rq_timeout$`,
 };
 
 const isOpen = ({ client }: Open) => client.outcome() === undefined;
@@ -43,6 +45,17 @@ const stirMemory = (clients: Clients) =>
     Array.from({ length: 16 }, (_, at) => clients.send(passerBy("/quick", at % 2 ? "HTTP/2" : "HTTP/1.1")).ended),
   );
 
+/** Waits until no new connection can get a listener that is about to close it. */
+async function untilSteady(proxy: Proxy, clients: Clients): Promise<void> {
+  const pattern = proxy.drainsFast ? `${statistics.warming}|${statistics.draining}` : statistics.warming;
+  await until(async () => proxy.hasDied() || (await proxy.count(pattern)) === 0, patienceMs);
+  // Workers apply a change only after Envoy has acknowledged it.
+  await stirMemory(clients);
+}
+
+const describeVisit = ({ protocol, path, isStranger }: Visit) =>
+  `${protocol} ${path}${isStranger ? " (a stranger)" : ""}`;
+
 let played = 0;
 
 export async function play(round: Round, proxy: Proxy, servers: Servers): Promise<Result> {
@@ -54,25 +67,14 @@ export async function play(round: Round, proxy: Proxy, servers: Servers): Promis
   using others = createClients(proxy);
   using cleaning = new DisposableStack();
   cleaning.defer(gate.open);
-  const visits = (
-    await Array.fromAsync(round.places, (place) => visitsAt(place, tag, others)).catch((cause: unknown) => {
-      throw new Error(proxy.log(), { cause });
-    })
-  ).flat();
-  const before = {
-    drained: await proxy.count(statistics.drained),
-    timeouts: await proxy.count(statistics.loginTimeouts),
-  };
+  await untilSteady(proxy, others);
+  const visits = await Array.fromAsync(round.places, (place) => visitsAt(place, tag, others));
+  const [drained, timeouts] = [await proxy.count(statistics.drained), await proxy.count(statistics.timeouts)];
 
   arrived.clear();
   gate.close();
-  const all = visits.map((visit) => ({ visit, client: clients.send(visit) }));
-  const describeOpen = () =>
-    `all wait: ${all
-      .filter(isOpen)
-      .map(({ visit }) => visit.path)
-      .join(" ")}\n${proxy.log()}`;
-  await until(async () => proxy.hasDied() || (await areAllWaiting(all, proxy, servers)), patienceMs, describeOpen);
+  const all = visits.flat().map((visit) => ({ visit, client: clients.send(visit) }));
+  await until(async () => proxy.hasDied() || (await areAllWaiting(all, proxy, servers)), patienceMs);
   let held: readonly Place[] | undefined;
   for (const state of states.slice(1)) {
     await proxy.serve(state);
@@ -90,24 +92,16 @@ export async function play(round: Round, proxy: Proxy, servers: Servers): Promis
   // The judge reports those that hang.
   await until(() => !staying.some(isOpen), patienceMs).catch(() => undefined);
   await stirMemory(others);
-
-  const mayBeDrained = proxy.drainsFast && (await proxy.count(statistics.drained)) > before.drained;
-  const hasLoginTimedOut = (await proxy.count(statistics.loginTimeouts)) > before.timeouts;
   // A dying Envoy takes a moment to write its backtrace.
   await until(async () => proxy.hasDied() || (await proxy.count(statistics.requests)) > 0, patienceMs);
+
+  const hasDied = proxy.hasDied();
+  const mayBeCut = hasDied || (proxy.drainsFast && (await proxy.count(statistics.drained)) > drained);
+  const hasLoginTimedOut = (await proxy.count(statistics.timeouts)) > timeouts;
   const faults = all.flatMap(({ visit, client }) => {
-    const evidence = { states, hasReachedBackend: arrived.has(visit.path), mayBeDrained, hasLoginTimedOut };
+    const evidence = { states, hasReachedBackend: arrived.has(visit.path), mayBeCut, hasLoginTimedOut };
     const fault = judge(visit, client.outcome(), evidence);
-    const isDueToDeath = proxy.hasDied() && client.outcome()?.kind === "reset" && !evidence.hasReachedBackend;
-    return fault === undefined || isDueToDeath
-      ? []
-      : [`${visit.protocol} ${visit.path}${visit.isStranger ? " (a stranger)" : ""} ${fault}`];
+    return fault === undefined ? [] : `${describeVisit(visit)} ${fault}`;
   });
-  return {
-    faults: proxy.hasDied()
-      ? [`ENVOY HAS DIED\n${proxy.log().slice(-1_500)}`, ...faults.filter((each) => !each.endsWith("was reset"))]
-      : faults,
-    requests: all.length,
-    held: held ?? [],
-  };
+  return { faults: hasDied ? ["ENVOY HAS DIED", ...faults] : faults, requests: all.length, held: held ?? [] };
 }

@@ -3,10 +3,12 @@ import { writeFile } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { callAdmin } from "../../../../operator/src/serve/envoy/index.ts";
 import type { Reconciler } from "../../../../operator/src/serve/reconcile/index.ts";
 import { envoyBinary } from "../../../support/envoy.ts";
 import type { Manifest } from "../../../support/manifest.ts";
 import { admit, toChange } from "../../../support/translation.ts";
+import { patienceMs } from "../../../support/wait.ts";
 import { timerSeconds } from "./objects.ts";
 import type { State } from "./states.ts";
 
@@ -43,9 +45,16 @@ exec "${await envoyBinary()}" "$@"${drainsFast ? " --drain-time-s 1" : ""}
   return path;
 }
 
-/** Adds up the text of Envoy's `/stats`. */
-export const sumOfStatistics = (text: string): number =>
-  text.matchAll(/: (\d+)$/gm).reduce((sum, [, value]) => sum + Number(value), 0);
+/** Adds up the statistics of the Envoy with this admin socket. NaN if it does not respond. */
+export async function countAt(socketPath: string, pattern: string): Promise<number> {
+  const answer = await callAdmin(
+    { socketPath },
+    "GET",
+    `/stats?usedonly&filter=${encodeURIComponent(pattern)}`,
+    patienceMs,
+  );
+  return answer?.body.matchAll(/: (\d+)$/gm).reduce((sum, [, value]) => sum + Number(value), 0) ?? Number.NaN;
+}
 
 /** Returns a function that replaces the objects of a reconciler, and applies only those that differ. */
 export function createApplier(reconciler: Reconciler): (objects: readonly Manifest[]) => void {

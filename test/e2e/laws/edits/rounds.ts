@@ -11,6 +11,12 @@ export type Round = {
   readonly lingers: boolean;
 };
 
+/** The round as text, without the objects that are absent at its start. */
+export function describeRound({ from, ...rest }: Round): string {
+  const present = Object.fromEntries(Object.entries(from).filter(([, value]) => value !== 0));
+  return JSON.stringify({ from: present, ...rest }, (_, value: unknown) => value ?? "none");
+}
+
 export const statesOf = ({ from, edits }: Round): readonly State[] =>
   edits.reduce((states, edit) => [...states, { ...from, ...states.at(-1), ...edit }], [from]);
 
