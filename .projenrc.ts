@@ -13,7 +13,7 @@ const project = new Project({ name: "gatewright", commitGenerated: true });
 // projen's own task runner is not used: npm scripts are the one way to run things.
 for (const file of [".projen/tasks.json", ".projen/deps.json"]) project.tryRemoveFile(file);
 
-const common = { version: "0.8.0", license: "Apache-2.0", type: "module", engines: { node: ">=26" } } as const;
+const common = { version: "0.9.0", license: "Apache-2.0", type: "module", engines: { node: ">=26" } } as const;
 /** The trees of constructs of an app are one only if all share these: whoever has the app chooses the version. */
 const cdk8s = { cdk8s: "^2.70.0", constructs: "^10.8.0" };
 

@@ -127,7 +127,7 @@ function useInstallation(name: string, installer: string, configure: () => Promi
     await lab.addImage(shellImage);
     guide = await openGuide(lab, folder);
     closing.defer(guide.close);
-    current.image = `${imageName}:${await loadImage(lab, { version: "0.8.0" })}`;
+    current.image = `${imageName}:${await loadImage(lab, { version: "0.9.0" })}`;
     await install();
     await poll("the webhook answers", () => configure().then(() => true), patienceMs);
     shop = await openShop(lab, { folder, hasLogins: true, hasBundles: true }, closing);
@@ -226,7 +226,7 @@ function describeHelm(): void {
   });
 
   it("keeps its values, and a class that was patched", async () => {
-    await copyRelease(current.files, "0.8.0", current.image);
+    await copyRelease(current.files, "0.9.0", current.image);
     await follow("upgrade=helm");
   });
 

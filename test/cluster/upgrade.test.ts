@@ -42,8 +42,8 @@ function describeUpgrade(
   const { lab, folder, startLab, removeLab } = ownLab("upgrade");
   const closing = new AsyncDisposableStack();
   const earlier = { checkout: "", files: path.join(folder, "earlier"), image: "gatewright/released:0.1.0" };
-  // Open connections outlast an upgrade only from the last three releases.
-  const closesConnections = releases.slice(0, -3).some((each) => each.commit === commit);
+  // The filter chains of the releases before 0.5.0 cannot run today's routes.
+  const closesConnections = releases.slice(0, 5).some((each) => each.commit === commit);
   let released: ReleasedVersion;
   let guide: Guide;
   let shop: UpgradedShop;
@@ -78,10 +78,10 @@ function describeUpgrade(
 
   const traffic = closesConnections ? "closes only open connections" : "fails no request";
   it(`${traffic}, and keeps guards, settings, stored objects, the CA, Services and addresses`, async () => {
-    const image = `${imageName}:${await loadImage(lab, { version: "0.8.0" })}`;
+    const image = `${imageName}:${await loadImage(lab, { version: "0.9.0" })}`;
     const isLimited = watchNamespaces.length > 0;
     if (isLimited) await writeFile(path.join(folder, "values.yaml"), JSON.stringify({ watchNamespaces }));
-    else await copyRelease(folder, "0.8.0", image);
+    else await copyRelease(folder, "0.9.0", image);
     const commands = await upgradeCommands(isLimited ? "upgrade=options" : "upgrade=files");
     const settings = () =>
       lab.kubectl([

@@ -70,8 +70,8 @@ export function describeFullBudget(commit: string): void {
     const earlier = await poll("each route has a status", readStatuses, patienceMs);
     await allAnswer(earlier.accepted, "200");
 
-    const image = `${imageName}:${await loadImage(lab, { version: "0.8.0" })}`;
-    await copyRelease(folder, "0.8.0", image);
+    const image = `${imageName}:${await loadImage(lab, { version: "0.9.0" })}`;
+    await copyRelease(folder, "0.9.0", image);
     const commands = await upgradeCommands("upgrade=files");
     const guide = await openGuide(lab, folder);
     const upgrade = () => guide.run(commands, { checkout: root, files: folder, image });

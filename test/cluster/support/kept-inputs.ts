@@ -99,7 +99,7 @@ export function describeKeptInputs(commit: string): void {
   after(removeLab);
 
   it("gives them to a new Envoy after the upgrade", async () => {
-    const image = `${imageName}:${await loadImage(lab, { version: "0.8.0" })}`;
+    const image = `${imageName}:${await loadImage(lab, { version: "0.9.0" })}`;
     await apply((crds = await charts("crds", "--extension-crds")));
     await replacing(lab, [operatorPods], async () => apply(await charts("install", "--no-crds", `--image=${image}`)));
     await place.apply(guard("lost"));

@@ -43,7 +43,7 @@ export function describeKeptSettings(lab: Lab, folder: string, enrol: () => Prom
     const image = await system("get", operatorPods.name, "--output=jsonpath={..image}");
     const values = `--values=${path.join(folder, "values.yaml")}`;
     const printed = await charts("install", "--no-crds", "--mesh", `--image=${image}`, values);
-    const base = buildReleaseFiles({ version: "0.8.0", image }).get("base.yaml") ?? assert.fail();
+    const base = buildReleaseFiles({ version: "0.9.0", image }).get("base.yaml") ?? assert.fail();
     const generation = () => lab.kubectl(["get", "gatewayclass/gatewright", "-o=jsonpath={.metadata.generation}"]);
     const before = await generation();
     await probeDuring(lab, probes, async () => {

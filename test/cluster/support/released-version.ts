@@ -64,6 +64,13 @@ export const releases = [
     hasLogins: true,
     hasMarkedTables: true,
   },
+  {
+    title: "middleware and owners of hosts",
+    commit: "1ee5108a06c4487119d2531febb3a0ce9921e87c",
+    hasWebhook: true,
+    hasLogins: true,
+    hasMarkedTables: true,
+  },
 ] as const;
 
 const projectRoot = path.resolve(import.meta.dirname, "../../..");
