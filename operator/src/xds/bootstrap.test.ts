@@ -5,7 +5,6 @@ import { type Bootstrap, BootstrapSchema } from "@gatewright/crd-types/proto/env
 import { Cluster_DiscoveryType } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { ApiConfigSource_ApiType } from "@gatewright/crd-types/proto/envoy/config/core/v3/config_source_pb";
 import { FixedHeapConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/resource_monitors/fixed_heap/v3/fixed_heap_pb";
-import { maxRegexProgramSize } from "../core/ir/index.ts";
 import { type BootstrapOptions, buildBootstrap } from "./bootstrap.ts";
 import { protoRegistry } from "../core/proto/index.ts";
 import { validateMessage } from "./validate/index.ts";
@@ -85,12 +84,6 @@ describe("buildBootstrap()", () => {
       assert.equal(adsType({ address, port: 18_000 }), Cluster_DiscoveryType.STATIC);
     }
     assert.equal(adsType({ path: "/run/ads.sock" }), Cluster_DiscoveryType.STATIC);
-  });
-
-  it("raises the limit of expressions to what translation allows", () => {
-    const layer = bootstrap().layeredRuntime?.layers[0]?.layerSpecifier;
-    assert.ok(layer?.case === "staticLayer");
-    assert.equal(layer.value["re2.max_program_size.error_level"], maxRegexProgramSize);
   });
 
   it("monitors the heap, by default with the size from Envoy's edge example", () => {

@@ -91,7 +91,7 @@ describe("the limits of Lua", function () {
   const ofFilter = { kind: "HTTPFilter", namespace: "team-a" };
   const stopped = "WithinLimits=False LimitExceeded";
   const count = async (name: string) =>
-    Number(/\d+$/m.exec((await send(gateway.admin, `/stats?filter=run.over_${name}`)).body)?.[0] ?? 0);
+    Number(/\d+$/m.exec((await send(gateway.admin, `/stats?filter=run.filter_chain.lua.over_${name}`)).body)?.[0] ?? 0);
 
   before(async () => {
     gateway = await startExtendedGateway();

@@ -16,7 +16,7 @@ each spec:
               name: gatewright.cache/script
               typed_config:
                 "@type": Lua
-                default_source_code.inline_string: (long text, c2f9c944)
+                default_source_code.inline_string: (long text, ebd9cca0)
                 stat_prefix: cache
                 clear_route_cache: false
                 filter_context: {}
@@ -45,7 +45,7 @@ each spec:
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         typed_per_filter_config:
-          gatewright.last/http-80: (as in cache, 61651c45)
+          gatewright.last/http-80: (as in cache, 4ec45ca7)
           gatewright.cache/script:
             "@type": LuaPerRoute
             filter_context:
@@ -100,7 +100,7 @@ the last spec with except:
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
         typed_per_filter_config:
-          gatewright.last/http-80: (as in cache, 61651c45)
+          gatewright.last/http-80: (as in cache, 4ec45ca7)
           gatewright.cache/script:
             "@type": LuaPerRoute
             filter_context:

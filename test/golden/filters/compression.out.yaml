@@ -15,7 +15,7 @@ each spec:
             - name: gatewright.etags
               typed_config:
                 "@type": Lua
-                default_source_code.inline_string: (long text, aa7ad2b9)
+                default_source_code.inline_string: (long text, 869c6744)
                 stat_prefix: etags
                 clear_route_cache: false
                 filter_context: {}
@@ -28,7 +28,9 @@ each spec:
                   typed_config.@type: Gzip
                 response_direction_config:
                   common_config.min_content_length: 256
-                  uncompressible_response_codes.0: 206
+                  uncompressible_response_codes:
+                    - 206
+                    - 204
                   weaken_etag_on_compress: true
             - name: envoy.filters.http.header_mutation
               typed_config:
@@ -52,7 +54,7 @@ each spec:
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters:
-            - (as in compression, c57812e4)
+            - (as in compression, 100f9f08)
             - name: gatewright.unknown_length
               typed_config:
                 "@type": Lua
@@ -71,7 +73,7 @@ each spec:
                 compressor_library:
                   name: zstd
                   typed_config.@type: Zstd
-                response_direction_config: (as in compression, c886994b)
+                response_direction_config: (as in compression, 48c76bfb)
             - name: envoy.filters.http.header_mutation
               typed_config:
                 "@type": HeaderMutation
@@ -97,7 +99,7 @@ each spec:
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters:
-            - (as in compression, c57812e4)
+            - (as in compression, 100f9f08)
             - name: envoy.filters.http.compressor
               typed_config:
                 "@type": Compressor
@@ -108,7 +110,9 @@ each spec:
                   common_config:
                     min_content_length: 100
                     content_type.0: text/html
-                  uncompressible_response_codes.0: 206
+                  uncompressible_response_codes:
+                    - 206
+                    - 204
                   weaken_etag_on_compress: true
                 choose_first: true
             - (as in compression, e9133927)
@@ -133,8 +137,8 @@ the last spec with except:
         filter_chain.filters:
           - (as in cache, 758a311a)
           - (as in apiKeyAuth, c7e5af7e)
-          - (as in compression, c57812e4)
-          - (as in compression, e0989552)
+          - (as in compression, 100f9f08)
+          - (as in compression, fcfbdfa9)
           - (as in compression, e9133927)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
@@ -148,6 +152,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in compression, 6b24223e)
+      gatewright.listener.first: (as in compression, 5061a7fd)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

@@ -17,7 +17,7 @@ each spec:
             typed_config:
               "@type": Lua
               default_source_code.inline_string: (long text, 42c45e2e)
-              stat_prefix: httpfilter_shop.filter
+              stat_prefix: httpfilter_shop.filter.filter_chain.lua
               clear_route_cache: false
               shared_vm_id: httpfilter_shop.filter
         name: shop/app/0/0
@@ -42,7 +42,7 @@ each spec:
             typed_config:
               "@type": Lua
               default_source_code.inline_string: (long text, e5d7e535)
-              stat_prefix: httpfilter_shop.filter
+              stat_prefix: httpfilter_shop.filter.filter_chain.lua
               clear_route_cache: false
               shared_vm_id: httpfilter_shop.filter
         name: shop/app/0/0
@@ -74,7 +74,7 @@ the last spec with except:
                 name: filters
                 typed_config:
                   "@type": ExecuteFilterAction
-                  filter_chain.typed_config: (as in lua, 679486ff)
+                  filter_chain.typed_config: (as in lua, b223f617)
         name: shop/app/0/0
         request_body_buffer_limit: "1048576"
     typed_per_filter_config: (as in backendCredential, a8ecc31d)

@@ -120,7 +120,8 @@ end
 
 -- https://www.rfc-editor.org/rfc/rfc9211
 local function report(handle, counter, status)
-  handle:stats():counter(counter):inc()
+  -- The prefix keeps the metric's name the same in all versions of Envoy: xds/bootstrap.ts.
+  handle:stats():counter("filter_chain.lua.cache." .. counter):inc()
   handle:headers():add("cache-status", "gatewright; " .. status)
 end
 

@@ -82,7 +82,9 @@ export const lua: FilterDefinition<LimitedScript, ClassScriptLimits | undefined>
       parameters: config.filterContext && canonicalConfigJson(config.filterContext),
       fixedHeaders: protectedHeadersOf(filter, config.allowPathChange),
     });
-    const typedConfig = packAny(LuaSchema, { ...script, clearRouteCache: false });
+    // The suffix keeps the names of the script's metrics the same in all versions of Envoy: xds/bootstrap.ts.
+    const statPrefix = `${script.statPrefix}.filter_chain.lua`;
+    const typedConfig = packAny(LuaSchema, { ...script, statPrefix, clearRouteCache: false });
     return { filters: [{ name: "envoy.filters.http.lua", typedConfig }] };
   },
   // The filter needs no replay of its own: `explain` says the same of every user's script.
