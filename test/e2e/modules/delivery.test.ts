@@ -42,6 +42,19 @@ for (const delivery of ["Mirror", "Agent"] as const)
     const { hasAgent, policy, greets, denies, reports, use, startProxy, restartProxy, pushFile, push, pushForBoth } =
       rig;
 
+    // That is Envoy's default limit for a download. With an agent, it reads a file.
+    if (!hasAgent)
+      it("delivers a module of more than 32 MiB", async () => {
+        const { bytes } = await buildModule("http", { GREETING: "large" });
+        await rig.operator.apply(...policy({ maxSize: "40Mi" }));
+        try {
+          await use(await pushFile("large", Buffer.concat([bytes, Buffer.alloc(32 * 2 ** 20)])));
+          await greets("large");
+        } finally {
+          await rig.operator.apply(...policy());
+        }
+      });
+
     it("reloads under load, and resets no open HTTP/2 stream", async () => {
       await use(await push("zero"));
       await greets("zero");
