@@ -153,6 +153,7 @@ Service web-edge-balancer-192-0-2-8:
     selector:
       app.kubernetes.io/component: proxy
       app.kubernetes.io/managed-by: gatewright
+      gateway.networking.k8s.io/gateway-class-name: edge
       gateway.networking.k8s.io/gateway-name: web
     type: LoadBalancer
 Deployment web-edge:
@@ -239,6 +240,7 @@ Deployment web-edge:
               - --component-log-level
               - misc:error
               - --disable-hot-restart
+              - --log-format-escaped
             env:
               - name: POD_NAME
                 valueFrom:

@@ -187,6 +187,7 @@ Deployment web-gatewright:
               - --component-log-level
               - misc:error,oauth2:error,http:critical
               - --disable-hot-restart
+              - --log-format-escaped
             env:
               - name: POD_NAME
                 valueFrom:

@@ -161,6 +161,7 @@ DaemonSet inner-edge:
               - --component-log-level
               - misc:error,oauth2:error,http:critical
               - --disable-hot-restart
+              - --log-format-escaped
             env:
               - name: POD_NAME
                 valueFrom:
@@ -440,6 +441,7 @@ DaemonSet web-edge:
               - --component-log-level
               - misc:error,oauth2:error,http:critical
               - --disable-hot-restart
+              - --log-format-escaped
             env:
               - name: POD_NAME
                 valueFrom:

@@ -131,6 +131,7 @@ Service inner-gatewright-cluster-198-51-100-9:
     selector:
       app.kubernetes.io/component: proxy
       app.kubernetes.io/managed-by: gatewright
+      gateway.networking.k8s.io/gateway-class-name: gatewright
       gateway.networking.k8s.io/gateway-name: inner
     type: ClusterIP
 Deployment inner-gatewright:
@@ -213,6 +214,7 @@ Deployment inner-gatewright:
               - --component-log-level
               - misc:error,oauth2:error,http:critical
               - --disable-hot-restart
+              - --log-format-escaped
             env:
               - name: POD_NAME
                 valueFrom:

@@ -194,6 +194,7 @@ Deployment web-edge:
               - --component-log-level
               - misc:error,oauth2:error,http:critical
               - --disable-hot-restart
+              - --log-format-escaped
             env:
               - name: POD_NAME
                 valueFrom:

@@ -49,4 +49,5 @@ listener:
     udp_listener_config:
       downstream_socket_config:
         max_rx_datagram_size: "65535"
+        prefer_gro: true
     stat_prefix: udp-53

@@ -231,6 +231,31 @@ listener:
               common_http_protocol_options:
                 idle_timeout: 0s
                 max_headers_count: 1000
+              local_reply_config:
+                mappers:
+                  - filter:
+                      and_filter:
+                        filters:
+                          - header_filter:
+                              header:
+                                name: content-type
+                                string_match:
+                                  prefix: application/grpc
+                          - extension_filter:
+                              name: envoy.access_loggers.extension_filters.cel
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
+                                expression: response.code_details == 'dynamic_module' ||
+                                  string(filter_state['envoy.filters.network.http_connection_manager.local_reply_owner']).contains('@')
+                                cel_config:
+                                  enable_string_conversion: true
+                    headers_to_add:
+                      - header:
+                          key: grpc-status
+                          value: "%CEL(response.code == 200 ? '0' : response.code == 400 ? '13' : response.code == 401 ? '16' : response.code == 403 ? '7' :
+                            response.code == 404 ? '12' : response.code == 429 ? '14' : response.code == 502 ? '14' : response.code == 503 ?
+                            '14' : response.code == 504 ? '14' : '2')%"
+                        append_action: ADD_IF_ABSENT
               request_headers_timeout: 60s
               path_with_escaped_slashes_action: UNESCAPE_AND_REDIRECT
               strip_trailing_host_dot: true
@@ -524,6 +549,31 @@ listener:
               common_http_protocol_options:
                 idle_timeout: 0s
                 max_headers_count: 1000
+              local_reply_config:
+                mappers:
+                  - filter:
+                      and_filter:
+                        filters:
+                          - header_filter:
+                              header:
+                                name: content-type
+                                string_match:
+                                  prefix: application/grpc
+                          - extension_filter:
+                              name: envoy.access_loggers.extension_filters.cel
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
+                                expression: response.code_details == 'dynamic_module' ||
+                                  string(filter_state['envoy.filters.network.http_connection_manager.local_reply_owner']).contains('@')
+                                cel_config:
+                                  enable_string_conversion: true
+                    headers_to_add:
+                      - header:
+                          key: grpc-status
+                          value: "%CEL(response.code == 200 ? '0' : response.code == 400 ? '13' : response.code == 401 ? '16' : response.code == 403 ? '7' :
+                            response.code == 404 ? '12' : response.code == 429 ? '14' : response.code == 502 ? '14' : response.code == 503 ?
+                            '14' : response.code == 504 ? '14' : '2')%"
+                        append_action: ADD_IF_ABSENT
               request_headers_timeout: 60s
               path_with_escaped_slashes_action: UNESCAPE_AND_REDIRECT
               original_ip_detection_extensions:
@@ -552,6 +602,12 @@ listener:
                       - remove_on_match:
                           key_matcher:
                             exact: x-envoy-external-address
+                      - remove_on_match:
+                          key_matcher:
+                            exact: x-envoy-original-path
+                      - remove_on_match:
+                          key_matcher:
+                            exact: x-envoy-original-host
                       - append:
                           header:
                             key: x-forwarded-proto

@@ -37,6 +37,7 @@ listener:
     udp_listener_config:
       downstream_socket_config:
         max_rx_datagram_size: "65535"
+        prefer_gro: true
     stat_prefix: udp-53
   - "@type": type.googleapis.com/envoy.config.listener.v3.Listener
     name: udp-54
@@ -62,6 +63,7 @@ listener:
     udp_listener_config:
       downstream_socket_config:
         max_rx_datagram_size: "65535"
+        prefer_gro: true
     stat_prefix: udp-54
 cluster:
   - "@type": type.googleapis.com/envoy.config.cluster.v3.Cluster

@@ -297,6 +297,31 @@ listener:
               common_http_protocol_options:
                 idle_timeout: 3600s
                 max_headers_count: 1000
+              local_reply_config:
+                mappers:
+                  - filter:
+                      and_filter:
+                        filters:
+                          - header_filter:
+                              header:
+                                name: content-type
+                                string_match:
+                                  prefix: application/grpc
+                          - extension_filter:
+                              name: envoy.access_loggers.extension_filters.cel
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
+                                expression: response.code_details == 'dynamic_module' ||
+                                  string(filter_state['envoy.filters.network.http_connection_manager.local_reply_owner']).contains('@')
+                                cel_config:
+                                  enable_string_conversion: true
+                    headers_to_add:
+                      - header:
+                          key: grpc-status
+                          value: "%CEL(response.code == 200 ? '0' : response.code == 400 ? '13' : response.code == 401 ? '16' : response.code == 403 ? '7' :
+                            response.code == 404 ? '12' : response.code == 429 ? '14' : response.code == 502 ? '14' : response.code == 503 ?
+                            '14' : response.code == 504 ? '14' : '2')%"
+                        append_action: ADD_IF_ABSENT
               request_headers_timeout: 60s
               path_with_escaped_slashes_action: UNESCAPE_AND_REDIRECT
               strip_trailing_host_dot: true
