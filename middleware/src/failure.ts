@@ -12,6 +12,13 @@ export class Failure extends Error {
 
 export const statusOf = (error: unknown): number => (error instanceof Failure ? error.status : 503);
 
+/** Escapes what a terminal would interpret or a reader could not see, since an error may quote the client's text. */
+export const printable = (text: string): string =>
+  text.replaceAll(
+    /[\p{Cc}\p{Zl}\p{Zp}\p{Cs}\p{Bidi_Control}]/gu,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
+  );
+
 /** One line, with the place that threw. */
 export function formatError(error: unknown): string {
   if (error instanceof Failure) return error.message;

@@ -8,7 +8,7 @@ import {
   ProcessingResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/ext_proc/v3/external_processor_pb";
 import { Call } from "./call.ts";
-import { Failure, formatError, statusOf } from "./failure.ts";
+import { Failure, formatError, printable, statusOf } from "./failure.ts";
 import { createReader, createWriter, grpcStatus } from "./grpc.ts";
 import { type Middleware, withDefaults } from "./middleware.ts";
 
@@ -104,7 +104,7 @@ function serveCall(
     send: (response) =>
       writer.write(toBinary(ProcessingResponseSchema, create(ProcessingResponseSchema, { response }))),
     end: (hasFailed) => writer.end(hasFailed ? grpcStatus.internal : grpcStatus.ok),
-    report: (request, error) => log(`${statusOf(error)} for ${request}: ${formatError(error)}`),
+    report: (request, error) => log(printable(`${statusOf(error)} for ${request}: ${formatError(error)}`)),
   });
   const read = createReader((bytes) => {
     try {

@@ -447,6 +447,11 @@ describe("middleware", function () {
     const decode = new TextDecoder();
     const mistakes: readonly (readonly [string, Handler, RegExp])[] = [
       ["throws", () => Promise.reject(new Error("a\nb")), /^the handler threw Error: a b at .*handlers\.test\.ts:\d+/],
+      [
+        "throws a client's control characters",
+        () => Promise.reject(new Error("ä\u001b[2J\u009b\u202e")),
+        /^the handler threw Error: ä\\u001b\[2J\\u009b\\u202e at /,
+      ],
       ["returns nothing", (() => undefined) as unknown as Handler, /^the handler returned no Response$/],
       ["returns a network error", () => Response.error(), /^the handler returned no Response$/],
       ["throws an object", () => Promise.reject({ code: 7 }), /^the handler threw { code: 7 }$/],
