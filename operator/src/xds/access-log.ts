@@ -9,10 +9,13 @@ import type { AccessLog, Collector } from "../core/ir/index.ts";
 import { compareText } from "../core/lib/index.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { textFormat } from "../filters/index.ts";
+import { escapeClientText, escapedCel, escapingFormatters } from "./client-text.ts";
 import {
   allLogFilters,
+  anyLogFilter,
   buildLogFilter,
   failedHandshakeFilter,
+  type LogFilter,
   maybeOauthRefusalFilter,
   notOauthRefusalFilter,
 } from "./log-filter.ts";
@@ -51,38 +54,49 @@ type Batching = { readonly batchBytes?: number };
 
 type AccessLogInit = Init<typeof AccessLogSchema>;
 
-export function buildAccessLog(log: AccessLog & Batching, isTraced = false, baseFormat = defaultFormat): AccessLogInit {
-  const defaultParts = [
-    baseFormat,
-    isTraced && "%TRACE_ID%",
-    log.hasAttempts && "attempts=%UPSTREAM_REQUEST_ATTEMPT_COUNT%",
-  ];
-  const [name, value] = loggerNameAndConfig(log, log.format ?? defaultParts.filter(Boolean).join(" "));
+const formatOf = (log: AccessLog, isTraced: boolean): string =>
+  log.format ??
+  [defaultFormat, isTraced && "%TRACE_ID%", log.hasAttempts && "attempts=%UPSTREAM_REQUEST_ATTEMPT_COUNT%"]
+    .filter(Boolean)
+    .join(" ");
+
+type LineFormat = { readonly format: string; readonly isEscaping?: boolean };
+
+function buildLogger(log: AccessLog & Batching, line: LineFormat, filters: (LogFilter | undefined)[]): AccessLogInit {
+  const [name, value] = loggerNameAndConfig(log, line);
+  const stated = filters.filter((each) => each !== undefined);
   return {
     name: `envoy.access_loggers.${name}`,
     configType: { case: "typedConfig", value },
-    filter: buildLogFilter(log),
+    filter: stated.length === 0 ? undefined : allLogFilters(stated),
   };
 }
 
+/** A logger for JSON, which Envoy escapes, or for connections, which have no headers. */
+export const buildAccessLog = (log: AccessLog & Batching): AccessLogInit =>
+  buildLogger(log, { format: formatOf(log, false) }, [buildLogFilter(log)]);
+
 /**
- * The loggers for the requests of a chain. `redactedCodeDetails` costs as much as the rest of the line, so on the fast
- * path a second logger leaves it out for the requests that no login can have refused.
+ * The loggers for the requests of a chain, of which one takes each line. The first is for ordinary requests, and the
+ * second escapes a client's text. `redactedCodeDetails` costs as much as the rest of the line, so on the fast path the
+ * first also leaves that to the second, with the requests that a login may have refused.
  */
-export function buildLogsOfRequests(log: AccessLog, isTraced: boolean, isFast: boolean): readonly AccessLogInit[] {
-  const redacting = buildAccessLog(log, isTraced);
-  if (!isFast || (log.format ?? log.json ?? log.collector) !== undefined) return [redacting];
-  const plain = buildAccessLog(log, isTraced, defaultFormat.replace(redactedCodeDetails, "%RESPONSE_CODE_DETAILS%"));
-  const userFilter = buildLogFilter(log);
-  const withLogFilter = (
-    { name = "", configType = { case: undefined } }: AccessLogInit,
-    filter: typeof notOauthRefusalFilter,
-  ): AccessLogInit => ({
-    name,
-    configType,
-    filter: allLogFilters(userFilter ? [filter, userFilter] : [filter]),
-  });
-  return [withLogFilter(plain, notOauthRefusalFilter), withLogFilter(redacting, maybeOauthRefusalFilter)];
+export function buildLogsOfRequests(log: AccessLog, isTraced: boolean, isFast: boolean): AccessLogInit[] {
+  const format = formatOf(log, isTraced);
+  const escaped = log.json ? undefined : escapeClientText(format);
+  const selected = buildLogFilter(log);
+  if (escaped === undefined) return [buildLogger(log, { format }, [selected])];
+  const skipsRedaction = isFast && (log.format ?? log.collector) === undefined;
+  const plain = skipsRedaction ? format.replace(redactedCodeDetails, "%RESPONSE_CODE_DETAILS%") : format;
+  const isOdd = skipsRedaction ? anyLogFilter([maybeOauthRefusalFilter, escaped.isOdd]) : escaped.isOdd;
+  return [
+    buildLogger(log, { format: plain }, [
+      selected,
+      skipsRedaction ? notOauthRefusalFilter : undefined,
+      escaped.isPlain,
+    ]),
+    buildLogger(log, { format: escaped.format, isEscaping: true }, [selected, isOdd]),
+  ];
 }
 
 /**
@@ -95,25 +109,29 @@ function withFields(log: AccessLog, fields: Readonly<Record<string, string>>): A
   return { ...log, format: [(log.format ?? defaultFormat).trimEnd(), ...added].join(" ") };
 }
 
-const handshakeFields = {
-  sni: "%REQUESTED_SERVER_NAME%",
-  failed_handshake: `%CEL(has(connection.transport_failure_reason) ? connection.transport_failure_reason : 'no_matching_listener')%`,
-};
+/** It can quote the client's certificate. */
+const handshakeFailure =
+  "(has(connection.transport_failure_reason) ? connection.transport_failure_reason : 'no_matching_listener')";
 
 /** The logs of a listener itself. Envoy consults them when a connection ends. */
-export const buildHandshakeLogs = (log: AccessLog | undefined): AccessLogInit[] =>
-  log?.logsFailedHandshakes
-    ? [{ ...buildAccessLog(withFields(log, handshakeFields)), filter: failedHandshakeFilter }]
-    : [];
+export function buildHandshakeLogs(log: AccessLog | undefined): AccessLogInit[] {
+  if (!log?.logsFailedHandshakes) return [];
+  const extended = withFields(log, {
+    sni: "%REQUESTED_SERVER_NAME%",
+    failed_handshake: log.json ? `%CEL${handshakeFailure}%` : escapedCel(handshakeFailure),
+  });
+  return [buildLogger(extended, { format: formatOf(extended, false), isEscaping: !log.json }, [failedHandshakeFilter])];
+}
 
 /** The logs of the router. In their lines, the status, flags, duration and pod are those of one attempt. Envoy does not give them the attempt's number. */
 export const buildAttemptLogs = (log: AccessLog | undefined): AccessLogInit[] =>
-  log?.logsEachAttempt ? [buildAccessLog(withFields(log, { attempted_pod: "%UPSTREAM_HOST%" }))] : [];
+  log?.logsEachAttempt ? buildLogsOfRequests(withFields(log, { attempted_pod: "%UPSTREAM_HOST%" }), false, false) : [];
 
 function loggerNameAndConfig(
   { path, collector, serviceName, json, batchBytes }: AccessLog & Batching,
-  format: string,
+  { format, isEscaping }: LineFormat,
 ): readonly [name: string, config: Any] {
+  const formatters = isEscaping ? escapingFormatters : [];
   if (collector !== undefined) {
     const values = sortedEntries(json ?? {}).map(([key, text]) => ({ key, value: stringValue(text) }));
     const content = json ? { attributes: { values } } : { body: stringValue(format.trimEnd()) };
@@ -124,12 +142,16 @@ function loggerNameAndConfig(
         resourceAttributes: { values: [{ key: "service.name", value: stringValue(serviceName) }] },
       }),
       ...content,
+      formatters,
       ...(batchBytes && { bufferSizeBytes: batchBytes }),
     };
     return ["open_telemetry", packAny(OpenTelemetryAccessLogConfigSchema, config)];
   }
   const line = format.endsWith("\n") ? format : `${format}\n`;
-  const accessLogFormat = { case: "logFormat", value: { format: json ? jsonFormat(json) : textFormat(line) } } as const;
+  const accessLogFormat = {
+    case: "logFormat",
+    value: { format: json ? jsonFormat(json) : textFormat(line), formatters },
+  } as const;
   return path === "stdout"
     ? ["stdout", packAny(StdoutAccessLogSchema, { accessLogFormat })]
     : ["file", packAny(FileAccessLogSchema, { path, accessLogFormat })];

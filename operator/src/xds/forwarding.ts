@@ -69,6 +69,9 @@ const earlyMutationSettings = (mutations: readonly Mutation[]): ManagerInit => (
 /** Envoy removes a client's `x-forwarded-client-cert` only in its usual spelling, so we remove this one. */
 const removeForgedCertHeader = removeExactHeader("x-forwarded-client_cert");
 
+/** Logs prefer these to the real path and host. Envoy removes a client's values itself only with `useRemoteAddress`. */
+const removeOriginals = ["x-envoy-original-path", "x-envoy-original-host"].map((name) => removeExactHeader(name));
+
 export const withoutForgedCertificates: ManagerInit = earlyMutationSettings([
   removeUnderscored,
   removeForgedCertHeader,
@@ -108,6 +111,7 @@ export function forwardingSettings(
   const ranges = withMappedRanges(trusted.ranges);
   if (header === undefined)
     return trustedRangeSettings(ranges, [
+      ...removeOriginals,
       ...certMutations,
       ...keepFirstValues,
       ...bareAddressMutations(maxCleanedAddresses),
@@ -118,7 +122,11 @@ export function forwardingSettings(
     removeExactHeader("x-forwarded-for"),
     copyAddressMutation(name, isRequired),
   ];
-  return trustedRangeSettings(ranges, [...certMutations, ...keepFirstValues, bareAddressMutation], copyMutations);
+  return trustedRangeSettings(
+    ranges,
+    [...removeOriginals, ...certMutations, ...keepFirstValues, bareAddressMutation],
+    copyMutations,
+  );
 }
 
 /**

@@ -10,7 +10,7 @@ import { type Init, packAny } from "../core/proto/index.ts";
 import { savedCookiesHeader } from "../filters/index.ts";
 import { typedFilter } from "./typed-config.ts";
 
-type LogFilter = Init<typeof AccessLogFilterSchema>;
+export type LogFilter = Init<typeof AccessLogFilterSchema>;
 
 const atLeast = (defaultValue: number) => ({ comparison: { op: ComparisonFilter_Op.GE, value: { defaultValue } } });
 
@@ -23,6 +23,21 @@ export const headerLogFilter = (name: string, how: "prefix" | "contains", value:
     case: "headerFilter",
     value: {
       header: { name, headerMatchSpecifier: { case: "stringMatch", value: { matchPattern: { case: how, value } } } },
+    },
+  },
+});
+
+/** Matches if a regular expression does or does not match the whole header. A missing one counts as empty. */
+export const headerPatternFilter = (name: string, regex: string, isMatch: boolean): LogFilter => ({
+  filterSpecifier: {
+    case: "headerFilter",
+    value: {
+      header: {
+        name,
+        headerMatchSpecifier: { case: "stringMatch", value: { matchPattern: { case: "safeRegex", value: { regex } } } },
+        invertMatch: !isMatch,
+        treatMissingHeaderAsEmpty: true,
+      },
     },
   },
 });
@@ -42,7 +57,7 @@ const combineFilters =
     (filters.length === 1 ? filters[0] : undefined) ?? { filterSpecifier: { case: how, value: { filters } } };
 
 export const allLogFilters: (filters: LogFilter[]) => LogFilter = combineFilters("andFilter");
-const anyOf = combineFilters("orFilter");
+export const anyLogFilter: (filters: LogFilter[]) => LogFilter = combineFilters("orFilter");
 
 /** Without `flags`, any flag matches. */
 const responseFlagFilter = (...flags: string[]): LogFilter => ({
@@ -71,17 +86,28 @@ export const truncatedResponseFilter: LogFilter = allLogFilters([
  * Matches the connections whose TLS handshake failed, or that no filter chain took. Envoy reports the socket's errors,
  * such as a reset, in the same way as those of TLS, and also long after the handshake.
  */
-export const failedHandshakeFilter: LogFilter = anyOf([
+export const failedHandshakeFilter: LogFilter = anyLogFilter([
   responseFlagFilter("NR"),
   celLogFilter(
     "connection.transport_failure_reason != '' && !connection.transport_failure_reason.contains('system library')",
   ),
 ]);
 
-const cookiesAsideHeaderFilter = (isPresent: boolean): LogFilter => ({
+export const headerPresenceFilter = (name: string, isPresent: boolean): LogFilter => ({
   filterSpecifier: {
     case: "headerFilter",
-    value: { header: { name: savedCookiesHeader, headerMatchSpecifier: { case: "presentMatch", value: isPresent } } },
+    value: { header: { name, headerMatchSpecifier: { case: "presentMatch", value: isPresent } } },
+  },
+});
+
+/**
+ * Matches the requests that Envoy may have refused with 400 or 503 before it had accepted their method and host, or else
+ * all others. A gRPC call gets 200 then, but Envoy infers a gRPC status for each request.
+ */
+export const maybeMalformedFilter = (isMatch: boolean): LogFilter => ({
+  filterSpecifier: {
+    case: "grpcStatusFilter",
+    value: { statuses: [GrpcStatusFilter_Status.INTERNAL, GrpcStatusFilter_Status.UNAVAILABLE], exclude: !isMatch },
   },
 });
 
@@ -96,10 +122,16 @@ const below400: LogFilter = {
  * Matches all requests that `oauth2` has refused. The status alone would not tell, since gRPC gets 200 and filters can
  * change it. But such a request still has the header that is set before `oauth2` and removed after it.
  */
-export const maybeOauthRefusalFilter: LogFilter = anyOf([statusAtLeast(400), cookiesAsideHeaderFilter(true)]);
+export const maybeOauthRefusalFilter: LogFilter = anyLogFilter([
+  statusAtLeast(400),
+  headerPresenceFilter(savedCookiesHeader, true),
+]);
 
 /** Matches all other requests. */
-export const notOauthRefusalFilter: LogFilter = allLogFilters([below400, cookiesAsideHeaderFilter(false)]);
+export const notOauthRefusalFilter: LogFilter = allLogFilters([
+  below400,
+  headerPresenceFilter(savedCookiesHeader, false),
+]);
 
 /** The threshold is capped, because Envoy's field has 32 bits. */
 const slowerThan = (ms: number): LogFilter => ({
@@ -127,7 +159,7 @@ export function buildLogFilter({ only = {}, exceptRoutes }: AccessLog): LogFilte
     ...(routes ? [celLogFilter(routeNamePrefixCel(routes))] : []),
   ];
   const conditions = [
-    ...(selectors.length > 0 ? [anyOf(selectors)] : []),
+    ...(selectors.length > 0 ? [anyLogFilter(selectors)] : []),
     ...(exceptRoutes ? [celLogFilter(`!has(xds.route_name) || !(${routeNamePrefixCel(exceptRoutes)})`)] : []),
   ];
   return conditions.length === 0 ? undefined : allLogFilters(conditions);

@@ -22,17 +22,17 @@ export const requestBudgets: Readonly<Record<Exclude<RequestKind, "bare">, Budge
   traced: { figure: 36_600, margin: 2_000, why: "a span that is not sampled, a UUID and one CEL expression" },
   tracedWithParent: { figure: 62_600, margin: 3_000, why: "the same, and two matches of traceparent" },
   recommended: {
-    figure: 93_000,
+    figure: 100_400,
     margin: 9_000,
-    why: "examples/production: TLS, a limit in the chain, basic_auth, a log, and no script",
+    why: "examples/production: TLS, a limit in the chain, basic_auth, a log with its tests for odd text, and no script",
   },
   recommendedGuarded: {
-    figure: 99_500,
+    figure: 106_900,
     margin: 9_000,
     why: "the same, and rbac on the rule without scripts around it",
   },
   recommendedLoggedIn: {
-    figure: 280_000,
+    figure: 287_400,
     margin: 9_000,
     why: "the first, with oidc and one claim's header in place of basic_auth",
   },

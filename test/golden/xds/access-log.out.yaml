@@ -243,6 +243,31 @@ listener:
               common_http_protocol_options:
                 idle_timeout: 3600s
                 max_headers_count: 1000
+              local_reply_config:
+                mappers:
+                  - filter:
+                      and_filter:
+                        filters:
+                          - header_filter:
+                              header:
+                                name: content-type
+                                string_match:
+                                  prefix: application/grpc
+                          - extension_filter:
+                              name: envoy.access_loggers.extension_filters.cel
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
+                                expression: response.code_details == 'dynamic_module' ||
+                                  string(filter_state['envoy.filters.network.http_connection_manager.local_reply_owner']).contains('@')
+                                cel_config:
+                                  enable_string_conversion: true
+                    headers_to_add:
+                      - header:
+                          key: grpc-status
+                          value: "%CEL(response.code == 200 ? '0' : response.code == 400 ? '13' : response.code == 401 ? '16' : response.code == 403 ? '7' :
+                            response.code == 404 ? '12' : response.code == 429 ? '14' : response.code == 502 ? '14' : response.code == 503 ?
+                            '14' : response.code == 504 ? '14' : '2')%"
+                        append_action: ADD_IF_ABSENT
               request_headers_timeout: 60s
               path_with_escaped_slashes_action: UNESCAPE_AND_REDIRECT
               strip_trailing_host_dot: true
@@ -513,6 +538,31 @@ listener:
               common_http_protocol_options:
                 idle_timeout: 3600s
                 max_headers_count: 1000
+              local_reply_config:
+                mappers:
+                  - filter:
+                      and_filter:
+                        filters:
+                          - header_filter:
+                              header:
+                                name: content-type
+                                string_match:
+                                  prefix: application/grpc
+                          - extension_filter:
+                              name: envoy.access_loggers.extension_filters.cel
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
+                                expression: response.code_details == 'dynamic_module' ||
+                                  string(filter_state['envoy.filters.network.http_connection_manager.local_reply_owner']).contains('@')
+                                cel_config:
+                                  enable_string_conversion: true
+                    headers_to_add:
+                      - header:
+                          key: grpc-status
+                          value: "%CEL(response.code == 200 ? '0' : response.code == 400 ? '13' : response.code == 401 ? '16' : response.code == 403 ? '7' :
+                            response.code == 404 ? '12' : response.code == 429 ? '14' : response.code == 502 ? '14' : response.code == 503 ?
+                            '14' : response.code == 504 ? '14' : '2')%"
+                        append_action: ADD_IF_ABSENT
               request_headers_timeout: 60s
               path_with_escaped_slashes_action: UNESCAPE_AND_REDIRECT
               strip_trailing_host_dot: true
@@ -764,6 +814,66 @@ listener:
                 max_header_field_size_kb: 128
               access_log:
                 - name: envoy.access_loggers.file
+                  filter:
+                    and_filter:
+                      filters:
+                        - or_filter:
+                            filters:
+                              - grpc_status_filter:
+                                  statuses:
+                                    - INTERNAL
+                                    - UNAVAILABLE
+                                  exclude: true
+                              - and_filter:
+                                  filters:
+                                    - header_filter:
+                                        header:
+                                          name: :method
+                                          string_match:
+                                            safe_regex:
+                                              regex: "[!#-\\[\\]-~]*"
+                                          treat_missing_header_as_empty: true
+                                    - header_filter:
+                                        header:
+                                          name: :authority
+                                          string_match:
+                                            safe_regex:
+                                              regex: "[ !#-\\[\\]-~]*"
+                                          treat_missing_header_as_empty: true
+                        - or_filter:
+                            filters:
+                              - header_filter:
+                                  header:
+                                    name: x-envoy-original-path
+                                    present_match: false
+                              - header_filter:
+                                  header:
+                                    name: x-envoy-original-path
+                                    string_match:
+                                      safe_regex:
+                                        regex: "[!#-\\[\\]-~]*"
+                                    treat_missing_header_as_empty: true
+                        - header_filter:
+                            header:
+                              name: :path
+                              string_match:
+                                safe_regex:
+                                  regex: "[!#-\\[\\]-~]*"
+                              treat_missing_header_as_empty: true
+                        - header_filter:
+                            header:
+                              name: user-agent
+                              string_match:
+                                safe_regex:
+                                  regex: "[ !#-\\[\\]-~]*"
+                              treat_missing_header_as_empty: true
+                        - header_filter:
+                            header:
+                              name: x-request-id
+                              string_match:
+                                safe_regex:
+                                  regex: "[ !#-\\[\\]-~]*"
+                              treat_missing_header_as_empty: true
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.access_loggers.file.v3.FileAccessLog
                     path: /dev/null
@@ -778,6 +888,107 @@ listener:
                           response.code_details.startsWith('CSRF') ? 'oauth.csrf_mismatch' : 'oauth.refused')% %BYTES_RECEIVED% %BYTES_SENT%
                           %DURATION% "%DOWNSTREAM_REMOTE_ADDRESS%" "%REQ(:AUTHORITY)%" "%REQ(USER-AGENT)%" "%REQ(X-REQUEST-ID)%"
                           "%ROUTE_NAME%" "%UPSTREAM_CLUSTER%" "%UPSTREAM_HOST%"
+                - name: envoy.access_loggers.file
+                  filter:
+                    or_filter:
+                      filters:
+                        - and_filter:
+                            filters:
+                              - grpc_status_filter:
+                                  statuses:
+                                    - INTERNAL
+                                    - UNAVAILABLE
+                              - or_filter:
+                                  filters:
+                                    - header_filter:
+                                        header:
+                                          name: :method
+                                          invert_match: true
+                                          string_match:
+                                            safe_regex:
+                                              regex: "[!#-\\[\\]-~]*"
+                                          treat_missing_header_as_empty: true
+                                    - header_filter:
+                                        header:
+                                          name: :authority
+                                          invert_match: true
+                                          string_match:
+                                            safe_regex:
+                                              regex: "[ !#-\\[\\]-~]*"
+                                          treat_missing_header_as_empty: true
+                        - and_filter:
+                            filters:
+                              - header_filter:
+                                  header:
+                                    name: x-envoy-original-path
+                                    present_match: true
+                              - header_filter:
+                                  header:
+                                    name: x-envoy-original-path
+                                    invert_match: true
+                                    string_match:
+                                      safe_regex:
+                                        regex: "[!#-\\[\\]-~]*"
+                                    treat_missing_header_as_empty: true
+                        - header_filter:
+                            header:
+                              name: :path
+                              invert_match: true
+                              string_match:
+                                safe_regex:
+                                  regex: "[!#-\\[\\]-~]*"
+                              treat_missing_header_as_empty: true
+                        - header_filter:
+                            header:
+                              name: user-agent
+                              invert_match: true
+                              string_match:
+                                safe_regex:
+                                  regex: "[ !#-\\[\\]-~]*"
+                              treat_missing_header_as_empty: true
+                        - header_filter:
+                            header:
+                              name: x-request-id
+                              invert_match: true
+                              string_match:
+                                safe_regex:
+                                  regex: "[ !#-\\[\\]-~]*"
+                              treat_missing_header_as_empty: true
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.access_loggers.file.v3.FileAccessLog
+                    path: /dev/null
+                    log_format:
+                      text_format_source:
+                        inline_string: >
+                          [%START_TIME%] "%CEL(request.headers[":method"].matches(r'^[\t
+                          -~\xa0-\x{2027}\x{202f}-\x{2065}\x{206a}-\x{10ffff}]*$') ? request.headers[":method"].replace('"',
+                          '%22').replace('\\', '%5C').replace('\t', '%09').replace(' ', '%20') :
+                          'hex:%x'.format([request.headers[":method"]]))% %CEL(request.headers["x-envoy-original-path" in request.headers ?
+                          "x-envoy-original-path" : ":path"].split('?')[0].matches(r'^[\t
+                          -~\xa0-\x{2027}\x{202f}-\x{2065}\x{206a}-\x{10ffff}]*$') ? request.headers["x-envoy-original-path" in
+                          request.headers ? "x-envoy-original-path" : ":path"].split('?')[0].replace('"', '%22').replace('\\',
+                          '%5C').replace('\t', '%09').replace(' ', '%20') : 'hex:%x'.format([request.headers["x-envoy-original-path" in
+                          request.headers ? "x-envoy-original-path" : ":path"].split('?')[0]]))% %PROTOCOL%" %RESPONSE_CODE%
+                          %RESPONSE_FLAGS% %CEL(response.code_details < 'A' || response.code_details >= 'a' ? response.code_details :
+                          response.code_details.startsWith('Unauthorized') ? 'oauth.not_logged_in' :
+                          response.code_details.startsWith('Failed to get access token') ? 'oauth.no_access_token' :
+                          response.code_details.startsWith('OAuth server returned') ? 'oauth.provider_error' :
+                          response.code_details.startsWith('CSRF') ? 'oauth.csrf_mismatch' : 'oauth.refused')% %BYTES_RECEIVED% %BYTES_SENT%
+                          %DURATION% "%DOWNSTREAM_REMOTE_ADDRESS%" "%CEL(request.headers[":authority"].matches(r'^[\t
+                          -~\xa0-\x{2027}\x{202f}-\x{2065}\x{206a}-\x{10ffff}]*$') ? request.headers[":authority"].replace('"',
+                          '%22').replace('\\', '%5C').replace('\t', '%09') : 'hex:%x'.format([request.headers[":authority"]]))%"
+                          "%CEL(request.headers["user-agent"].matches(r'^[\t -~\xa0-\x{2027}\x{202f}-\x{2065}\x{206a}-\x{10ffff}]*$') ?
+                          request.headers["user-agent"].replace('"', '%22').replace('\\', '%5C').replace('\t', '%09') :
+                          'hex:%x'.format([request.headers["user-agent"]]))%" "%CEL(request.headers["x-request-id"].matches(r'^[\t
+                          -~\xa0-\x{2027}\x{202f}-\x{2065}\x{206a}-\x{10ffff}]*$') ? request.headers["x-request-id"].replace('"',
+                          '%22').replace('\\', '%5C').replace('\t', '%09') : 'hex:%x'.format([request.headers["x-request-id"]]))%"
+                          "%ROUTE_NAME%" "%UPSTREAM_CLUSTER%" "%UPSTREAM_HOST%"
+                      formatters:
+                        - name: envoy.formatter.cel
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.formatter.cel.v3.Cel
+                            cel_config:
+                              enable_string_functions: true
               use_remote_address: true
               upgrade_configs:
                 - upgrade_type: websocket
@@ -790,6 +1001,31 @@ listener:
               common_http_protocol_options:
                 idle_timeout: 3600s
                 max_headers_count: 1000
+              local_reply_config:
+                mappers:
+                  - filter:
+                      and_filter:
+                        filters:
+                          - header_filter:
+                              header:
+                                name: content-type
+                                string_match:
+                                  prefix: application/grpc
+                          - extension_filter:
+                              name: envoy.access_loggers.extension_filters.cel
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
+                                expression: response.code_details == 'dynamic_module' ||
+                                  string(filter_state['envoy.filters.network.http_connection_manager.local_reply_owner']).contains('@')
+                                cel_config:
+                                  enable_string_conversion: true
+                    headers_to_add:
+                      - header:
+                          key: grpc-status
+                          value: "%CEL(response.code == 200 ? '0' : response.code == 400 ? '13' : response.code == 401 ? '16' : response.code == 403 ? '7' :
+                            response.code == 404 ? '12' : response.code == 429 ? '14' : response.code == 502 ? '14' : response.code == 503 ?
+                            '14' : response.code == 504 ? '14' : '2')%"
+                        append_action: ADD_IF_ABSENT
               request_headers_timeout: 60s
               path_with_escaped_slashes_action: UNESCAPE_AND_REDIRECT
               strip_trailing_host_dot: true

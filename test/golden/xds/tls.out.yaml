@@ -147,12 +147,44 @@ listener:
                 max_header_field_size_kb: 128
               access_log:
                 - name: envoy.access_loggers.stdout
+                  filter:
+                    header_filter:
+                      header:
+                        name: :path
+                        string_match:
+                          safe_regex:
+                            regex: "[!#-\\[\\]-~]*"
+                        treat_missing_header_as_empty: true
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.access_loggers.stream.v3.StdoutAccessLog
                     log_format:
                       text_format_source:
                         inline_string: |
                           %REQ(:PATH)% %ROUTE_NAME%
+                - name: envoy.access_loggers.stdout
+                  filter:
+                    header_filter:
+                      header:
+                        name: :path
+                        invert_match: true
+                        string_match:
+                          safe_regex:
+                            regex: "[!#-\\[\\]-~]*"
+                        treat_missing_header_as_empty: true
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.access_loggers.stream.v3.StdoutAccessLog
+                    log_format:
+                      text_format_source:
+                        inline_string: >
+                          %CEL(request.headers[":path"].matches(r'^[\t -~\xa0-\x{2027}\x{202f}-\x{2065}\x{206a}-\x{10ffff}]*$') ?
+                          request.headers[":path"].replace('"', '%22').replace('\\', '%5C').replace('\t', '%09').replace(' ', '%20') :
+                          'hex:%x'.format([request.headers[":path"]]))% %ROUTE_NAME%
+                      formatters:
+                        - name: envoy.formatter.cel
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.formatter.cel.v3.Cel
+                            cel_config:
+                              enable_string_functions: true
               use_remote_address: true
               upgrade_configs:
                 - upgrade_type: websocket
@@ -165,6 +197,31 @@ listener:
               common_http_protocol_options:
                 idle_timeout: 3600s
                 max_headers_count: 1000
+              local_reply_config:
+                mappers:
+                  - filter:
+                      and_filter:
+                        filters:
+                          - header_filter:
+                              header:
+                                name: content-type
+                                string_match:
+                                  prefix: application/grpc
+                          - extension_filter:
+                              name: envoy.access_loggers.extension_filters.cel
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
+                                expression: response.code_details == 'dynamic_module' ||
+                                  string(filter_state['envoy.filters.network.http_connection_manager.local_reply_owner']).contains('@')
+                                cel_config:
+                                  enable_string_conversion: true
+                    headers_to_add:
+                      - header:
+                          key: grpc-status
+                          value: "%CEL(response.code == 200 ? '0' : response.code == 400 ? '13' : response.code == 401 ? '16' : response.code == 403 ? '7' :
+                            response.code == 404 ? '12' : response.code == 429 ? '14' : response.code == 502 ? '14' : response.code == 503 ?
+                            '14' : response.code == 504 ? '14' : '2')%"
+                        append_action: ADD_IF_ABSENT
               request_headers_timeout: 60s
               path_with_escaped_slashes_action: UNESCAPE_AND_REDIRECT
               strip_trailing_host_dot: true
@@ -423,12 +480,44 @@ listener:
                 max_header_field_size_kb: 128
               access_log:
                 - name: envoy.access_loggers.stdout
+                  filter:
+                    header_filter:
+                      header:
+                        name: :path
+                        string_match:
+                          safe_regex:
+                            regex: "[!#-\\[\\]-~]*"
+                        treat_missing_header_as_empty: true
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.access_loggers.stream.v3.StdoutAccessLog
                     log_format:
                       text_format_source:
                         inline_string: |
                           %REQ(:PATH)% %ROUTE_NAME%
+                - name: envoy.access_loggers.stdout
+                  filter:
+                    header_filter:
+                      header:
+                        name: :path
+                        invert_match: true
+                        string_match:
+                          safe_regex:
+                            regex: "[!#-\\[\\]-~]*"
+                        treat_missing_header_as_empty: true
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.access_loggers.stream.v3.StdoutAccessLog
+                    log_format:
+                      text_format_source:
+                        inline_string: >
+                          %CEL(request.headers[":path"].matches(r'^[\t -~\xa0-\x{2027}\x{202f}-\x{2065}\x{206a}-\x{10ffff}]*$') ?
+                          request.headers[":path"].replace('"', '%22').replace('\\', '%5C').replace('\t', '%09').replace(' ', '%20') :
+                          'hex:%x'.format([request.headers[":path"]]))% %ROUTE_NAME%
+                      formatters:
+                        - name: envoy.formatter.cel
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.formatter.cel.v3.Cel
+                            cel_config:
+                              enable_string_functions: true
               use_remote_address: true
               upgrade_configs:
                 - upgrade_type: websocket
@@ -441,6 +530,31 @@ listener:
               common_http_protocol_options:
                 idle_timeout: 3600s
                 max_headers_count: 1000
+              local_reply_config:
+                mappers:
+                  - filter:
+                      and_filter:
+                        filters:
+                          - header_filter:
+                              header:
+                                name: content-type
+                                string_match:
+                                  prefix: application/grpc
+                          - extension_filter:
+                              name: envoy.access_loggers.extension_filters.cel
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
+                                expression: response.code_details == 'dynamic_module' ||
+                                  string(filter_state['envoy.filters.network.http_connection_manager.local_reply_owner']).contains('@')
+                                cel_config:
+                                  enable_string_conversion: true
+                    headers_to_add:
+                      - header:
+                          key: grpc-status
+                          value: "%CEL(response.code == 200 ? '0' : response.code == 400 ? '13' : response.code == 401 ? '16' : response.code == 403 ? '7' :
+                            response.code == 404 ? '12' : response.code == 429 ? '14' : response.code == 502 ? '14' : response.code == 503 ?
+                            '14' : response.code == 504 ? '14' : '2')%"
+                        append_action: ADD_IF_ABSENT
               request_headers_timeout: 60s
               path_with_escaped_slashes_action: UNESCAPE_AND_REDIRECT
               strip_trailing_host_dot: true
@@ -615,12 +729,44 @@ listener:
                 max_header_field_size_kb: 128
               access_log:
                 - name: envoy.access_loggers.stdout
+                  filter:
+                    header_filter:
+                      header:
+                        name: :path
+                        string_match:
+                          safe_regex:
+                            regex: "[!#-\\[\\]-~]*"
+                        treat_missing_header_as_empty: true
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.access_loggers.stream.v3.StdoutAccessLog
                     log_format:
                       text_format_source:
                         inline_string: |
                           %REQ(:PATH)% %ROUTE_NAME%
+                - name: envoy.access_loggers.stdout
+                  filter:
+                    header_filter:
+                      header:
+                        name: :path
+                        invert_match: true
+                        string_match:
+                          safe_regex:
+                            regex: "[!#-\\[\\]-~]*"
+                        treat_missing_header_as_empty: true
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.access_loggers.stream.v3.StdoutAccessLog
+                    log_format:
+                      text_format_source:
+                        inline_string: >
+                          %CEL(request.headers[":path"].matches(r'^[\t -~\xa0-\x{2027}\x{202f}-\x{2065}\x{206a}-\x{10ffff}]*$') ?
+                          request.headers[":path"].replace('"', '%22').replace('\\', '%5C').replace('\t', '%09').replace(' ', '%20') :
+                          'hex:%x'.format([request.headers[":path"]]))% %ROUTE_NAME%
+                      formatters:
+                        - name: envoy.formatter.cel
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.formatter.cel.v3.Cel
+                            cel_config:
+                              enable_string_functions: true
               use_remote_address: true
               upgrade_configs:
                 - upgrade_type: websocket
@@ -633,6 +779,31 @@ listener:
               common_http_protocol_options:
                 idle_timeout: 3600s
                 max_headers_count: 1000
+              local_reply_config:
+                mappers:
+                  - filter:
+                      and_filter:
+                        filters:
+                          - header_filter:
+                              header:
+                                name: content-type
+                                string_match:
+                                  prefix: application/grpc
+                          - extension_filter:
+                              name: envoy.access_loggers.extension_filters.cel
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
+                                expression: response.code_details == 'dynamic_module' ||
+                                  string(filter_state['envoy.filters.network.http_connection_manager.local_reply_owner']).contains('@')
+                                cel_config:
+                                  enable_string_conversion: true
+                    headers_to_add:
+                      - header:
+                          key: grpc-status
+                          value: "%CEL(response.code == 200 ? '0' : response.code == 400 ? '13' : response.code == 401 ? '16' : response.code == 403 ? '7' :
+                            response.code == 404 ? '12' : response.code == 429 ? '14' : response.code == 502 ? '14' : response.code == 503 ?
+                            '14' : response.code == 504 ? '14' : '2')%"
+                        append_action: ADD_IF_ABSENT
               request_headers_timeout: 60s
               path_with_escaped_slashes_action: UNESCAPE_AND_REDIRECT
               strip_trailing_host_dot: true
@@ -815,12 +986,44 @@ listener:
                 max_header_field_size_kb: 128
               access_log:
                 - name: envoy.access_loggers.stdout
+                  filter:
+                    header_filter:
+                      header:
+                        name: :path
+                        string_match:
+                          safe_regex:
+                            regex: "[!#-\\[\\]-~]*"
+                        treat_missing_header_as_empty: true
                   typed_config:
                     "@type": type.googleapis.com/envoy.extensions.access_loggers.stream.v3.StdoutAccessLog
                     log_format:
                       text_format_source:
                         inline_string: |
                           %REQ(:PATH)% %ROUTE_NAME%
+                - name: envoy.access_loggers.stdout
+                  filter:
+                    header_filter:
+                      header:
+                        name: :path
+                        invert_match: true
+                        string_match:
+                          safe_regex:
+                            regex: "[!#-\\[\\]-~]*"
+                        treat_missing_header_as_empty: true
+                  typed_config:
+                    "@type": type.googleapis.com/envoy.extensions.access_loggers.stream.v3.StdoutAccessLog
+                    log_format:
+                      text_format_source:
+                        inline_string: >
+                          %CEL(request.headers[":path"].matches(r'^[\t -~\xa0-\x{2027}\x{202f}-\x{2065}\x{206a}-\x{10ffff}]*$') ?
+                          request.headers[":path"].replace('"', '%22').replace('\\', '%5C').replace('\t', '%09').replace(' ', '%20') :
+                          'hex:%x'.format([request.headers[":path"]]))% %ROUTE_NAME%
+                      formatters:
+                        - name: envoy.formatter.cel
+                          typed_config:
+                            "@type": type.googleapis.com/envoy.extensions.formatter.cel.v3.Cel
+                            cel_config:
+                              enable_string_functions: true
               use_remote_address: true
               upgrade_configs:
                 - upgrade_type: websocket
@@ -833,6 +1036,31 @@ listener:
               common_http_protocol_options:
                 idle_timeout: 3600s
                 max_headers_count: 1000
+              local_reply_config:
+                mappers:
+                  - filter:
+                      and_filter:
+                        filters:
+                          - header_filter:
+                              header:
+                                name: content-type
+                                string_match:
+                                  prefix: application/grpc
+                          - extension_filter:
+                              name: envoy.access_loggers.extension_filters.cel
+                              typed_config:
+                                "@type": type.googleapis.com/envoy.extensions.access_loggers.filters.cel.v3.ExpressionFilter
+                                expression: response.code_details == 'dynamic_module' ||
+                                  string(filter_state['envoy.filters.network.http_connection_manager.local_reply_owner']).contains('@')
+                                cel_config:
+                                  enable_string_conversion: true
+                    headers_to_add:
+                      - header:
+                          key: grpc-status
+                          value: "%CEL(response.code == 200 ? '0' : response.code == 400 ? '13' : response.code == 401 ? '16' : response.code == 403 ? '7' :
+                            response.code == 404 ? '12' : response.code == 429 ? '14' : response.code == 502 ? '14' : response.code == 503 ?
+                            '14' : response.code == 504 ? '14' : '2')%"
+                        append_action: ADD_IF_ABSENT
               request_headers_timeout: 60s
               path_with_escaped_slashes_action: UNESCAPE_AND_REDIRECT
               strip_trailing_host_dot: true
