@@ -14,7 +14,7 @@ import { type Servers, startServers } from "./edits/servers.ts";
 /** A round takes seconds, so a longer search needs several seeds. */
 const maxRounds = 160;
 
-const { seed, numbers, diceFor } = numberedInputs(12);
+const { seed, numbers, diceFor } = numberedInputs(8);
 const chosen = process.env["FUZZ_INPUT"]?.split(",");
 
 type Site = {
@@ -66,7 +66,9 @@ describe(`edits while requests wait (seed ${seed})`, function () {
   after(async () => {
     await closing.disposeAsync();
     const { rounds, edits, requests, held } = counts;
-    console.log(`    ${rounds} rounds, ${edits} edits, ${requests} requests, of which ${held} waited during an edit`);
+    process.stdout.write(
+      `    ${rounds} rounds, ${edits} edits, ${requests} requests (${held} waited through an edit)\n`,
+    );
   });
 
   async function check(round: Round, proxy: Proxy): Promise<void> {

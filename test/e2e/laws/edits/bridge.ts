@@ -18,5 +18,5 @@ export async function startBridge({ from, to }: Link): Promise<Server> {
 
 if (import.meta.main) {
   await Promise.all((JSON.parse(process.argv[2] ?? "") as readonly Link[]).map(startBridge));
-  console.log("listening");
+  process.stdout.write("listening\n");
 }

@@ -67,7 +67,10 @@ function sendHttp2(session: ClientHttp2Session, { path, headers, kind }: Sent, f
   stream.on("response", (got) => read(stream, got[":status"] ?? 0, got, finish));
   stream.on("error", () => finish(reset)).on("close", () => finish(reset));
   if (kind === "upload") stream.write("o");
-  return { goOn: () => void (stream.writable && stream.end("k")), leave: () => void stream.destroy() };
+  const goOn = () => {
+    if (stream.writable) stream.end("k");
+  };
+  return { goOn, leave: () => void stream.destroy() };
 }
 
 /** Requests over HTTP/2 share a connection. Those over HTTP/1.1 have one each. */

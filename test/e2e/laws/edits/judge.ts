@@ -1,6 +1,7 @@
 // What a request must get after it has waited through some edits.
 import type { Outcome } from "./clients.ts";
 import { markOf } from "./code.ts";
+import { traitsOf } from "./places.ts";
 import { type ExtensionName, extensionNames, type State } from "./states.ts";
 import type { Visit } from "./visits.ts";
 
@@ -12,6 +13,7 @@ export type Evidence = {
   readonly mayBeCut: boolean;
   /** The machine was so slow that a token call has passed its fixed timeout. */
   readonly hasLoginTimedOut: boolean;
+  readonly hasRemovedClusters: boolean;
 };
 
 /** Whether the request's rule, and all that it needs, is there throughout. */
@@ -29,16 +31,41 @@ function stayingExtensions({ door }: Visit, states: readonly State[]): readonly 
   });
 }
 
+/**
+ * Whether an edit ends the last use of a Service that the request has yet to reach or hear from. Envoy then keeps its
+ * cluster only for seconds: docs/reference/filter-laws.md#where-a-law-does-not-hold
+ */
+function mayLoseCluster({ place }: Visit, states: readonly State[]): boolean {
+  const [first] = states;
+  const calls = place === "script" || place === "plugin";
+  const losesCaller = (state: State) =>
+    extensionNames.some(
+      (name) => first?.[name] && (state[name]?.kind !== first[name].kind || state[name].reach !== first[name].reach),
+    );
+  const losesAuth = (state: State) => state.listenerAuth === 0 && first?.listenerAuth !== 0;
+  return states.some(
+    (state) =>
+      (state.backend !== first?.backend && traitsOf(place).holder !== "backend") ||
+      ((calls || place === "listener") && losesAuth(state)) ||
+      (calls && losesCaller(state)),
+  );
+}
+
+function isExcused(visit: Visit, status: number, { states, hasLoginTimedOut, hasRemovedClusters }: Evidence): boolean {
+  if (status === 401) return visit.place === "login" && hasLoginTimedOut;
+  return (status === 500 || status === 503) && hasRemovedClusters && mayLoseCluster(visit, states);
+}
+
 /** Returns what is wrong, if anything. `outcome` is undefined if the request has not ended. */
 export function judge(visit: Visit, outcome: Outcome | undefined, evidence: Evidence): string | undefined {
-  const { states, hasReachedBackend, mayBeCut, hasLoginTimedOut } = evidence;
+  const { states, hasReachedBackend, mayBeCut } = evidence;
   if (visit.isStranger && hasReachedBackend) return "has SKIPPED ITS GUARD";
   if (visit.leaves) return undefined;
   if (outcome === undefined) return "hangs";
   if (!ruleStays(visit, states)) return undefined;
   if (outcome.kind === "reset") return mayBeCut ? undefined : "was reset";
   const { status, headers, body } = outcome;
-  if (visit.place === "login" && hasLoginTimedOut && status === 401) return undefined;
+  if (isExcused(visit, status, evidence)) return undefined;
   const expected = visit.isStranger ? 403 : visit.kind === "websocket" ? 101 : 200;
   if (status !== expected) return `got ${status} instead of ${expected} (${body.slice(0, 80).trim()})`;
   if (visit.isStranger) return undefined;

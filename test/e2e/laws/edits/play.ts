@@ -23,6 +23,7 @@ const statistics = {
   drained: String.raw`^listener_manager\.listener_(modified|removed|in_place_updated)$`,
   warming: String.raw`^listener_manager\.total_listeners_warming$`,
   draining: String.raw`^listener_manager\.total_(listeners|filter_chains)_draining$`,
+  removedClusters: String.raw`^cluster_manager\.cluster_removed$`,
   timeouts: String.raw`upstream_rq_timeout$`,
 };
 
@@ -53,6 +54,12 @@ async function untilSteady(proxy: Proxy, clients: Clients): Promise<void> {
   await stirMemory(clients);
 }
 
+/** The result tells whether the counters have risen since this call. */
+async function followCounters(proxy: Proxy, pattern: string): Promise<() => Promise<boolean>> {
+  const before = await proxy.count(pattern);
+  return async () => (await proxy.count(pattern)) > before;
+}
+
 const describeVisit = ({ protocol, path, isStranger }: Visit) =>
   `${protocol} ${path}${isStranger ? " (a stranger)" : ""}`;
 
@@ -69,7 +76,11 @@ export async function play(round: Round, proxy: Proxy, servers: Servers): Promis
   cleaning.defer(gate.open);
   await untilSteady(proxy, others);
   const visits = await Array.fromAsync(round.places, (place) => visitsAt(place, tag, others));
-  const [drained, timeouts] = [await proxy.count(statistics.drained), await proxy.count(statistics.timeouts)];
+  const [haveDrained, haveTimedOut, haveRemoved] = await Promise.all([
+    followCounters(proxy, statistics.drained),
+    followCounters(proxy, statistics.timeouts),
+    followCounters(proxy, statistics.removedClusters),
+  ]);
 
   arrived.clear();
   gate.close();
@@ -96,11 +107,14 @@ export async function play(round: Round, proxy: Proxy, servers: Servers): Promis
   await until(async () => proxy.hasDied() || (await proxy.count(statistics.requests)) > 0, patienceMs);
 
   const hasDied = proxy.hasDied();
-  const mayBeCut = hasDied || (proxy.drainsFast && (await proxy.count(statistics.drained)) > drained);
-  const hasLoginTimedOut = (await proxy.count(statistics.timeouts)) > timeouts;
+  const ofRound = {
+    states,
+    mayBeCut: hasDied || (proxy.drainsFast && (await haveDrained())),
+    hasLoginTimedOut: await haveTimedOut(),
+    hasRemovedClusters: await haveRemoved(),
+  };
   const faults = all.flatMap(({ visit, client }) => {
-    const evidence = { states, hasReachedBackend: arrived.has(visit.path), mayBeCut, hasLoginTimedOut };
-    const fault = judge(visit, client.outcome(), evidence);
+    const fault = judge(visit, client.outcome(), { ...ofRound, hasReachedBackend: arrived.has(visit.path) });
     return fault === undefined ? [] : `${describeVisit(visit)} ${fault}`;
   });
   return { faults: hasDied ? ["ENVOY HAS DIED", ...faults] : faults, requests: all.length, held: held ?? [] };

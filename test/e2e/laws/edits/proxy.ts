@@ -84,7 +84,7 @@ export const hasStepsLeft = (reconciler: Reconciler): Promise<boolean> =>
   reconciler.read(() => {
     const tables = reconciler.inspectTables().filter(({ name }) => keptTables.includes(name));
     if (tables.length !== keptTables.length) throw new Error(`the operator lacks one of: ${keptTables.join(", ")}`);
-    return tables.some(({ size }) => size > 0);
+    return tables.some(({ size }) => size() > 0);
   });
 
 type Condition = { readonly type?: string; readonly status?: string; readonly message?: string };

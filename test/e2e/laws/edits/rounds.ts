@@ -38,7 +38,7 @@ export function drawRound(dice: Dice): Round {
   }
   // A delay cannot be cut short, so few rounds have one.
   const drawn = places.filter((place) => canWait(from, place) && dice.chance(place === "delay" ? 0.15 : 0.4));
-  return { from, places: drawn.length > 0 ? drawn : ["auth"], edits, lingers: dice.chance(0.03) };
+  return { from, places: drawn.length > 0 ? drawn : ["auth"], edits, lingers: dice.chance(0.08) };
 }
 
 function known(start: Edit, edits: readonly Edit[], lingers = false): Round {
