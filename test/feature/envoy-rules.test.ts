@@ -26,7 +26,7 @@ const translateAll = () =>
     rootNamespace: "gatewright-system",
     nowMs: 0,
     absent: [],
-    onError: (table, key, error) => assert.fail(`${table} ${key}: ${String(error)}`),
+    onBug: ({ table, key, error }) => assert.fail(`${table} ${key}: ${String(error)}`),
   });
 
 function extremesOf(value: unknown): readonly unknown[] {

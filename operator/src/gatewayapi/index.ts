@@ -165,3 +165,4 @@ export { guardedTargetsOf, isProtectedFromPruning, prunedGuardWarning } from "./
 export { translateBuffers } from "./buffers.ts";
 export { budgetBytesOf } from "./namespace-budget.ts";
 export { ruleLabelOf } from "./route-prefixes.ts";
+export { type Bug, createBugContainment, describeBug, locateBug } from "./status/index.ts";

@@ -5,7 +5,10 @@ import { joinProblems, type Problem } from "./problem.ts";
 
 /** Turns the fields that we cannot read into problems, with the reason that the API has for the object's condition. */
 export const asProblems = (unread: readonly UnreadField[], reason = "UnsupportedValue"): readonly Problem[] =>
-  unread.map((each) => ({ ...each, reason: each.reason === "GuardsDeleted" ? "GuardsDeleted" : reason }));
+  unread.map((each) => ({
+    ...each,
+    reason: each.reason === "GuardsDeleted" ? "GuardsDeleted" : each.reason === "InternalError" ? each.reason : reason,
+  }));
 
 export const unreadProblem = (object: MaybeUnread, reason?: string): Problem | undefined =>
   joinProblems(asProblems(unreadFieldsOf(object), reason));

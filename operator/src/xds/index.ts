@@ -71,3 +71,4 @@ export {
 export { credentialsOfCollectors } from "./filter-resources.ts";
 export { trustBundleName } from "./trust-bundle.ts";
 export { echoedMethods, isPathException, skipsCredential } from "./upstream-filters/index.ts";
+export { createResourceCloser } from "./closer.ts";

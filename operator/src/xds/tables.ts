@@ -40,6 +40,7 @@ import {
   allTableNeeds,
   buildRouteTable,
   buildVirtualHost,
+  type HostBuild,
   tableNeedsOf,
   withModuleFacts,
   withSharedListVariant,
@@ -71,13 +72,15 @@ export type XdsTables = { readonly [type in ResourceType]: Table<ProxyResource> 
   readonly extensionGroups: Table<ExtensionGroup>;
 };
 
+export type HostBuilds = { readonly hostBuilds: Table<HostBuild & { readonly table: RouteTable }> };
+
 /** Each part is encoded once, however many proxies and resources use it. The tables by proxy only look it up. */
 export function createXdsTables(
   graph: Graph,
   ir: Ir,
   needsHost: (host: string) => boolean = () => true,
   { caFile, socketFolder }: { readonly caFile?: string; readonly socketFolder?: string } = {},
-): XdsTables {
+): XdsTables & HostBuilds {
   const createBuildTable = <B extends ResourceBuild>(
     type: ResourceType,
     keysOf: readonly Table<unknown>[],
@@ -260,6 +263,7 @@ export function createXdsTables(
       [hostUses],
       (name) => virtualHosts.get(virtualHostKeyOf(name))?.encoded,
     ),
+    hostBuilds: virtualHosts,
     limitsIn,
     limitsOfHost,
     hostsOfPart: parts.hostsOf,

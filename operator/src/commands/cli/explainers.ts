@@ -3,6 +3,7 @@
 import { type DefaultsName, latestDefaults } from "@gatewright/crd-types/internal";
 import { createLogger, deepEqual } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
+import { locateBug } from "../../gatewayapi/index.ts";
 import {
   type CaseOptions,
   explain,
@@ -148,16 +149,17 @@ async function translateToExplainer(
   { controllerName, operatorNamespace: rootNamespace, defaults, question: onlyQuestion }: ExplainSourceOptions,
   io: Io,
 ): Promise<Explainer> {
-  const logger = createLogger({ level: "warn", format: "text", write: io.err });
   const modules = createAssumedModules();
   // As in standalone mode and `check`, no other controller is assumed to read objects that come from files.
   const settings = { controllerName, rootNamespace, defaults, ...(isFiles && { isOnlyController: isFiles }) };
-  const { translation, store, xds, ir, close } = await translateObjects(changes, {
+  const { translation, store, xds, ir, bugs, close } = await translateObjects(changes, {
     invalid,
     settings,
     modules,
     needsHost: onlyQuestion?.kind === "request" ? reachableHostsFilter(onlyQuestion) : undefined,
-    logger,
+    logger: createLogger({ level: "warn", format: "text", write: io.err }),
+    // The notes name them.
+    logsBugs: false,
     bindAddress: "0.0.0.0",
   });
   const ports = [...ir.listeners.keys()]
@@ -169,6 +171,7 @@ async function translateToExplainer(
   return {
     ports,
     notes: [
+      ...(bugs?.() ?? []).map((bug) => locateBug(bug, known.place)),
       ...(modules.isUsed() ? ["The modules of TrafficExtensions were not fetched, and are assumed to load."] : []),
       ...(translation.providerOrders.size() > 0
         ? ["The keys of identity providers were not fetched, and are assumed to be available."]

@@ -4,10 +4,11 @@ import type { MetricDefinition } from "../../core/telemetry/index.ts";
 import { type DesiredStatus, statusKey } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 
-type ObjectMetricSources = Pick<Reconciler, "statuses"> & { readonly translation?: Reconciler["translation"] };
+type ObjectMetricSources = Pick<Reconciler, "statuses" | "bugs"> & { readonly translation?: Reconciler["translation"] };
 
 export const objectMetrics = (tables: ObjectMetricSources): readonly MetricDefinition[] => [
   notServedMetric(tables),
+  failedStepsMetric(tables),
   staleKeysMetric(tables),
   crashedPluginsMetric(tables),
   ...namespaceCostMetrics(tables),
@@ -33,6 +34,18 @@ const notServedMetric = ({ statuses, translation }: ObjectMetricSources): Metric
       const reason = failure === undefined ? "OwnedHostname" : String(fieldOf(failure, "reason"));
       return [{ labels: { kind: desired.kind, object: desired.key, reason }, value: 1 }];
     }),
+});
+
+const failedStepsMetric = ({ bugs }: ObjectMetricSources): MetricDefinition => ({
+  name: "gatewright_translation_failures",
+  help: "The entries for which a step of translation fails, which is a bug, by what is closed for them.",
+  kind: "gauge",
+  labels: ["closes"],
+  read: () =>
+    [...Map.groupBy(bugs?.() ?? [], ({ closes }) => closes)].map(([closes, { length }]) => ({
+      labels: { closes },
+      value: length,
+    })),
 });
 
 const staleKeysMetric = ({ statuses }: ObjectMetricSources): MetricDefinition => ({

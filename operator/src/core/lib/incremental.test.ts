@@ -122,6 +122,42 @@ describe("createGraph()", () => {
     );
   });
 
+  it("lists the entries that throw, also in an index, until they no longer do", () => {
+    const graph = createGraph({ onError: () => undefined });
+    const inputs = graph.source<number>("inputs");
+    const digits = graph.index("digits", inputs, (value) => [value.toFixed(value)]);
+    graph.map("texts", { from: inputs, compute: (value) => "x".repeat(value) });
+    const failing = () => graph.repair.failures().map(({ table, key }) => `${table} ${key}`);
+    inputs.set("bad", -1);
+    inputs.set("good", 0);
+    graph.settle();
+    assert.deepEqual([failing(), [...digits.keys()]], [["digits bad", "texts bad"], ["0"]]);
+    inputs.set("bad", undefined);
+    graph.settle();
+    assert.deepEqual(failing(), []);
+  });
+
+  it("shows an override of a source only to derived tables, and tells watchers only what remains", () => {
+    const graph = createGraph();
+    const inputs = graph.source<number>("inputs");
+    const doubles = graph.map("doubles", { from: inputs, compute: (value) => 2 * value });
+    inputs.set("x", 1);
+    graph.settle();
+    const changed = doubles.watch();
+    const release = graph.repair.holdWatchers();
+    graph.repair.override(inputs, "x", 5)();
+    const undo = graph.repair.override(inputs, "y", 2);
+    graph.settle();
+    release();
+    assert.deepEqual([[...changed.take()], [...inputs.keys()], doubles.get("y")], [["y"], ["x"], 4]);
+    inputs.set("y", 3);
+    graph.settle();
+    assert.deepEqual([inputs.get("y"), doubles.get("y")], [3, 4]);
+    undo();
+    graph.settle();
+    assert.equal(doubles.get("y"), 6);
+  });
+
   it("keeps the last value if a function throws, and continues", () => {
     const errors: string[] = [];
     const graph = createGraph({ onError: (table, key) => errors.push(`${table}/${key}`) });

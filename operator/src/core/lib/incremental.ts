@@ -9,7 +9,24 @@
 // A table may read only tables created before it, so one pass in the order of creation updates everything.
 
 import { deepEqual } from "./equal.ts";
-import { hasItem, itemsOf, type SmallSet, smallSetOf, withItem, withoutItem } from "./small-set.ts";
+import {
+  adjustKeyReferences,
+  type Cell,
+  clearDependencies,
+  dirtyFlag,
+  type EntryRef,
+  getOrCreateCell,
+  type IndexGroup,
+  type InternalTable,
+  keyReference,
+  notifyIndexes,
+  originsOf,
+  refOf,
+  setOf,
+  writeCell,
+} from "./graph-cells.ts";
+import { createGraphRepair, type GraphRepair } from "./graph-repair.ts";
+import { hasItem, itemsOf, type SmallSet, smallSetOf, withItem } from "./small-set.ts";
 import { createStructuralSharing } from "./sharing.ts";
 
 /**
@@ -109,10 +126,8 @@ export type Graph = {
   readonly computations: () => number;
   /** All tables in the order of their creation, for debugging. Call it while no update runs. */
   readonly inspect: () => readonly InspectedTable[];
+  readonly repair: GraphRepair;
 };
-
-/** An entry of a table. `rank` is the table's position in the result of `inspect`. */
-export type EntryRef = { readonly rank: number; readonly key: string };
 
 export type InspectedTable = Pick<Table<unknown>, "name" | "get" | "keys" | "size"> & {
   readonly kind: "source" | "derived" | "index";
@@ -123,63 +138,12 @@ export type InspectedTable = Pick<Table<unknown>, "name" | "get" | "keys" | "siz
 };
 
 export type GraphOptions = {
-  /** Called if a derived function throws, which is a bug. Its last value stays, and the update continues. */
+  /**
+   * Called if a function throws, which is a bug. The update then continues, and its results are not safe to use while
+   * `repair.failures` lists any. Without this option, the update throws.
+   */
   readonly onError?: (table: string, key: string, error: unknown) => void;
 };
-
-/** A key of a table. `dependents` have read it; `dependencies` are what it was computed from. */
-type Cell = {
-  readonly table: InternalTable;
-  readonly key: string;
-  value: unknown;
-  dependents: SmallSet<Cell>;
-  dependencies: SmallSet<Cell>;
-  /**
-   * The flags `dirtyFlag` and `changedFlag`, plus one `keyReference` for each table in `keysOf` that has this key. They
-   * are packed into one number, because there are many cells.
-   */
-  state: number;
-};
-
-/** The cell is in `due` of its table. */
-const dirtyFlag = 1;
-/** The cell is in `changed` of its table. */
-const changedFlag = 2;
-const keyReference = 4;
-
-/**
- * The internal state of a table. Its pending work is in lists of cells, because sets of keys would take a fifth of the
- * startup time with many routes.
- */
-type InternalTable = {
-  readonly name: string;
-  readonly kind: InspectedTable["kind"];
-  readonly rank: number;
-  readonly isDeferrable: boolean;
-  /**
-   * Flags, by table rank, that say which tables have pending work. All tables of a graph share this array. There are
-   * hundreds of tables, and most have no work.
-   */
-  readonly busy: boolean[];
-  readonly cells: Map<string, Cell>;
-  /** What `refresh` has to process: the table's own cells or, for an index, the cells of the table that it groups. */
-  due: Cell[];
-  /** Cells with new values that `indexes` have not processed yet. */
-  changed: Cell[];
-  readonly followers: InternalTable[];
-  readonly indexes: InternalTable[];
-  readonly watchers: Set<string>[];
-  readonly refresh: (cell: Cell) => void;
-  size: number;
-};
-
-/**
- * The keys in one group of an index. A single key is stored bare, since most groups have one and a `Set` takes 200
- * bytes.
- */
-type IndexGroup = string | Set<string>;
-
-const setOf = (members: IndexGroup): Set<string> => (typeof members === "string" ? new Set([members]) : members);
 
 const noKeys: ReadonlySet<string> = new Set();
 
@@ -197,8 +161,21 @@ export function createGraph(options: GraphOptions = {}): Graph {
   let reads: Cell[] = [];
   let isDeferrable = false;
   let computations = 0;
+  let hiddenChanges = 0;
+  const errors = new Map<InternalTable, Map<string, unknown>>();
 
-  function internalTableOf(table: Table<unknown>): InternalTable {
+  function noteError(table: InternalTable, key: string, error: unknown): void {
+    if (options.onError === undefined) throw error;
+    errors.set(table, (errors.get(table) ?? new Map<string, unknown>()).set(key, error));
+    options.onError(table.name, key, error);
+  }
+
+  function forgetError(table: InternalTable, key: string): void {
+    const ofTable = errors.get(table);
+    if (ofTable?.delete(key) && ofTable.size === 0) errors.delete(table);
+  }
+
+  function internalTableOf(table: Pick<Table<unknown>, "name">): InternalTable {
     const found = internals.get(table);
     if (found === undefined) throw new Error(`table ${table.name} belongs to another graph`);
     return found;
@@ -218,6 +195,10 @@ export function createGraph(options: GraphOptions = {}): Graph {
       indexes: [],
       watchers: [],
       refresh,
+      origins: [],
+      equal: undefined,
+      overrides: undefined,
+      held: undefined,
       size: 0,
     };
     tables.push(table);
@@ -226,7 +207,8 @@ export function createGraph(options: GraphOptions = {}): Graph {
   }
 
   function read(table: InternalTable, key: string): unknown {
-    if (reader === undefined) return table.cells.get(key)?.value;
+    if (reader === undefined)
+      return (table.kind === "source" ? table.overrides?.get(key) : undefined) ?? table.cells.get(key)?.value;
     if (table.rank >= reader.table.rank)
       throw new Error(`${reader.table.name} may not read ${table.name}, which is made after it`);
     // Reading an absent value is a dependency, too: the reader must run again when the value appears.
@@ -268,7 +250,14 @@ export function createGraph(options: GraphOptions = {}): Graph {
     { isMoot }: SourceOptions<V> = {},
   ): SourceTable<V> {
     const table = makeTable(name, "source", () => undefined);
+    table.equal = equal;
     const set = (key: string, value: V | undefined) => {
+      if (table.overrides?.has(key)) {
+        table.overrides.set(key, value);
+        hiddenChanges++;
+        for (const watcher of table.watchers) watcher.add(key);
+        return;
+      }
       const cell = table.cells.get(key);
       const before = cell?.value as V | undefined;
       if (before === value || (before !== undefined && value !== undefined && equal(before, value))) return;
@@ -290,26 +279,27 @@ export function createGraph(options: GraphOptions = {}): Graph {
       // Forget what the cell has read. `dirtyFlag` is cleared only afterwards, so that `dropIfUnused` keeps the cell
       // meanwhile.
       clearDependencies(cell);
+      if (errors.size > 0) forgetError(table, cell.key);
       const before = cell.value as V | undefined;
-      const after = cell.state < keyReference ? undefined : computeAt(cell);
-      cell.state &= ~dirtyFlag;
-      if (before === undefined || after === undefined || !(before === after || equal(before, after)))
-        writeCell(cell, share && after ? share(after) : after);
+      try {
+        const after = computeAt(cell);
+        cell.state &= ~dirtyFlag;
+        if (before === undefined || after === undefined || !(before === after || equal(before, after)))
+          writeCell(cell, share && after ? share(after) : after);
+      } catch (error) {
+        cell.state &= ~dirtyFlag;
+        noteError(table, cell.key, error);
+      }
     }
 
     function computeAt(cell: Cell): V | undefined {
+      if (table.overrides?.has(cell.key)) return table.overrides.get(cell.key) as V | undefined;
+      if (cell.state < keyReference) return undefined;
       reader = cell;
       reads = [];
       try {
         computations++;
         return compute(cell.key);
-      } catch (error) {
-        if (options.onError === undefined) {
-          cell.state &= ~dirtyFlag;
-          throw error;
-        }
-        options.onError(name, cell.key, error);
-        return cell.value as V | undefined;
       } finally {
         cell.dependencies = smallSetOf(reads);
         reader = undefined;
@@ -317,6 +307,8 @@ export function createGraph(options: GraphOptions = {}): Graph {
     }
 
     const table = makeTable(name, "derived", refresh);
+    table.equal = equal;
+    table.origins.push(...keySourceTables);
     for (const upstream of keySourceTables) {
       upstream.followers.push(table);
       for (const { key, value } of upstream.cells.values())
@@ -340,10 +332,15 @@ export function createGraph(options: GraphOptions = {}): Graph {
     function refresh({ key, value: stored }: Cell): void {
       // Look the value up again if the queued cell is empty, since a new cell may have replaced it. Do so too if the
       // grouped table is an index, whose cells hold `IndexGroup` instead of sets.
-      const value = stored === undefined || upstream.kind === "index" ? of.get(key) : (stored as V);
+      const value = upstream.kind === "index" ? of.get(key) : ((stored ?? upstream.cells.get(key)?.value) as V);
       const before = memberships.get(key);
       let after: SmallSet<string>;
-      if (value !== undefined) for (const bucket of bucketsOf(value, key)) after = withItem(after, bucket);
+      if (errors.size > 0) forgetError(table, key);
+      try {
+        if (value !== undefined) for (const bucket of bucketsOf(value, key)) after = withItem(after, bucket);
+      } catch (error) {
+        return noteError(table, key, error);
+      }
       if (before === after) return;
       for (const bucket of itemsOf(before)) if (!hasItem(after, bucket)) removeFromBucket(bucket, key);
       for (const bucket of itemsOf(after)) if (!hasItem(before, bucket)) addToBucket(bucket, key);
@@ -367,6 +364,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
     const table = makeTable(name, "index", refresh);
     // An index depends on every change of a value, not only on added and removed keys.
     upstream.indexes.push(table);
+    table.origins.push(upstream);
     for (const cell of upstream.cells.values()) if (cell.value !== undefined) table.due.push(cell);
     const stored = publicTable<IndexGroup>(table);
     const get = (bucket: string) => {
@@ -415,6 +413,7 @@ export function createGraph(options: GraphOptions = {}): Graph {
   };
 
   return {
+    repair: createGraphRepair(tables, errors, internalTableOf, () => computations + hiddenChanges),
     source,
     map,
     join,
@@ -436,25 +435,24 @@ export function createGraph(options: GraphOptions = {}): Graph {
       }
     },
     computations: () => computations,
-    inspect: () => tables.map((table) => inspectTable(table, tables)),
+    inspect: () => tables.map((table) => inspectTable(table)),
   };
 }
 
-function* keysIn({ cells }: InternalTable): Generator<string> {
-  for (const [key, cell] of cells) if (cell.value !== undefined) yield key;
+function* keysIn({ kind, cells, overrides }: InternalTable): Generator<string> {
+  const real = kind === "source" ? overrides : undefined;
+  for (const [key, cell] of cells) if (cell.value !== undefined && !real?.has(key)) yield key;
+  for (const [key, value] of real ?? []) if (value !== undefined) yield key;
 }
 
 /** Reads only what the graph keeps for its updates, so that debugging support costs no memory. */
-function inspectTable(table: InternalTable, all: readonly InternalTable[]): InspectedTable {
+function inspectTable(table: InternalTable): InspectedTable {
   const { name, kind, cells } = table;
   const membersAt = (key: string) => setOf((cells.get(key)?.value as IndexGroup | undefined) ?? new Set());
-  const refsOf = (found: Iterable<Cell>) =>
-    [...new Set(found)].map((cell) => ({ rank: cell.table.rank, key: cell.key }));
+  const refsOf = (found: Iterable<Cell>) => [...new Set(found)].map(refOf);
   function inputsOf(key: string): readonly EntryRef[] {
-    const grouped = all.find(({ indexes }) => indexes.includes(table));
-    if (grouped !== undefined) return [...membersAt(key)].map((member) => ({ rank: grouped.rank, key: member }));
-    const origins = all.flatMap((other) => (other.followers.includes(table) ? (other.cells.get(key) ?? []) : []));
-    return refsOf([...origins.filter(({ value }) => value !== undefined), ...itemsOf(cells.get(key)?.dependencies)]);
+    const cell = cells.get(key);
+    return cell === undefined ? [] : refsOf([...originsOf(cell), ...itemsOf(cell.dependencies)]);
   }
   return {
     name,
@@ -465,73 +463,4 @@ function inspectTable(table: InternalTable, all: readonly InternalTable[]): Insp
     inputsOf,
     readersOf: (key) => refsOf(itemsOf(cells.get(key)?.dependents)),
   };
-}
-
-function getOrCreateCell(table: InternalTable, key: string): Cell {
-  let cell = table.cells.get(key);
-  if (cell === undefined) {
-    cell = { table, key, value: undefined, dependents: undefined, dependencies: undefined, state: 0 };
-    table.cells.set(key, cell);
-  }
-  return cell;
-}
-
-/** Stores a value and marks its dependents. The value may be the same object with new content, as in an index. */
-function writeCell(cell: Cell, value: unknown): void {
-  const { table, key } = cell;
-  if (cell.value === undefined && value === undefined) return dropIfUnused(cell);
-  const sizeChange = cell.value === undefined ? 1 : value === undefined ? -1 : 0;
-  cell.value = value;
-  table.size += sizeChange;
-  for (const watcher of table.watchers) watcher.add(key);
-  if (sizeChange !== 0)
-    for (const follower of table.followers) adjustKeyReferences(follower, key, sizeChange * keyReference);
-  if (cell.dependents !== undefined) for (const dependent of itemsOf(cell.dependents)) markDirty(dependent);
-  if (table.indexes.length > 0 && (cell.state & changedFlag) === 0) {
-    cell.state |= changedFlag;
-    table.changed.push(cell);
-    table.busy[table.rank] = true;
-  }
-  dropIfUnused(cell);
-}
-
-function adjustKeyReferences(table: InternalTable, key: string, change: number): void {
-  const cell = getOrCreateCell(table, key);
-  cell.state += change;
-  markDirty(cell);
-}
-
-function markDirty(cell: Cell): void {
-  if ((cell.state & dirtyFlag) !== 0) return;
-  cell.state |= dirtyFlag;
-  const { due, busy, rank } = cell.table;
-  due.push(cell);
-  busy[rank] = true;
-}
-
-function notifyIndexes(table: InternalTable): void {
-  const { changed } = table;
-  table.changed = [];
-  for (const index of table.indexes) {
-    index.due = index.due.concat(changed);
-    index.busy[index.rank] = true;
-  }
-  for (const cell of changed) {
-    cell.state &= ~changedFlag;
-    dropIfUnused(cell);
-  }
-}
-
-function dropIfUnused({ table, key, value, dependents, dependencies, state }: Cell): void {
-  if (value === undefined && state === 0 && dependents === undefined && dependencies === undefined)
-    table.cells.delete(key);
-}
-
-function clearDependencies(cell: Cell): void {
-  if (cell.dependencies === undefined) return;
-  for (const dependency of itemsOf(cell.dependencies)) {
-    dependency.dependents = withoutItem(dependency.dependents, cell);
-    dropIfUnused(dependency);
-  }
-  cell.dependencies = undefined;
 }

@@ -73,7 +73,6 @@ export {
   type ChangedKeys,
   createGraph,
   type DerivedOptions,
-  type EntryRef,
   type Graph,
   type GraphOptions,
   type InspectedTable,
@@ -82,6 +81,8 @@ export {
   type SourceTable,
   type Table,
 } from "./incremental.ts";
+export type { EntryRef } from "./graph-cells.ts";
+export type { Failure } from "./graph-repair.ts";
 export { normalPath, normalPathRegex } from "./normal-path.ts";
 export { type Logger, silentLogger } from "./logger.ts";
 export { isImpossibleKey, namespaceOf, objectKey } from "./object-key.ts";

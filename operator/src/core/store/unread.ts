@@ -4,9 +4,9 @@ export type UnreadField = {
   readonly field: string;
   /**
    * With `GuardsDeleted`, the source makes an object fail closed because its filters were deleted with their CRD. Its
-   * status has that reason too.
+   * status has that reason too. With `InternalError`, translation does so because one of its steps throws.
    */
-  readonly reason: "UnknownField" | "UnsupportedValue" | "GuardsDeleted";
+  readonly reason: "UnknownField" | "UnsupportedValue" | "GuardsDeleted" | "InternalError";
   readonly message: string;
 };
 

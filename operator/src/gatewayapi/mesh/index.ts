@@ -4,4 +4,4 @@ export { createMesh, meshSettingsOf, type MeshView, withMeshEntry } from "./mesh
 export { createMeshRoutes, type FilteredPorts } from "./mesh-routes.ts";
 export { createXMeshes, type XMeshView } from "./xmeshes.ts";
 export { portCarriesHttp } from "./port-protocol.ts";
-export { isHeadless, tcpPortsOf } from "./service-ports.ts";
+export { clusterIPsOf, isHeadless, tcpPortsOf } from "./service-ports.ts";

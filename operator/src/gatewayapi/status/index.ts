@@ -4,3 +4,4 @@ export { createStatuses, statusKey } from "./statuses.ts";
 export { filtersAllowedAnywhere, notAllowedMessage } from "./http-filter.ts";
 export { describeMtlsDisabling } from "./mtls.ts";
 export { createServedRules, type RulesAtParent, type ServedRules } from "./rules-at.ts";
+export { type Bug, createBugContainment, describeBug, locateBug } from "./bugs.ts";

@@ -2,8 +2,7 @@
 // errors and warnings. A stub is a made-up object that replaces one that the files lack.
 import type { DefaultsName } from "@gatewright/crd-types/internal";
 import { type Change, storedKinds } from "../../core/store/index.ts";
-import { messageOf } from "../../core/lib/index.ts";
-import { unknownAcknowledgements } from "../../gatewayapi/index.ts";
+import { describeBug, unknownAcknowledgements } from "../../gatewayapi/index.ts";
 import type { PlaceholderValues } from "./as-applied.ts";
 import { findEnvoyRejections, type Validate } from "./envoy-validation.ts";
 import { assumeMissingParents } from "./assumed.ts";
@@ -87,7 +86,8 @@ export function translateInputs(inputs: readonly Input[], options: CheckOptions)
     throw new RangeError(result().findings.find(({ rule }) => rule === "file")?.message);
   const { findings, objects } = result();
   const crash = findings.find(({ rule }) => rule === "internal");
-  if (crash !== undefined) throw new Error(crash.message);
+  if (crash !== undefined)
+    throw new Error(`${crash.file}:${crash.line}: ${crash.kind} ${crash.name}: ${crash.message}`);
   const translated: Translated = translationRun.translated;
   return { translated, objects, fileOf: (kind: string, key: string) => written.get(`${kind} ${key}`)?.document.file };
 }
@@ -158,7 +158,12 @@ function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModul
       nowMs,
       absent: clusterKinds.absent,
       assumesModules,
-      onError: (table, key, error) => collector.add(internalErrorFinding(table, key, error)),
+      onBug: (bug) => {
+        const finding = { rule: "internal", message: describeBug(bug) } as const;
+        const object = bug.objects.find(({ kind, key }) => written.has(`${kind} ${key}`));
+        if (object === undefined) collector.add({ ...unlocatedError, ...finding });
+        else reporter.report({ ...object, field: "", ...finding });
+      },
     });
   const translated = translate(allObjects);
   const mayBeAsWritten = defaults === undefined && !changes.some(({ kind }) => kind === "GatewayClass");
@@ -196,9 +201,3 @@ function createGatewayClass(name: string, controllerName: string): Change {
 }
 
 const unlocatedError = { ...noObject, severity: "error", file: "", line: 1, column: 1, field: "" } as const;
-
-const internalErrorFinding = (table: string, key: string, error: unknown): Finding => ({
-  ...unlocatedError,
-  rule: "internal",
-  message: `a bug: a translation step failed (${table}, ${key}): ${messageOf(error)}`,
-});

@@ -128,7 +128,7 @@ function withoutClass(setup: Setup, ...written: readonly Name[]) {
 
 function translated(setup: Setup, ...written: readonly Name[]) {
   const { changes } = loadText("a.yaml", textOf(written, setup));
-  return translateOnce(changes, { ...settings, absent: [], onError: (_, key) => assert.fail(key) });
+  return translateOnce(changes, { ...settings, absent: [], onBug: ({ key }) => assert.fail(key) });
 }
 
 const statusOf = (object: string, ...stated: Parameters<typeof translated>): string =>

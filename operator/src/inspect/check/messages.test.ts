@@ -46,7 +46,7 @@ describe("reportObjectProblems()", () => {
         ...options,
         nowMs: Date.parse("2026-12-01"),
         absent: [],
-        onError: (_table, _key, error) => assert.fail(String(error)),
+        onBug: ({ error }) => assert.fail(String(error)),
       });
       const reporter = createFindingReporter({ collector, written, isComplete: false, mayAllowMore: true });
       reportObjectProblems(change(translated), { reporter, assumed: assumed.names, isWritten, isComplete: false });

@@ -2,6 +2,8 @@
 import type { DefaultsName } from "@gatewright/crd-types/internal";
 import {
   assumedAddresses,
+  type Bug,
+  createBugContainment,
   createTranslation,
   type InspectedTranslation,
   type Placement,
@@ -13,7 +15,7 @@ import {
 import { createGraph } from "../../core/lib/index.ts";
 import { type Change, createStore, type Store, type StoredKind } from "../../core/store/index.ts";
 import { assumedModule, type ModuleState } from "../../modules/index.ts";
-import { checkExtension, createXdsTables, type XdsTables } from "../../xds/index.ts";
+import { checkExtension, createResourceCloser, createXdsTables, type XdsTables } from "../../xds/index.ts";
 
 export type Translated = InspectedTranslation & {
   readonly store: Store;
@@ -33,14 +35,14 @@ export type TranslateOnceOptions = {
   readonly absent: readonly StoredKind[];
   /** If true, each module is taken to be ready. Otherwise the fail strategy of its extension applies. */
   readonly assumesModules?: boolean;
-  /** Called for a bug in Gatewright. Other objects are still translated. */
-  readonly onError: (table: string, key: string, error: unknown) => void;
+  /** Called for a bug in Gatewright. What it concerns fails closed, and other objects are still translated. */
+  readonly onBug: (bug: Bug) => void;
 };
 
 /** Translates objects once, assuming that all addresses are assigned and that Envoy accepts everything. */
 export function translateOnce(changes: readonly Change[], options: TranslateOnceOptions): ExtendableTranslation {
-  const { controllerName, rootNamespace, defaults, nowMs, absent, onError } = options;
-  const graph = createGraph({ onError });
+  const { controllerName, rootNamespace, defaults, nowMs, absent, onBug } = options;
+  const graph = createGraph({ onError: () => undefined });
   const store = createStore(graph);
   const placements = graph.source<Placement>("placements");
   const proxyStates = graph.source<ProxyState>("proxyStates");
@@ -64,16 +66,28 @@ export function translateOnce(changes: readonly Change[], options: TranslateOnce
   clock.set("now", nowMs);
   for (const kind of absent) unavailable.set(kind, { kind: "absent" });
 
-  let added = 0;
-  function add(newChanges: readonly Change[]): void {
-    store.apply(newChanges.map((change) => withClusterIP(change, added++)));
+  const closer = createResourceCloser(translation.ir, xds);
+  const containment = createBugContainment(graph, { store, settings }, translation, closer);
+  function settle(): void {
     graph.settle();
+    for (const _ of containment.contain()) graph.settle();
+  }
+
+  function add(newChanges: readonly Change[]): void {
+    translate(newChanges);
+    for (const bug of containment.bugs()) onBug(bug);
+  }
+
+  let added = 0;
+  function translate(newChanges: readonly Change[]): void {
+    store.apply(newChanges.map((change) => withClusterIP(change, added++)));
+    settle();
     for (const key of translation.gateways.keys()) {
       if (placements.get(key) !== undefined) continue;
       placements.set(key, assumedPlacement(store, key));
       proxyStates.set(key, { kind: "ready" });
     }
-    graph.settle();
+    settle();
     if (!options.assumesModules) return;
     for (const key of translation.extensionPlans.keys()) {
       const states = [...(translation.extensionPlans.get(key) ?? [])].flatMap(([className, plan]) =>
@@ -81,7 +95,7 @@ export function translateOnce(changes: readonly Change[], options: TranslateOnce
       );
       modules.set(key, new Map(states));
     }
-    graph.settle();
+    settle();
   }
 
   add(changes);

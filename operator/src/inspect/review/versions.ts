@@ -2,8 +2,8 @@
 // the input lacks get made-up stubs.
 import { type DefaultsName, defaultsAnnotation } from "@gatewright/crd-types/internal";
 import { memoryProblem } from "../../cluster/source/index.ts";
-import { messageOf } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
+import { locateBug } from "../../gatewayapi/index.ts";
 import { type Input, type Manifests, type PlaceholderValues, readManifests, translateOnce } from "../check/index.ts";
 import { type ObjectFieldRef, withDefaultClass } from "../overview/index.ts";
 import type { Configuration } from "../request-classes/index.ts";
@@ -120,8 +120,8 @@ export function createTranslator(
       nowMs: Date.now(),
       absent: [],
       assumesModules: true,
-      onError: (table, key, error) => {
-        throw new ReviewError(`a bug: a translation step failed (${table}, ${key}): ${messageOf(error)}`);
+      onBug: (bug) => {
+        throw new ReviewError(locateBug(bug, source.manifests?.place));
       },
     });
     return {

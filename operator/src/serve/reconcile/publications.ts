@@ -16,9 +16,8 @@ import {
 } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
 import { buildAmendments, xdsResourceTypes } from "../../xds/index.ts";
-import { createDrainingTables } from "./draining-tables.ts";
+import type { DrainingTables } from "./draining-tables.ts";
 import type { Publisher } from "./publisher.ts";
-import type { RemovedTable } from "./removed-tables.ts";
 import type { Round } from "./round.ts";
 import type { ReconcilerSources } from "./sources.ts";
 import type { ReconcilerTables } from "./tables.ts";
@@ -33,7 +32,9 @@ export type ChangePublisher = {
 
 type ChangePublisherOptions = {
   readonly publisher: Publisher | undefined;
-  readonly removedTables: Table<RemovedTable>;
+  readonly draining: DrainingTables;
+  /** The configurations that a bug has closed. */
+  readonly closed: () => ReadonlySet<ConfigurationKey>;
   /** Whether the changes of a configuration are held back until the module of an extension has been fetched. */
   readonly isHeld: (proxy: ConfigurationKey) => boolean;
 };
@@ -42,9 +43,8 @@ export function createChangePublisher(
   graph: Graph,
   { store, placements }: ReconcilerSources,
   { translation, ir, xds }: ReconcilerTables,
-  { publisher, removedTables, isHeld }: ChangePublisherOptions,
+  { publisher, draining, closed, isHeld }: ChangePublisherOptions,
 ): ChangePublisher {
-  const draining = createDrainingTables(graph, { ir, xds, placements, removed: removedTables });
   const resourceWatchers = new Map(
     xdsResourceTypes.map((type) => [type, [xds[type].watch(), draining[type]?.watch()]]),
   );
@@ -57,6 +57,8 @@ export function createChangePublisher(
   const pendingRemovals = new Set<ConfigurationKey>();
   const publishedProxies = new Set<ConfigurationKey>();
   const heldBackChanges = new Map<ConfigurationKey, readonly ResourceChange[]>();
+
+  const isHeldBack = (proxy: ConfigurationKey) => isHeld(proxy) && !closed().has(proxy);
 
   function publish(): ReturnType<ChangePublisher["publish"]> {
     const changedGateways = new Set(changedProxies.flatMap((changed) => [...changed.take()]));
@@ -88,6 +90,8 @@ export function createChangePublisher(
       placed.map((gateway) => [configurationOf(gateway), []]),
     );
     if ([...changedMesh.take()].some((key) => translation.mesh.get(key))) byProxy.set(nodesConfiguration, []);
+    // Envoys that have their resources from another replica must learn that these are gone.
+    for (const proxy of closed()) if (!publishedProxies.has(proxy)) byProxy.set(proxy, []);
     for (const [type, changed] of resourceWatchers) {
       for (const key of new Set(changed.flatMap((each) => [...(each?.take() ?? [])]))) {
         const { proxy, name } = parseResourceUseKey(key);
@@ -120,10 +124,10 @@ export function createChangePublisher(
     changes: readonly ResourceChange[],
   ): readonly ResourceChange[] {
     const earlier = heldBackChanges.get(proxy);
-    if (earlier === undefined && !isHeld(proxy)) return changes;
+    if (earlier === undefined && !isHeldBack(proxy)) return changes;
     const latest = new Map([...(earlier ?? []), ...changes].map((each) => [`${each.type} ${each.name}`, each]));
     const { due = [], later } = Object.groupBy(latest.values(), ({ type, resource }) =>
-      isHeld(proxy) && (type !== "endpoint" || resource === undefined) ? "later" : "due",
+      isHeldBack(proxy) && (type !== "endpoint" || resource === undefined) ? "later" : "due",
     );
     if (later === undefined) heldBackChanges.delete(proxy);
     else heldBackChanges.set(proxy, later);

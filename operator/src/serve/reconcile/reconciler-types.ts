@@ -2,6 +2,7 @@
 // one pass of that loop, and a table is its cache of one step's results, by key.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type {
+  Bug,
   DesiredStatus,
   ExtensionCheck,
   MeshNodes,
@@ -14,7 +15,7 @@ import type {
   UsableCertificate,
 } from "../../gatewayapi/index.ts";
 import type { ConfigurationKey, GatewayKey, Ir, NodeReport } from "../../core/ir/index.ts";
-import type { Clock, InspectedTable, Logger, Sensitive, Table } from "../../core/lib/index.ts";
+import type { Clock, Graph, GraphOptions, InspectedTable, Logger, Sensitive, Table } from "../../core/lib/index.ts";
 import type { DatabaseStore, ModuleStore } from "../../modules/index.ts";
 import type { ProviderStore } from "../../providers/index.ts";
 import type { Change, OptionalField, Store, StoredKind } from "../../core/store/index.ts";
@@ -42,6 +43,10 @@ export type ReconcilerOptions = {
   readonly providers?: Omit<ProviderStore, "fetchKeys">;
   /** Without it, no status says that Envoy has stopped a script. */
   readonly readStatistics?: ReadStatistics;
+  /** False if the caller reports `bugs` itself. */
+  readonly logsBugs?: boolean;
+  /** Lets tests make steps throw. */
+  readonly createGraph?: (options: GraphOptions) => Graph;
   /** How long changes wait for each other during a burst. Default: 100. */
   readonly maxDelayMs?: number;
   /** For a fast start: rounds follow each other at once and compute no statuses, until `started` is called. */
@@ -114,6 +119,8 @@ export type Reconciler = {
   readonly settled: () => Promise<void>;
   /** Calls `listener` after each round. Returns a function that unsubscribes. */
   readonly onRound: (listener: (round: Round) => void) => () => void;
+  /** The steps of translation that throw now. */
+  readonly bugs?: () => readonly Bug[];
   /** How often derived functions have run, as a measure of work. */
   readonly computations: () => number;
   /** All tables, for debugging. Call it within `read`. Their values contain secrets. */

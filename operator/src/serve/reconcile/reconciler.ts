@@ -1,7 +1,10 @@
 import { preferredListenersKey } from "../../core/ir/index.ts";
 import { createGraph, systemClock } from "../../core/lib/index.ts";
-import { meshSettingsOf, quarantineKeyIn } from "../../gatewayapi/index.ts";
+import { createBugContainment, meshSettingsOf, quarantineKeyIn } from "../../gatewayapi/index.ts";
+import { createResourceCloser } from "../../xds/index.ts";
 import { createAckHandler } from "./acks.ts";
+import { createBugLog } from "./bug-log.ts";
+import { createDrainingTables } from "./draining-tables.ts";
 import { createEnrolmentSteps } from "./enrolment-steps.ts";
 import { createFeed, databaseFeedSource, providerFeedSource } from "./feeds.ts";
 import { createInbox } from "./inbox.ts";
@@ -31,13 +34,8 @@ const sliceMs = 8;
  */
 export function createReconciler(options: ReconcilerOptions): Reconciler {
   const { logger, publisher, clock = systemClock } = options;
-  const graph = createGraph({
-    onError: (table, key, error) =>
-      logger.error(
-        { table, key, err: error },
-        "a translation step failed; this is a bug; its last result stays in effect",
-      ),
-  });
+  // `containment` deals with steps that throw.
+  const graph = (options.createGraph ?? createGraph)({ onError: () => undefined });
   const sources = createSources(graph, clock);
   const time = createTranslationTime(graph, clock, () => loop.wake());
   const tables = createTables(graph, sources, time.table, options);
@@ -92,9 +90,23 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     clock,
     logger,
   });
+  const draining = createDrainingTables(graph, {
+    ir,
+    xds,
+    placements: sources.placements,
+    removed: removedTables.table,
+  });
+  const containment = createBugContainment(
+    graph,
+    { store, settings: options.settings },
+    translation,
+    createResourceCloser(ir, xds, draining),
+  );
+  const logBugs = createBugLog(logger);
   const publications: ChangePublisher = createChangePublisher(graph, sources, tables, {
     publisher,
-    removedTables: removedTables.table,
+    draining,
+    closed: containment.closed,
     isHeld: transitions.isHeld,
   });
   const inbox = createInbox(store);
@@ -113,11 +125,16 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     loop.wake();
   }
 
-  const settle = () => graph.settleInSlices(sliceMs, { defers: isStarting, onPause: overtaking.onPause });
+  async function settle(): Promise<void> {
+    await graph.settleInSlices(sliceMs, { defers: isStarting, onPause: overtaking.onPause });
+    // No endpoints may overtake these updates, which are trials.
+    for (const _ of containment.contain()) await graph.settleInSlices(sliceMs, { defers: isStarting });
+  }
 
   /** Updates the sources that follow from results of translation. */
   async function syncFeedbackSources(): Promise<void> {
-    while (syncLastKnownGood()) await settle();
+    // What a failed step has left missing or outdated must not be remembered as good.
+    while (containment.closed().size === 0 && syncLastKnownGood()) await settle();
     if (enrolmentSteps.sync()) await settle();
     for (const feed of [providerFeed, databaseFeed]) if (feed?.sync().size) await settle();
     const fetched = [...(moduleFeed?.sync() ?? [])];
@@ -143,6 +160,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     await settle();
     if (!isComplete) return;
     await syncFeedbackSources();
+    if (options.logsBugs !== false) logBugs(containment.bugs());
     const { wanted: changedGateways, proxies } = publications.publish();
     transitions.published();
     leavingLimits.published();
@@ -207,6 +225,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
         }),
       ),
     needsPods: () => meshSettingsOf(translation.mesh)?.allowsConsumerRoutes === true,
+    bugs: containment.bugs,
     refusals: acks.refusals,
     settled: loop.settled,
     onRound: (listener) => {
