@@ -21,6 +21,7 @@ export type Standalone = {
   readonly directory: string;
   /** Writes a file as an editor does, by rename, so that nobody reads half of it. */
   readonly write: (name: string, yaml: string) => Promise<void>;
+  /** Removes the objects of a file. */
   readonly remove: (name: string) => Promise<void>;
   /** The status that the product wrote last for an object, or undefined. */
   readonly status: (kind: string, namespace: string, name: string) => Promise<StatusFile | undefined>;
@@ -158,7 +159,8 @@ export async function startStandalone({ files, args = [], ...options }: Standalo
   return {
     directory,
     write,
-    remove: (name) => rm(join(directory, name)),
+    // A deleted file would keep its objects for a second.
+    remove: (name) => write(name, "# removed\n"),
     status,
     statusWhen,
     outputWhen,
