@@ -20,7 +20,16 @@ export const xdsResourceTypes = [
 /** An Envoy resource as it goes over the wire. */
 export type EncodedResource = Pick<
   XdsResource,
-  "version" | "typeUrl" | "body" | "isSentAlone" | "yieldsTo" | "facts" | "variantAt" | "preferred" | "compact"
+  | "version"
+  | "typeUrl"
+  | "body"
+  | "isSentAlone"
+  | "yieldsTo"
+  | "graceMs"
+  | "facts"
+  | "variantAt"
+  | "preferred"
+  | "compact"
 >;
 
 /** A resource that a proxy needs. */

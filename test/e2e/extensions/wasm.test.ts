@@ -40,7 +40,7 @@ describe("a TrafficExtension with wasm", function () {
     await gateway.stamps("x-plugin-config", 'mode = "block"');
   });
 
-  it("runs at the Gateway for the Service that it targets, and learns nothing of other requests", async () => {
+  it("runs at the Gateway for the Service that it targets, and cannot see other requests", async () => {
     await gateway.configure({ rootNamespace: "team-a" });
     const spec = {
       targetRefs: [{ kind: "Service", name: "helper" }],

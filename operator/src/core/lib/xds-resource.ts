@@ -29,6 +29,8 @@ export type XdsResource = {
   readonly isSentAlone?: true;
   /** Another version of this resource that serves as well, and that Envoy must not free. An Envoy that has it keeps it. */
   readonly yieldsTo?: string;
+  /** For a cluster: how long an Envoy keeps it after its last use, in place of the server's default. */
+  readonly graceMs?: number;
   /**
    * For endpoints with topology hints: the variant that an Envoy at this location gets instead. Undefined: it gets the
    * resource itself.

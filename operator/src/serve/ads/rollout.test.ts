@@ -22,6 +22,7 @@ function setUp() {
       lastDue: () => 1,
       isAcknowledged: () => !isBusy,
       warming: new Set(),
+      graceOf: () => undefined,
     },
     { clock: { ...clock, now: () => nowMs }, logger: silentLogger, stepTimeoutMs: 10_000, graceMs: 5_000 },
   );

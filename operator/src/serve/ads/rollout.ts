@@ -18,6 +18,8 @@ export type RolloutTarget = {
   readonly isAcknowledged: (type: ResourceType, response: number) => boolean;
   /** Clusters that wait for their endpoints. */
   readonly warming: ReadonlySet<string>;
+  /** The grace period of an unused cluster that has one of its own. */
+  readonly graceOf: (cluster: string) => number | undefined;
 };
 
 export type RolloutOptions = {
@@ -255,12 +257,13 @@ export class Rollouts {
     if (current.timedOut) for (const cluster of [...unused, ...expired]) this.#unusedClusters.add(cluster);
     else {
       if (expired.size > 0) this.#target.removeClusters(expired);
-      if (unused.size > 0) this.#startGracePeriod(unused);
+      const byGrace = Map.groupBy(unused, (cluster) => this.#target.graceOf(cluster) ?? this.#options.graceMs);
+      for (const [graceMs, clusters] of byGrace) this.#startGracePeriod(new Set(clusters), graceMs);
     }
   }
 
-  #startGracePeriod(clusters: Set<string>): void {
-    const cancel = this.#options.clock.after(this.#options.graceMs, () => {
+  #startGracePeriod(clusters: Set<string>, graceMs: number): void {
+    const cancel = this.#options.clock.after(graceMs, () => {
       this.#gracePeriods.delete(clusters);
       // If a rollout is running, remove the clusters only after it: it may switch a listener to an old route table that
       // still uses them.

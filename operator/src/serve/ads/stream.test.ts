@@ -297,6 +297,21 @@ describe("make before break", () => {
     assert.deepEqual(client.take(), ["cluster -a"]);
   });
 
+  it("keeps a cluster for a grace period of its own", () => {
+    const client = settled();
+    client.publish({ type: "cluster", name: "p", resource: { ...makeResource("cluster", "p"), graceMs: 3 * graceMs } });
+    client.ack("cluster");
+    client.ask("endpoint", { subscribe: ["p"] });
+    client.ack("endpoint");
+    client.take();
+    client.publish(drop("cluster", "p"), drop("cluster", "a"), drop("endpoint", "a"));
+    client.proxy.clock.advance(graceMs);
+    assert.deepEqual(client.take(), ["cluster -a"]);
+    client.ack("cluster");
+    client.proxy.clock.advance(2 * graceMs);
+    assert.deepEqual(client.take(), ["cluster -p"]);
+  });
+
   it("keeps a cluster that is needed again within the grace period", () => {
     const client = settled();
     client.publish(drop("cluster", "a"), drop("endpoint", "a"), set("route", "t", { edition: 2 }));

@@ -115,6 +115,7 @@ export class AdsStream {
         lastDue: (type) => sessions[type].lastDue(),
         isAcknowledged: (type, response) => sessions[type].isAcknowledged(response),
         warming: warming.names,
+        graceOf: (cluster) => view.hidden("cluster", cluster)?.graceMs,
       },
       { clock, logger, stepTimeoutMs: options.stepTimeoutMs, graceMs: options.graceMs },
     );

@@ -29,6 +29,7 @@ function servicesOf(state: State, { servers: { ports }, address }: Setting): rea
     ...when(
       state.lost !== "servers",
       ...holders.flatMap((name) => service(name, address, ports[name])),
+      ...service("other-processor", address, ports.processor),
       ...service("gatewright-ratelimit", address, ports.limits, { namespace: root, port: 8_081 }),
     ),
     ...service("clock", address, ports.backend),
@@ -45,7 +46,7 @@ function filtersOf(state: State, setting: Setting): readonly Manifest[] {
     ...when(
       state.lost !== "filters",
       filter("auth", { forwardAuth: at("auth") }),
-      filter("processor", { externalProcessor: at("processor") }),
+      filter("processor", { externalProcessor: at(state.otherProcessor ? "other-processor" : "processor") }),
       filter("quota", { globalRateLimit: { requests: 1_000 + state.filters, failureMode: "Closed", timeout: "1m" } }),
       filter("login", { oidc: { issuer: servers.issuer, clientID: "app", scopes: ["openid", `v${state.filters}`] } }),
       filter("buffer", opaque("buffer", "Buffer", { maxRequestBytes: 1_000 + state.filters })),

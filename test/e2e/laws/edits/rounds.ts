@@ -58,8 +58,8 @@ function editedAndRemoved(kind: Extension["kind"], reach: Extension["reach"], ph
 
 /** Rounds that each run has, by name. All have crashed Envoy 1.40, or are close to one that has. */
 export const knownRounds: Readonly<Record<string, Round>> = {
-  // Envoy drops an idle gRPC client while its calls still run.
-  "long-wait": known({}, [{ otherRoute: 1 }], true),
+  // Envoy drops an idle gRPC client while its calls still run, and ends the calls to a cluster that is removed.
+  "long-wait": known({}, [{ otherRoute: 1, otherProcessor: 1 }], true),
   // Envoy frees an ECDS resource while requests still use its composite filters.
   "last-rule-limit": known({ ruleLimit: 1 }, [{ ruleLimit: 0 }]),
   "first-rule-limit": known({}, [{ ruleLimit: 1 }, { ruleLimit: 0 }]),

@@ -24,6 +24,8 @@ export type State = Readonly<Partial<Record<ExtensionName, Extension | undefined
   readonly lastFilter: number;
   /** The version of the filters that wait, and of the guards. */
   readonly filters: number;
+  /** The processor's filter calls another Service. */
+  readonly otherProcessor: number;
   readonly otherRoute: number;
   readonly otherListener: number;
   readonly certificate: number;
@@ -46,6 +48,7 @@ const counters = [
   "serviceGuard",
   "lastFilter",
   "filters",
+  "otherProcessor",
   "otherRoute",
   "otherListener",
   "certificate",
