@@ -92,7 +92,7 @@ export type Translation = {
   /** The parameters of each Gateway that names some, by its key. */
   readonly parameters?: Table<GatewayParameters>;
   /** Which namespaces may use which hosts. */
-  readonly hostShares?: Omit<HostShares, "bordersWithin" | "sharersOf">;
+  readonly hostShares?: HostShares;
   /** Keyed by BackendTLSPolicy key. */
   readonly tlsPolicies: Table<BackendTlsView>;
   /** The mesh's settings. Read them with `meshSettingsOf`. */

@@ -16,6 +16,9 @@ const assertNone = (found: readonly string[], advice: string) =>
 /** A table for looking up kinds, of which no program builds a value. It grows with the kinds. */
 const growingTable = /^@gatewright\/crd-types(\/kinds)?: KindMap(\.\w+ is now required$|, written)/;
 
+/** Only a translation builds these tables, and the manual shows neither them nor `checkRunning`. */
+const internalTables = /^@gatewright\/operator\/check: checkRunning\(argument 1\)\.hostShares\./;
+
 /**
  * The fields about which two releases disagree, so that no type serves the programs of both: CHANGELOG.md.
  * Each has the presence that today's type gives it, and the releases that had the other. Add no row: keep a required
@@ -81,7 +84,9 @@ describe("today's packages", function () {
 
     it(`keep the types of ${release}`, () => {
       const changed = changedTypes(record, fixed, today);
-      const broken = changed.filter((change) => !growingTable.test(change) && !isDisputed(release, change));
+      const broken = changed.filter(
+        (change) => !growingTable.test(change) && !internalTables.test(change) && !isDisputed(release, change),
+      );
       assertNone(broken, "Programs would no longer compile:");
     });
 
