@@ -74,7 +74,8 @@ function keepLog(launch: Launch): boolean {
 
 function passOn(launch: Launch): void {
   const variables = Object.fromEntries(launch.envPairs.map((pair) => pair.split(/=(.*)/s, 2))) as NodeJS.ProcessEnv;
-  const [flag, flags = ""] = [`--import=${import.meta.url}`, variables["NODE_OPTIONS"]];
+  // With `--import`, Node would load each main file as an ES module, past the hooks of ts-node.
+  const [flag, flags = ""] = [`--require=${JSON.stringify(import.meta.filename)}`, variables["NODE_OPTIONS"]];
   variables["NODE_OPTIONS"] = flags.includes(flag) ? flags : `${flags} ${flag}`.trimStart();
   variables[reportsVariable] = process.env[reportsVariable];
   launch.envPairs = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
