@@ -54,7 +54,7 @@ export async function startMesh(closing: AsyncDisposableStack, servers: Servers)
     await reconciler.settled();
     if (await hasStepsLeft(reconciler)) return false;
     await reconciler.settled();
-    return node.clients().every(({ isCurrent }) => isCurrent);
+    return node.clients().length > 0 && node.clients().every(({ isCurrent }) => isCurrent);
   }
 
   return {

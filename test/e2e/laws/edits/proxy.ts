@@ -76,8 +76,8 @@ export function createApplier(reconciler: Reconciler): (objects: readonly Manife
   };
 }
 
-/** The tables in which the operator keeps what an edit has removed, until Envoy has accepted the rest. */
-const keptTables = ["overlapping extensions", "leaving limits"];
+/** The operator's tables of what an edit has yet to add, such as a module that it fetches, or to remove. */
+const keptTables = ["unappliedExtensions", "overlapping extensions", "leaving limits"];
 
 /** Whether the operator has a further step of an edit to publish. */
 export const hasStepsLeft = (reconciler: Reconciler): Promise<boolean> =>
