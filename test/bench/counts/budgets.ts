@@ -52,8 +52,8 @@ export const startBudgets = {
   ),
   "commands/operator/index.ts": code(
     1_919,
-    3_965,
-    "translation with all warnings, Envoy's messages, the xDS server and the API's client",
+    4_174,
+    "translation with all warnings and the containment of its bugs, Envoy's messages, the xDS server and the API's client",
   ),
   "commands/cli/run-check.ts": code(1_532, 3_493, "translation, Envoy's messages, YAML, and the schemas of the CRDs"),
 };
