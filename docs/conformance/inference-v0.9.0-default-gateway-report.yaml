@@ -1,6 +1,6 @@
 GatewayAPIInferenceExtensionVersion: v1.6.2
 apiVersion: gateway.networking.k8s.io/v1
-date: "2027-01-05T04:33:32Z"
+date: "2027-01-08T17:21:29Z"
 gatewayAPIChannel: experimental
 gatewayAPIVersion: v1.7.1
 implementation:
@@ -9,7 +9,7 @@ implementation:
   organization: gatewright
   project: gatewright
   url: https://gatewright.dev
-  version: v0.8.0
+  version: v0.9.0
 kind: ConformanceReport
 mode: default
 profiles:
