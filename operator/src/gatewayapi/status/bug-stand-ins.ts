@@ -3,7 +3,8 @@
 import { hash } from "node:crypto";
 import { kinds } from "@gatewright/crd-types";
 import { type Fields, fieldsOf, listOf, objectKey, textOf } from "../../core/lib/index.ts";
-import { type Change, type StoredKind, storedKinds, type UnreadField } from "../../core/store/index.ts";
+import { backendKinds, type Change, type StoredKind, storedKinds, type UnreadField } from "../../core/store/index.ts";
+import { backendDefinitionOf } from "../backends/index.ts";
 
 export type ObjectName = { readonly kind: StoredKind; readonly key: string };
 
@@ -90,10 +91,8 @@ const policyForms = [unread, renamed()];
  */
 const formsByKind: ReadonlyMap<StoredKind, readonly Form[]> = new Map<StoredKind, readonly Form[]>([
   ...routeKinds.map((kind) => [kind, routeForms] as const),
-  ["Service", [guarded]],
-  ["ServiceImport", [guarded]],
-  ["XBackend", [unread]],
-  ["InferencePool", [unread]],
+  // Only the backends whose status we write are closed by a field that we cannot read.
+  ...backendKinds.map((kind) => [kind, [backendDefinitionOf(kind).statusList ? unread : guarded]] as const),
   ["EndpointSlice", [removed]],
   ["BackendTLSPolicy", policyForms],
   ["ServicePolicy", policyForms],

@@ -1,24 +1,23 @@
 // Makes a status say that a step of translation has thrown. The status that translation has computed may be missing
 // or outdated then.
 import { type Fields, fieldsOf, listOf, namespaceOf } from "../../core/lib/index.ts";
-import type { StoredKind } from "../../core/store/index.ts";
+import { type BackendKind, isBackendKind, type StoredKind } from "../../core/store/index.ts";
+import { backendDefinitionOf } from "../backends/index.ts";
 import { cutMessage } from "../messages.ts";
 import type { DesiredStatus } from "../views.ts";
 import { isRoute, type Objects, parentRefsOf, reachOfParent } from "./bug-reach.ts";
 
 type StatusKind = DesiredStatus["kind"];
 
-/** The list in which each kind has its conditions for each Gateway. */
-const listsByKind: Readonly<Record<StatusKind, "parents" | "ancestors" | undefined>> = {
+/** The list in which each kind has its conditions for each Gateway. Backends say so in their definitions. */
+const listsByKind: Readonly<Record<Exclude<StatusKind, BackendKind>, "parents" | "ancestors" | undefined>> = {
   HTTPRoute: "parents",
   GRPCRoute: "parents",
   TLSRoute: "parents",
   TCPRoute: "parents",
   UDPRoute: "parents",
-  InferencePool: "parents",
   BackendTLSPolicy: "ancestors",
   ServicePolicy: "ancestors",
-  XBackend: "ancestors",
   XBackendTrafficPolicy: "ancestors",
   XTelemetryPolicy: "ancestors",
   GatewayClass: undefined,
@@ -31,7 +30,8 @@ const listsByKind: Readonly<Record<StatusKind, "parents" | "ancestors" | undefin
   MeshConfig: undefined,
 };
 
-export const hasStatus = (kind: StoredKind): kind is StatusKind => kind in listsByKind;
+export const hasStatus = (kind: StoredKind): kind is StatusKind =>
+  isBackendKind(kind) ? backendDefinitionOf(kind).statusList !== undefined : kind in listsByKind;
 
 export type BugNotice = {
   readonly kind: StatusKind;
@@ -85,7 +85,7 @@ function blankStatus(name: BugNotice, { store, controllerName, isOurs }: BugCont
     return ownRefs.length === 0
       ? undefined
       : { parents: ownRefs.map((parentRef) => ({ parentRef, controllerName, conditions: [] })) };
-  const list = listsByKind[kind];
+  const list = isBackendKind(kind) ? backendDefinitionOf(kind).statusList : listsByKind[kind];
   if (list !== undefined) {
     // Its Gateways are unknown, so it is its own ancestor.
     const { apiVersion = "", metadata } = store.objects[kind].get(key) ?? {};
