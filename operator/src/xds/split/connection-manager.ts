@@ -7,6 +7,7 @@ import {
   HttpConnectionManagerSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { adsConfigSource, packAny } from "../../core/proto/index.ts";
+import { editCheckEntry } from "./edit-check.ts";
 import { hostCheckEntry } from "./host-check.ts";
 import { keyHeader, keyModuleName, keyModulePath } from "./key-module.ts";
 import { scopeCollectionName } from "./scopes.ts";
@@ -27,7 +28,7 @@ export function withScopedRoutes(
   const key = { name: keyHeader, extractType: { case: "index", value: 0 } } as const;
   const added = create(HttpConnectionManagerSchema, {
     earlyHeaderMutationExtensions: [{ name: keyModuleName, typedConfig: module }],
-    httpFilters: [hostCheckEntry()],
+    httpFilters: [hostCheckEntry(), editCheckEntry()],
     routeSpecifier: {
       case: "scopedRoutes",
       value: {
@@ -45,7 +46,7 @@ export function withScopedRoutes(
     ...manager,
     routeSpecifier: added.routeSpecifier,
     earlyHeaderMutationExtensions: [...manager.earlyHeaderMutationExtensions, ...added.earlyHeaderMutationExtensions],
-    // The check is the last filter before the router.
+    // The checks are the last filters before the router.
     httpFilters: manager.httpFilters.toSpliced(-1, 0, ...added.httpFilters),
   };
 }

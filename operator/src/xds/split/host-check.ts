@@ -29,8 +29,6 @@ export const hostCheckConfig = () => ({ [hostCheckFilterName]: packAny(RBACPerRo
 
 let encodedCheck: Uint8Array | undefined;
 
-/** Adds the check to an encoded virtual host. Protobuf merges messages that follow each other. */
-export function withHostCheck(body: Uint8Array): Uint8Array {
-  encodedCheck ??= encode(VirtualHostSchema, create(VirtualHostSchema, { typedPerFilterConfig: hostCheckConfig() }));
-  return Buffer.concat([body, encodedCheck]);
-}
+/** The check as fields of a virtual host, to be appended to the encoded one. */
+export const encodeHostCheck = (): Uint8Array =>
+  (encodedCheck ??= encode(VirtualHostSchema, create(VirtualHostSchema, { typedPerFilterConfig: hostCheckConfig() })));

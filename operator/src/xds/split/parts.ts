@@ -26,7 +26,8 @@ import {
   tableNeedsOf,
   withModuleFacts,
 } from "../route/index.ts";
-import { hostCheckConfig, needsHostCheck, withHostCheck } from "./host-check.ts";
+import { editCheckExemptions, editCheckOf, encodeEditCheck } from "./edit-check.ts";
+import { encodeHostCheck, hostCheckConfig, needsHostCheck } from "./host-check.ts";
 import { keyHeader } from "./key-module.ts";
 import { limitsInPart } from "./shared-limits.ts";
 
@@ -42,21 +43,31 @@ export type TableParts = {
   readonly assemble: (
     part: Omit<TableHead, "discovery">,
     source: string,
-    hosts: readonly EncodedHost[],
+    hosts: readonly HostInPart[],
     limits: readonly LimitInstance[],
   ) => EncodedResource;
 };
 
-/** Adds the check that keeps a rerouted request from leaving its host, if the host needs it. */
-export function prepareHostForPart(host: VirtualHost, encoded: EncodedHost): EncodedHost {
-  if (!needsHostCheck(host)) return encoded;
+type HostInPart = EncodedHost & { readonly editCheck?: string | undefined };
+
+/** Adds the checks that keep a rerouted request at its host, and at that version of it, if the host needs them. */
+export function prepareHostForPart(host: VirtualHost, encoded: EncodedHost): HostInPart {
+  const editCheck = editCheckOf(host, encoded);
+  const checks = [
+    ...(needsHostCheck(host) ? [encodeHostCheck()] : []),
+    ...(editCheck ? [encodeEditCheck(editCheck)] : []),
+  ];
+  if (checks.length === 0) return encoded;
+  // Protobuf merges messages that follow each other.
+  const withChecks = (bytes: Uint8Array) => Buffer.concat([bytes, ...checks]);
   const { body, compact, offers = [] } = encoded;
-  const inPart = compact && new CompactForm(compact.lists, (ids) => withHostCheck(compact.bodyWith(ids)));
+  const inPart = compact && new CompactForm(compact.lists, (ids) => withChecks(compact.bodyWith(ids)));
   return {
     // The host's build and its part both keep these bytes already, so a third copy is not kept.
     get body() {
-      return withHostCheck(body);
+      return withChecks(body);
     },
+    editCheck,
     offers,
     ...(inPart && { compact: inPart }),
   };
@@ -97,9 +108,9 @@ export function createTableParts(
     // Extensions may move a request to any host. That is safe in the part that has all hosts, so that part exempts all
     // of them from the check.
     const exempt = isWholeTablePart(part.name) && tablesWithRerouting.get(source) ? hostCheckConfig() : {};
-    return buildRouteTable({ ...part, discovery: "inline" }, partHosts, limits, { ...modulesIn(source), ...exempt }, [
-      keyHeader,
-    ]);
+    const current = editCheckExemptions(partHosts.flatMap(({ editCheck }) => editCheck ?? []));
+    const configs = { ...modulesIn(source), ...exempt, ...current };
+    return buildRouteTable({ ...part, discovery: "inline" }, partHosts, limits, configs, [keyHeader]);
   };
   const uses = graph.index("xds part uses", ir.routeTables, ({ proxy, keyModuleFolder, staysWhole }, table) =>
     keyModuleFolder

@@ -51,8 +51,13 @@ function mayLoseCluster({ place }: Visit, states: readonly State[]): boolean {
   );
 }
 
+/** With split tables, Envoy selects the route again from the newest table, and we refuse the request if its host differs. */
+const mayMeetEditedHost = ({ place }: Visit, [first]: readonly State[]): boolean =>
+  (first?.splitTables ?? 0) > 0 && traitsOf(place).holder !== "backend";
+
 function isExcused(visit: Visit, status: number, { states, hasLoginTimedOut, hasRemovedClusters }: Evidence): boolean {
   if (status === 401) return visit.place === "login" && hasLoginTimedOut;
+  if (status === 503 && mayMeetEditedHost(visit, states)) return true;
   return (status === 500 || status === 503) && hasRemovedClusters && mayLoseCluster(visit, states);
 }
 

@@ -64,6 +64,8 @@ export const knownRounds: Readonly<Record<string, Round>> = {
   "last-rule-limit": known({ ruleLimit: 1 }, [{ ruleLimit: 0 }]),
   "first-rule-limit": known({}, [{ ruleLimit: 1 }, { ruleLimit: 0 }]),
   "last-listener-limit": known({ listenerLimit: 1, listenerAuth: 1 }, [{ listenerLimit: 0 }, { listenerLimit: 2 }]),
+  // Envoy selects the route again from the newest scoped routes, whose guards are in other slots.
+  "split-table": known({ splitTables: 1, listenerAuth: 1 }, [{ ruleLimit: 1 }]),
   "skipped-guard": editedAndRemoved("lua", "all", "UNSPECIFIED"),
   "script-with-except": editedAndRemoved("lua", "except", "UNSPECIFIED"),
   "plugin-with-except": editedAndRemoved("wasm", "except", "AUTHZ"),
