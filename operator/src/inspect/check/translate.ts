@@ -74,7 +74,12 @@ export function translateOnce(changes: readonly Change[], options: TranslateOnce
   }
 
   function add(newChanges: readonly Change[]): void {
-    translate(newChanges);
+    try {
+      translate(newChanges);
+    } catch (error) {
+      // Only the containment throws, if the same bug is in the code that closes objects.
+      onBug({ table: "containment", key: "all objects", error, closes: "gateways", objects: [] });
+    }
     for (const bug of containment.bugs()) onBug(bug);
   }
 
