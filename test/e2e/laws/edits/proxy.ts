@@ -76,15 +76,17 @@ export function createApplier(reconciler: Reconciler): (objects: readonly Manife
   };
 }
 
-/** The operator's tables of what an edit has yet to add, such as a module that it fetches, or to remove. */
+/** The operator's tables of what an edit has yet to add or to remove. */
 const keptTables = ["unappliedExtensions", "overlapping extensions", "leaving limits"];
 
-/** Whether the operator has a further step of an edit to publish. */
+/** Whether the operator has a further step of an edit to publish, or holds the edit back for a module. */
 export const hasStepsLeft = (reconciler: Reconciler): Promise<boolean> =>
   reconciler.read(() => {
     const tables = reconciler.inspectTables().filter(({ name }) => keptTables.includes(name));
     if (tables.length !== keptTables.length) throw new Error(`the operator lacks one of: ${keptTables.join(", ")}`);
-    return tables.some(({ size }) => size() > 0);
+    const { statuses } = reconciler;
+    const isFetching = [...statuses.keys()].some((key) => JSON.stringify(statuses.get(key)).includes("code is being"));
+    return isFetching || tables.some(({ size }) => size() > 0);
   });
 
 type Condition = { readonly type?: string; readonly status?: string; readonly message?: string };
