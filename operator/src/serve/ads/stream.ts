@@ -322,9 +322,8 @@ export class AdsStream {
   reconsider(type: ResourceType, name: string): void {
     this.#processPublications();
     if (!this.#started) return;
-    const { view, sessions } = this.#parts;
-    const visible = view.shown(type, name);
-    sessions[type].touch(name, typeof visible === "string" ? undefined : visible);
+    const visible = this.#parts.view.shown(type, name);
+    this.#parts.sessions[type].touch(name, typeof visible === "string" ? undefined : visible);
   }
 
   /** Resends the resources whose variants differ between two lists of adaptations. The caller then calls `run`. */
