@@ -8,6 +8,7 @@ import { type ExtendedGateway, startExtendedGateway } from "../e2e/support/exten
 import { addresses } from "../lab/index.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { poll } from "../support/wait.ts";
+import { expectEnvoyDeaths } from "../support/envoy-watch.ts";
 import { extension } from "../support/extension-manifests.ts";
 import { send, startLoad } from "../support/http-client.ts";
 import { manifest } from "../support/manifest.ts";
@@ -258,6 +259,7 @@ function describeFailures(): void {
 
   for (const [macro, reason, words] of failures)
     (macro === "CRASH_IN_INIT" ? it : slow.it)(`keep the good build in place of one with ${macro}`, async () => {
+      if (reason === "CrashedInTraffic") expectEnvoyDeaths();
       for (const { message, lost, sent } of await ship(macro, { [macro]: "", GREETING: "bad" }, reason)) {
         assert.match(message, words);
         assert.match(message, /the previous code keeps running$/);
