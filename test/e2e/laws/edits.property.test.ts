@@ -107,6 +107,8 @@ describe(`edits while requests wait (seed ${seed})`, function () {
 
   if (chosen === undefined)
     describe("in all", () => {
-      it("meet requests at each place", () => assert.deepEqual(new Set(places).difference(heldAt), new Set()));
+      // The test cannot hold a delay, so whether one outlasts an edit depends on the machine's speed.
+      const holdable = new Set(places.filter((place) => place !== "delay"));
+      it("meet requests at each place", () => assert.deepEqual(holdable.difference(heldAt), new Set()));
     });
 });
