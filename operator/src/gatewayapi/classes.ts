@@ -67,7 +67,7 @@ export function createClasses(graph: Graph, inputs: TranslationInputs): Table<Cl
       const lastValidSettings = () => lastKnownGood(inputs, "GatewayClass", name);
       const impliedDefaults = () =>
         isNewInstallation ? latestDefaults : ((classesInUse && lastValidSettings()?.defaults) ?? settings.defaults);
-      const defaultsName = declared?.metadata.annotations?.[defaultsAnnotation] ?? impliedDefaults() ?? "none";
+      const defaultsName = declared?.metadata.annotations?.[defaultsAnnotation] ?? impliedDefaults() ?? latestDefaults;
       const view = buildClassView(parameters, defaultsName, lastValidSettings, inputs);
       return {
         ...view,

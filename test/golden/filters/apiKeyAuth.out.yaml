@@ -2,7 +2,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - match:
           prefix: /
           headers:
@@ -52,7 +52,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
@@ -96,7 +96,7 @@ each spec:
 the last spec with except:
   Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
   HTTPFilter Accepted: True Accepted
-  virtualHost shop/web|80+host/*:
+  virtualHost shop/web|80+fast+host/*:
     "@type": VirtualHost
     domains.0: "*"
     routes:
@@ -227,7 +227,7 @@ the last spec with except:
       gatewright.except/switch:
         "@type": ExtensionWithMatcherPerRoute
         xds_matcher: {}
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes:
       - (as in apiKeyAuth, de342080)
       - match.prefix: /

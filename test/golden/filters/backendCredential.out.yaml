@@ -77,7 +77,7 @@ each spec:
     secret shop/filter/credential-50c467987c:
       "@type": Secret
       generic_secret.secret.inline_string: "[redacted]"
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - match.prefix: /
         route:
@@ -237,7 +237,7 @@ each spec:
       "@type": ClusterLoadAssignment
       cluster_name: shop/server|80|tokens
     secret shop/filter/credential-8c59e964c1: (as in backendCredential, 2832b9c8)
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - match.prefix: /
         route:
@@ -365,7 +365,7 @@ the last spec with except:
   endpoint shop/app|80|credentials-cbb82ebe: (as in backendCredential, 2bfe479c)
   endpoint shop/server|80|tokens: (as in backendCredential, d979a874)
   secret shop/filter/credential-8c59e964c1: (as in backendCredential, 2832b9c8)
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes:
       - (as in apiKeyAuth, 2beb04fc)
       - match.prefix: /

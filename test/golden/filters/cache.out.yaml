@@ -2,7 +2,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - match.prefix: /
         route:
@@ -37,7 +37,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - match.prefix: /
         route:
@@ -63,7 +63,7 @@ each spec:
 the last spec with except:
   Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
   HTTPFilter Accepted: True Accepted
-  virtualHost shop/web|80+host/*:
+  virtualHost shop/web|80+fast+host/*:
     "@type": VirtualHost
     domains.0: "*"
     routes.0:
@@ -92,7 +92,7 @@ the last spec with except:
           - (as in bodyLimit, 03808be1)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes:
       - match.prefix: /
         route:

@@ -3,7 +3,7 @@ each spec:
     HTTPRoute Accepted: "True Accepted spec.rules[0].backendRefs: has no effect together with directResponse: no request is forwarded"
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
-    virtualHost shop/web|80+host/shop.example.com:
+    virtualHost shop/web|80+fast+host/shop.example.com:
       routes.0:
         direct_response.status: 204
         route: (removed)
@@ -15,7 +15,7 @@ each spec:
     HTTPRoute Accepted: (as in directResponse, 29a4f875)
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    virtualHost shop/web|80+host/shop.example.com:
+    virtualHost shop/web|80+fast+host/shop.example.com:
       routes.0:
         direct_response:
           status: 503
@@ -38,7 +38,7 @@ the last spec with except:
   HTTPFilter Accepted: True Accepted
   HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes:
       - match:
           prefix: /

@@ -30,7 +30,7 @@ each spec:
     endpoint shop/server|80:
       "@type": ClusterLoadAssignment
       cluster_name: shop/server|80
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - match: (as in apiKeyAuth, 86a128ae)
         direct_response:
           status: 400
@@ -88,7 +88,7 @@ each spec:
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
     cluster shop/server|80: (as in errorPages, e6f3f857)
     endpoint shop/server|80: (as in errorPages, 12bc4004)
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in errorPages, b678aaad)
       - match.prefix: /
         route:
@@ -123,7 +123,7 @@ each spec:
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
     cluster shop/server|80: (as in errorPages, e6f3f857)
     endpoint shop/server|80: (as in errorPages, 12bc4004)
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in errorPages, b678aaad)
       - match.prefix: /
         route:
@@ -165,7 +165,7 @@ the last spec with except:
   HTTPFilter Accepted: True Accepted
   cluster shop/server|80: (as in errorPages, e6f3f857)
   endpoint shop/server|80: (as in errorPages, 12bc4004)
-  virtualHost shop/web|80+host/*:
+  virtualHost shop/web|80+fast+host/*:
     "@type": VirtualHost
     domains.0: "*"
     routes.0:
@@ -189,7 +189,7 @@ the last spec with except:
           - (as in errorPages, ff8d582b)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes:
       - (as in apiKeyAuth, b6d93348)
       - (as in errorPages, 1582374e)

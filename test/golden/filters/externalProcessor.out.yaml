@@ -35,7 +35,7 @@ each spec:
     endpoint shop/server|80|h2c+processor:
       "@type": ClusterLoadAssignment
       cluster_name: shop/server|80|h2c+processor
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
@@ -82,18 +82,45 @@ each spec:
                 shared_vm_id: gatewright
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
-  - HTTPFilter Accepted: True Accepted
+  - HTTPFilter Accepted: True Accepted at shop/web, each request with this buffer from a rule of shop to Service shop/app can buffer 1 MiB, so
+      512 at a time fit into a namespace's budget of 512 MiB; further requests get 503; use a smaller buffer, set circuitBreaker.maxRequests
+      in a ServicePolicy, or change spec.namespaceBudget.bufferedBytes of the class
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    cluster shop/app|80|buffer-1048576-shop:
+      "@type": Cluster
+      type: EDS
+      eds_cluster_config.eds_config:
+        ads: {}
+        initial_fetch_timeout: 0s
+        resource_api_version: V3
+      connect_timeout: 5s
+      per_connection_buffer_limit_bytes: 32768
+      lb_policy: LEAST_REQUEST
+      circuit_breakers.thresholds.0:
+        max_connections: 4294967295
+        max_pending_requests: 512
+        max_requests: 512
+        max_retries: 4294967295
+      common_lb_config.healthy_panic_threshold: {}
+      upstream_connection_options.tcp_keepalive:
+        keepalive_probes: 9
+        keepalive_time: 180
+        keepalive_interval: 30
+      ignore_health_on_host_removal: true
+      typed_extension_protocol_options: (as in errorPages, 7d9983f4)
     cluster shop/server|80|h2c+processor: (as in externalProcessor, 03c04a84)
+    endpoint shop/app|80|buffer-1048576-shop:
+      "@type": ClusterLoadAssignment
+      cluster_name: shop/app|80|buffer-1048576-shop
     endpoint shop/server|80|h2c+processor: (as in externalProcessor, 5fb95b3d)
-    virtualHost shop/web|80+host/shop.example.com:
+    virtualHost shop/web|80+fast+host/shop.example.com:
       routes:
         - (as in apiKeyAuth, 2beb04fc)
         - (as in apiKeyAuth, de342080)
         - match.prefix: /
           route:
-            cluster: shop/app|80
+            cluster: shop/app|80|buffer-1048576-shop
             timeout: 0s
             cluster_not_found_response_code: INTERNAL_SERVER_ERROR
           typed_per_filter_config:
@@ -226,21 +253,22 @@ each spec:
         filter_chain.filters.0:
           name: gatewright.route/2
           typed_config.@type: Config
+    cluster shop/app|80: (removed)
+    endpoint shop/app|80: (removed)
 the last spec with except:
-  HTTPFilter Accepted: True Accepted
+  HTTPFilter Accepted: (as in externalProcessor, a8f3babd)
   HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+  cluster shop/app|80|buffer-1048576-shop: (as in externalProcessor, e278ad70)
   cluster shop/server|80|h2c+processor: (as in externalProcessor, 03c04a84)
+  endpoint shop/app|80|buffer-1048576-shop: (as in externalProcessor, fc631bba)
   endpoint shop/server|80|h2c+processor: (as in externalProcessor, 5fb95b3d)
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
-        route:
-          cluster: shop/app|80
-          timeout: 0s
-          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        route: (as in externalProcessor, a54fb9ae)
         typed_per_filter_config:
           gatewright.route:
             "@type": FilterConfig
@@ -281,3 +309,5 @@ the last spec with except:
         name: shop/app/0/0
         request_body_buffer_limit: "1048576"
     typed_per_filter_config: (as in externalProcessor, 1a0ab468)
+  cluster shop/app|80: (removed)
+  endpoint shop/app|80: (removed)

@@ -4,7 +4,7 @@ each spec:
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     cluster shop/server|80: (as in errorPages, e6f3f857)
     endpoint shop/server|80: (as in errorPages, 12bc4004)
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
@@ -115,7 +115,7 @@ each spec:
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     cluster shop/server|80: (as in errorPages, e6f3f857)
     endpoint shop/server|80: (as in errorPages, 12bc4004)
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
@@ -150,7 +150,7 @@ the last spec with except:
   HTTPFilter Accepted: True Accepted
   cluster shop/server|80: (as in errorPages, e6f3f857)
   endpoint shop/server|80: (as in errorPages, 12bc4004)
-  virtualHost shop/web|80+host/*:
+  virtualHost shop/web|80+fast+host/*:
     "@type": VirtualHost
     domains.0: "*"
     routes: (as in apiKeyAuth, 9410f104)
@@ -168,7 +168,7 @@ the last spec with except:
           - (as in basicAuth, af2c52ec)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes:
       - (as in apiKeyAuth, de342080)
       - match.prefix: /

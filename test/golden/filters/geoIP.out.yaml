@@ -2,7 +2,7 @@ each spec.0:
   HTTPFilter Accepted: True Accepted
   HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-  virtualHost shop/web|80+host/shop.example.com.routes:
+  virtualHost shop/web|80+fast+host/shop.example.com.routes:
     - (as in apiKeyAuth, 2beb04fc)
     - (as in apiKeyAuth, de342080)
     - match.prefix: /
@@ -41,7 +41,7 @@ each spec.0:
 the last spec with except:
   Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
   HTTPFilter Accepted: True Accepted
-  virtualHost shop/web|80+host/*:
+  virtualHost shop/web|80+fast+host/*:
     "@type": VirtualHost
     domains.0: "*"
     routes: (as in apiKeyAuth, 9410f104)
@@ -70,7 +70,7 @@ the last spec with except:
                 - (as in apiKeyAuth, 965d5eb9)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes: (as in apiKeyAuth, 5df47d7f)
     typed_per_filter_config:
       gatewright.listener:

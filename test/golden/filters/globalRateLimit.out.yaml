@@ -30,7 +30,7 @@ each spec:
     endpoint gatewright-system/gatewright-ratelimit|8081|h2c:
       "@type": ClusterLoadAssignment
       cluster_name: gatewright-system/gatewright-ratelimit|8081|h2c
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
@@ -70,7 +70,7 @@ each spec:
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 6938fdac)
     endpoint gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 49263632)
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
@@ -100,7 +100,7 @@ each spec:
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 6938fdac)
     endpoint gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 49263632)
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
@@ -166,7 +166,7 @@ the last spec with except:
   HTTPFilter Accepted: True Accepted
   cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 6938fdac)
   endpoint gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 49263632)
-  virtualHost shop/web|80+host/*:
+  virtualHost shop/web|80+fast+host/*:
     "@type": VirtualHost
     domains.0: "*"
     routes: (as in apiKeyAuth, 9410f104)
@@ -186,7 +186,7 @@ the last spec with except:
           - (as in bodyLimit, 317ac504)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes: (as in apiKeyAuth, 5df47d7f)
     typed_per_filter_config:
       gatewright.listener:

@@ -2,7 +2,7 @@ each spec.0:
   HTTPFilter Accepted: True Accepted
   HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
-  virtualHost shop/web|80+host/shop.example.com.routes:
+  virtualHost shop/web|80+fast+host/shop.example.com.routes:
     - (as in apiKeyAuth, 2beb04fc)
     - match.prefix: /
       route:
@@ -67,7 +67,7 @@ each spec.0:
 the last spec with except:
   Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
   HTTPFilter Accepted: True Accepted
-  virtualHost shop/web|80+host/*:
+  virtualHost shop/web|80+fast+host/*:
     "@type": VirtualHost
     domains.0: "*"
     routes.0:
@@ -88,7 +88,7 @@ the last spec with except:
           - (as in headerMutation, bcfaf4ba)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes: (as in compression, 9a6e7305)
     typed_per_filter_config:
       gatewright.listener:

@@ -2,12 +2,12 @@ each spec.0:
   HTTPFilter Accepted: True Accepted
   HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
-  virtualHost shop/web|80+host/shop.example.com.routes.0.route.idle_timeout: 600s
+  virtualHost shop/web|80+fast+host/shop.example.com.routes.0.route.idle_timeout: 600s
 the last spec with except:
   HTTPFilter Accepted: True Accepted
   HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes:
       - match: (as in directResponse, 17867224)
         route:

@@ -2,7 +2,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    route shop/web|80+host.typed_per_filter_config.gatewright.limit/shop/filter for HTTPRoute shop/app:
+    route shop/web|80+fast+host.typed_per_filter_config.gatewright.limit/shop/filter for HTTPRoute shop/app:
       "@type": LocalRateLimit
       stat_prefix: http_filter
       token_bucket:
@@ -13,7 +13,7 @@ each spec:
       filter_enforced.default_value.numerator: 100
       rate_limited_as_resource_exhausted: true
       enable_retry_after_header: true
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
@@ -88,7 +88,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    route shop/web|80+host.typed_per_filter_config.gatewright.limit/shop/filter for HTTPRoute shop/app:
+    route shop/web|80+fast+host.typed_per_filter_config.gatewright.limit/shop/filter for HTTPRoute shop/app:
       "@type": LocalRateLimit
       stat_prefix: backstop
       token_bucket:
@@ -122,7 +122,7 @@ each spec:
             default_value: none
       max_dynamic_descriptors: 100
       enable_retry_after_header: true
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
@@ -219,7 +219,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    route shop/web|80+host.typed_per_filter_config.gatewright.limit/shop/filter for HTTPRoute shop/app:
+    route shop/web|80+fast+host.typed_per_filter_config.gatewright.limit/shop/filter for HTTPRoute shop/app:
       "@type": LocalRateLimit
       stat_prefix: http_filter
       status.code: ServiceUnavailable
@@ -259,7 +259,7 @@ each spec:
               default_value: none
       max_dynamic_descriptors: 10000
       enable_retry_after_header: true
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
@@ -364,8 +364,78 @@ each spec:
 the last spec with except:
   Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
   HTTPFilter Accepted: True Accepted
-  route shop/web|80+host.typed_per_filter_config.gatewright.limit/shop/filter for Gateway shop/web: (as in localRateLimit, 8e9d850c)
-  virtualHost shop/web|80+host/*:
+  extension gatewright.chain-limit/80.typed_config:
+    stat_prefix: http_filter
+    status.code: ServiceUnavailable
+    token_bucket:
+      max_tokens: 4294967295
+      tokens_per_fill: 4294967295
+    filter_enabled.default_value.numerator: 100
+    filter_enforced.default_value.numerator: 100
+    descriptors:
+      - entries:
+          - key: remote_address
+            value: any
+          - key: masked_remote_address
+        token_bucket:
+          max_tokens: 150
+          tokens_per_fill: 100
+          fill_interval: 60s
+      - entries:
+          - key: remote_address
+            value: any
+          - key: masked_remote_address
+            value: ::/56
+        token_bucket:
+          max_tokens: 4294967295
+          tokens_per_fill: 4294967295
+          fill_interval: 1s
+      - entries:
+          - key: remote_address
+            value: any
+          - key: masked_remote_address
+            value: ::/56
+          - key: remote_address
+        token_bucket:
+          max_tokens: 150
+          tokens_per_fill: 100
+          fill_interval: 60s
+      - entries:
+          - key: remote_address
+            value: any
+          - key: masked_remote_address
+            value: 64:ff9b::/56
+        token_bucket:
+          max_tokens: 4294967295
+          tokens_per_fill: 4294967295
+          fill_interval: 1s
+      - entries:
+          - key: remote_address
+            value: any
+          - key: masked_remote_address
+            value: 64:ff9b::/56
+          - key: remote_address
+        token_bucket:
+          max_tokens: 150
+          tokens_per_fill: 100
+          fill_interval: 60s
+    always_consume_default_token_bucket: false
+    rate_limits:
+      - actions:
+          - (as in localRateLimit, 1484c56c)
+          - masked_remote_address:
+              v4_prefix_mask_len: 32
+              v6_prefix_mask_len: 56
+      - actions:
+          - (as in localRateLimit, 1484c56c)
+          - masked_remote_address:
+              v4_prefix_mask_len: 32
+              v6_prefix_mask_len: 56
+          - remote_address: {}
+    max_dynamic_descriptors: 100000
+    enable_retry_after_header: true
+  route shop/web|80+fast+host.typed_per_filter_config.gatewright.limit/shop/filter for Gateway shop/web: (as in localRateLimit, 8e9d850c)
+  virtualHost shop/web|80+fast+host/*:
     "@type": VirtualHost
     domains.0: "*"
     routes: (as in apiKeyAuth, 9410f104)
@@ -435,7 +505,7 @@ the last spec with except:
           - (as in bodyLimit, 317ac504)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes: (as in apiKeyAuth, 5df47d7f)
     typed_per_filter_config:
       gatewright.listener: (as in localRateLimit, 02ba1d31)

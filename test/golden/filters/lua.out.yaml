@@ -2,7 +2,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
@@ -22,19 +22,18 @@ each spec:
               shared_vm_id: httpfilter_shop.filter
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
-  - HTTPFilter Accepted: True Accepted
+  - HTTPFilter Accepted: (as in externalProcessor, a8f3babd)
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+    cluster shop/app|80|buffer-1048576-shop: (as in externalProcessor, e278ad70)
     cluster shop/server|80: (as in errorPages, e6f3f857)
+    endpoint shop/app|80|buffer-1048576-shop: (as in externalProcessor, fc631bba)
     endpoint shop/server|80: (as in errorPages, 12bc4004)
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
-        route:
-          cluster: shop/app|80
-          timeout: 0s
-          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        route: (as in externalProcessor, a54fb9ae)
         typed_per_filter_config.gatewright.route.list:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters.0:
@@ -47,21 +46,22 @@ each spec:
               shared_vm_id: httpfilter_shop.filter
         name: shop/app/0/0
         request_body_buffer_limit: "1048576"
+    cluster shop/app|80: (removed)
+    endpoint shop/app|80: (removed)
 the last spec with except:
-  HTTPFilter Accepted: True Accepted
+  HTTPFilter Accepted: (as in externalProcessor, a8f3babd)
   HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
+  cluster shop/app|80|buffer-1048576-shop: (as in externalProcessor, e278ad70)
   cluster shop/server|80: (as in errorPages, e6f3f857)
+  endpoint shop/app|80|buffer-1048576-shop: (as in externalProcessor, fc631bba)
   endpoint shop/server|80: (as in errorPages, 12bc4004)
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
-        route:
-          cluster: shop/app|80
-          timeout: 0s
-          cluster_not_found_response_code: INTERNAL_SERVER_ERROR
+        route: (as in externalProcessor, a54fb9ae)
         typed_per_filter_config:
           gatewright.route:
             "@type": FilterConfig
@@ -78,3 +78,5 @@ the last spec with except:
         name: shop/app/0/0
         request_body_buffer_limit: "1048576"
     typed_per_filter_config: (as in backendCredential, a8ecc31d)
+  cluster shop/app|80: (removed)
+  endpoint shop/app|80: (removed)

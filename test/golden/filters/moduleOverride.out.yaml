@@ -2,8 +2,8 @@ each spec.0:
   HTTPFilter Accepted: True Accepted
   HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
-  virtualHost shop/web|80+host/shop.example.com.routes.1.metadata.filter_metadata.gatewright.rerouting:
-    host: shop/web|80+host/shop.example.com
+  virtualHost shop/web|80+fast+host/shop.example.com.routes.1.metadata.filter_metadata.gatewright.rerouting:
+    host: shop/web|80+fast+host/shop.example.com
     rule: HTTPRoute shop/app/0
   overrides.0:
     origin:
@@ -17,7 +17,7 @@ the last spec with except:
   HTTPFilter Accepted: True Accepted
   HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes:
       - (as in apiKeyAuth, de342080)
       - match: (as in directResponse, 17867224)
@@ -25,7 +25,7 @@ the last spec with except:
           cluster: shop/app|80
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
-        metadata: (as in moduleOverride, fba2c04c)
+        metadata: (as in moduleOverride, 521aef4b)
         typed_per_filter_config:
           gatewright.route:
             "@type": FilterConfig
@@ -89,7 +89,7 @@ the last spec with except:
           cluster: shop/app|80
           timeout: 0s
           cluster_not_found_response_code: INTERNAL_SERVER_ERROR
-        metadata: (as in moduleOverride, fba2c04c)
+        metadata: (as in moduleOverride, 521aef4b)
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
       - match.prefix: /

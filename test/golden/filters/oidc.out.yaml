@@ -90,7 +90,7 @@ each spec:
           all_addresses_in_single_endpoint: true
       wait_for_warm_on_init: false
     secret shop/filter/oidc-f4706a23bb-sessions: (as in backendCredential, 2832b9c8)
-    virtualHost shop/web|80+host/shop.example.com:
+    virtualHost shop/web|80+fast+host/shop.example.com:
       routes:
         - match: (as in apiKeyAuth, 86a128ae)
           direct_response.status: 400
@@ -241,7 +241,7 @@ each spec:
     cluster shop/filter|url|id.example.com: (as in oidc, 48016ee4)
     secret shop/filter/oidc-b4f121e89b-client: (as in backendCredential, 2832b9c8)
     secret shop/filter/oidc-b4f121e89b-sessions: (as in backendCredential, 2832b9c8)
-    virtualHost shop/web|80+host/shop.example.com:
+    virtualHost shop/web|80+fast+host/shop.example.com:
       routes:
         - (as in oidc, bf6d3965)
         - (as in oidc, 20a15094)
@@ -520,7 +520,7 @@ the last spec with except:
   cluster shop/filter|url|id.example.com: (as in oidc, 48016ee4)
   secret shop/filter/oidc-b4f121e89b-client: (as in backendCredential, 2832b9c8)
   secret shop/filter/oidc-b4f121e89b-sessions: (as in backendCredential, 2832b9c8)
-  virtualHost shop/web|80+host/*:
+  virtualHost shop/web|80+fast+host/*:
     "@type": VirtualHost
     domains.0: "*"
     routes: (as in apiKeyAuth, 9410f104)
@@ -590,7 +590,7 @@ the last spec with except:
           - (as in oidc, 4cbfedcd)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes: (as in apiKeyAuth, 5df47d7f)
     typed_per_filter_config:
       gatewright.listener:

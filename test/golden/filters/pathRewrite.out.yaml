@@ -2,7 +2,7 @@ each spec.0:
   HTTPFilter Accepted: True Accepted
   HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes.0.route.regex_rewrite:
       pattern.regex: ^.*?(?:^/old/(.*)$).*$
       substitution: /new/\1
@@ -11,7 +11,7 @@ the last spec with except:
   HTTPFilter Accepted: True Accepted
   HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes:
       - match: (as in directResponse, 17867224)
         route:

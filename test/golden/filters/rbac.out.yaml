@@ -4,7 +4,7 @@ each spec:
       ranges"
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
@@ -28,7 +28,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match.prefix: /
@@ -78,7 +78,7 @@ each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    virtualHost shop/web|80+host/shop.example.com.routes:
+    virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
       - (as in apiKeyAuth, de342080)
       - match:
@@ -185,7 +185,7 @@ each spec:
 the last spec with except:
   Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
   HTTPFilter Accepted: True Accepted
-  virtualHost shop/web|80+host/*:
+  virtualHost shop/web|80+fast+host/*:
     "@type": VirtualHost
     domains.0: "*"
     routes: (as in apiKeyAuth, 9410f104)
@@ -203,7 +203,7 @@ the last spec with except:
           - (as in bodyLimit, 317ac504)
           - (as in apiKeyAuth, f58f0584)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
-  virtualHost shop/web|80+host/shop.example.com:
+  virtualHost shop/web|80+fast+host/shop.example.com:
     routes:
       - (as in apiKeyAuth, de342080)
       - match: (as in rbac, 26dd8897)

@@ -12,7 +12,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   nodes|5432|shop/db:
     proxy: nodes
@@ -36,6 +55,13 @@ listeners:
       isFiltered: true
       others: everyone
       failureMode: open
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: mesh
+      hasAttempts: true
   shop/edge|53|udp:
     proxy: shop/edge
     name: udp-53
@@ -59,6 +85,24 @@ listeners:
           except:
             - address: 192.0.2.0
               prefixLength: 24
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: mesh
+      hasAttempts: true
   shop/edge|5432:
     proxy: shop/edge
     name: tcp-5432
@@ -97,6 +141,24 @@ listeners:
                 - address: 192.0.2.0
                   prefixLength: 28
               except: []
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: mesh
+      hasAttempts: true
 clusters:
   shop/db|5432|tcp:
     name: shop/db|5432|tcp

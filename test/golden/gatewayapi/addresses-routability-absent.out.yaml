@@ -10,7 +10,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/usual|80:
     proxy: infra/usual
@@ -24,11 +43,26 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/usual|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 routeTables:
   infra/usual|80:
     proxy: infra/usual
     discovery: vhds
-    name: infra/usual|80+host
+    name: infra/usual|80+fast+host
 statuses:
   Gateway infra/usual:
     addresses:

@@ -17,7 +17,26 @@ proxies:
       - type: IPAddress
         value: ""
         routability: ""
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/inside:
     namespace: infra
     name: inside
@@ -33,7 +52,26 @@ proxies:
       - type: IPAddress
         value: ""
         routability: Cluster
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/not-of-the-cluster:
     namespace: infra
     name: not-of-the-cluster
@@ -49,7 +87,26 @@ proxies:
       - type: IPAddress
         value: 203.0.113.9
         routability: Cluster
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/partly:
     namespace: infra
     name: partly
@@ -65,7 +122,26 @@ proxies:
       - type: IPAddress
         value: ""
         routability: ""
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/sentinel:
     namespace: infra
     name: sentinel
@@ -81,7 +157,26 @@ proxies:
       - type: IPAddress
         value: ""
         routability: ""
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/unsupported:
     namespace: infra
     name: unsupported
@@ -94,7 +189,26 @@ proxies:
     labels: {}
     annotations: {}
     addresses: []
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/usual:
     namespace: infra
     name: usual
@@ -106,7 +220,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/usual-inside:
     namespace: infra
     name: usual-inside
@@ -122,7 +255,26 @@ proxies:
       - type: IPAddress
         value: ""
         routability: ""
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/both|80:
     proxy: infra/both
@@ -136,6 +288,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/both|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/inside|80:
     proxy: infra/inside
     name: http-80
@@ -148,6 +315,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/inside|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/not-of-the-cluster|80:
     proxy: infra/not-of-the-cluster
     name: http-80
@@ -160,6 +342,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/not-of-the-cluster|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/partly|80:
     proxy: infra/partly
     name: http-80
@@ -172,6 +369,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/partly|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/sentinel|80:
     proxy: infra/sentinel
     name: http-80
@@ -184,6 +396,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/sentinel|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/unsupported|80:
     proxy: infra/unsupported
     name: http-80
@@ -196,6 +423,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/unsupported|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/usual-inside|80:
     proxy: infra/usual-inside
     name: http-80
@@ -208,6 +450,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/usual-inside|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/usual|80:
     proxy: infra/usual
     name: http-80
@@ -220,39 +477,54 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/usual|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 routeTables:
   infra/both|80:
     proxy: infra/both
     discovery: vhds
-    name: infra/both|80+host
+    name: infra/both|80+fast+host
   infra/inside|80:
     proxy: infra/inside
     discovery: vhds
-    name: infra/inside|80+host
+    name: infra/inside|80+fast+host
   infra/not-of-the-cluster|80:
     proxy: infra/not-of-the-cluster
     discovery: vhds
-    name: infra/not-of-the-cluster|80+host
+    name: infra/not-of-the-cluster|80+fast+host
   infra/partly|80:
     proxy: infra/partly
     discovery: vhds
-    name: infra/partly|80+host
+    name: infra/partly|80+fast+host
   infra/sentinel|80:
     proxy: infra/sentinel
     discovery: vhds
-    name: infra/sentinel|80+host
+    name: infra/sentinel|80+fast+host
   infra/unsupported|80:
     proxy: infra/unsupported
     discovery: vhds
-    name: infra/unsupported|80+host
+    name: infra/unsupported|80+fast+host
   infra/usual-inside|80:
     proxy: infra/usual-inside
     discovery: vhds
-    name: infra/usual-inside|80+host
+    name: infra/usual-inside|80+fast+host
   infra/usual|80:
     proxy: infra/usual
     discovery: vhds
-    name: infra/usual|80+host
+    name: infra/usual|80+fast+host
 statuses:
   Gateway infra/both:
     addresses:

@@ -14,7 +14,26 @@ proxies:
       - type: IPAddress
         value: ""
         routability: ""
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/granted:
     namespace: infra
     name: granted
@@ -33,7 +52,26 @@ proxies:
       - type: Hostname
         value: gw.example.com
         routability: ""
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/later:
     namespace: infra
     name: later
@@ -45,7 +83,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/later-and-pending:
     namespace: infra
     name: later-and-pending
@@ -57,7 +114,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/later-by-value:
     namespace: infra
     name: later-by-value
@@ -73,7 +149,26 @@ proxies:
       - type: IPAddress
         value: 192.0.2.1
         routability: ""
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/no-name:
     namespace: infra
     name: no-name
@@ -89,7 +184,26 @@ proxies:
       - type: Hostname
         value: ""
         routability: ""
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/partly:
     namespace: infra
     name: partly
@@ -108,7 +222,26 @@ proxies:
       - type: IPAddress
         value: 192.0.2.99
         routability: ""
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/waiting:
     namespace: infra
     name: waiting
@@ -124,7 +257,26 @@ proxies:
       - type: IPAddress
         value: 192.0.2.1
         routability: ""
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/any-of-a-type|80:
     proxy: infra/any-of-a-type
@@ -138,6 +290,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/any-of-a-type|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/granted|80:
     proxy: infra/granted
     name: http-80
@@ -150,6 +317,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/granted|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/later-and-pending|80:
     proxy: infra/later-and-pending
     name: http-80
@@ -162,6 +344,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/later-and-pending|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/later-by-value|80:
     proxy: infra/later-by-value
     name: http-80
@@ -174,6 +371,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/later-by-value|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/later|80:
     proxy: infra/later
     name: http-80
@@ -186,6 +398,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/later|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/no-name|80:
     proxy: infra/no-name
     name: http-80
@@ -198,6 +425,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/no-name|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/partly|80:
     proxy: infra/partly
     name: http-80
@@ -210,39 +452,54 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/partly|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 routeTables:
   infra/any-of-a-type|80:
     proxy: infra/any-of-a-type
     discovery: vhds
-    name: infra/any-of-a-type|80+host
+    name: infra/any-of-a-type|80+fast+host
   infra/granted|80:
     proxy: infra/granted
     discovery: vhds
-    name: infra/granted|80+host
+    name: infra/granted|80+fast+host
   infra/later-and-pending|80:
     proxy: infra/later-and-pending
     discovery: vhds
-    name: infra/later-and-pending|80+host
+    name: infra/later-and-pending|80+fast+host
   infra/later-by-value|80:
     proxy: infra/later-by-value
     discovery: vhds
-    name: infra/later-by-value|80+host
+    name: infra/later-by-value|80+fast+host
   infra/later|80:
     proxy: infra/later
     discovery: vhds
-    name: infra/later|80+host
+    name: infra/later|80+fast+host
   infra/no-name|80:
     proxy: infra/no-name
     discovery: vhds
-    name: infra/no-name|80+host
+    name: infra/no-name|80+fast+host
   infra/partly|80:
     proxy: infra/partly
     discovery: vhds
-    name: infra/partly|80+host
+    name: infra/partly|80+fast+host
   infra/waiting|80:
     proxy: infra/waiting
     discovery: vhds
-    name: infra/waiting|80+host
+    name: infra/waiting|80+fast+host
 statuses:
   Gateway infra/any-of-a-type:
     addresses:

@@ -14,7 +14,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/gw|80:
     proxy: infra/gw
@@ -28,6 +47,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/gw|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|8080:
     proxy: infra/gw
     name: http-8080
@@ -40,6 +74,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/gw|8080
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|8081:
     proxy: infra/gw
     name: http-8081
@@ -52,19 +101,34 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/gw|8081
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 routeTables:
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+host
+    name: infra/gw|80+fast+host
   infra/gw|8080:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|8080+host
+    name: infra/gw|8080+fast+host
   infra/gw|8081:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|8081+host
+    name: infra/gw|8081+fast+host
 virtualHosts:
   infra/gw|80/*.all.example.com:
     proxy: infra/gw

@@ -10,7 +10,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   stranger/gw:
     namespace: stranger
     name: gw
@@ -22,7 +41,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/gw|443:
     proxy: infra/gw
@@ -43,6 +81,7 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/gw|443|any
+          keepsEscapedSlashes: true
       - name: granted
         serverNames:
           - granted.example.com
@@ -54,6 +93,21 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/gw|443|granted
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   stranger/gw|80:
     proxy: stranger/gw
     name: http-80
@@ -66,6 +120,21 @@ listeners:
         serverNames: []
         http:
           routeTable: stranger/gw|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 secrets:
   certs/granted:
     name: certs/granted
@@ -84,15 +153,15 @@ routeTables:
   infra/gw|443|any:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|any+host
+    name: infra/gw|443|any+fast+host
   infra/gw|443|granted:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|granted+host
+    name: infra/gw|443|granted+fast+host
   stranger/gw|80:
     proxy: stranger/gw
     discovery: vhds
-    name: stranger/gw|80+host
+    name: stranger/gw|80+fast+host
 virtualHosts:
   infra/gw|443|any/any.example.com:
     proxy: infra/gw

@@ -8,7 +8,26 @@ proxies:
     ports: []
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/gw:
     namespace: infra
     name: gw
@@ -20,7 +39,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/gw|443:
     proxy: infra/gw
@@ -41,6 +79,7 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/gw|443|early
+          keepsEscapedSlashes: true
       - name: expired
         serverNames:
           - expired.example.com
@@ -52,6 +91,7 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/gw|443|expired
+          keepsEscapedSlashes: true
       - name: fine
         serverNames:
           - fine.example.com
@@ -63,6 +103,7 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/gw|443|fine
+          keepsEscapedSlashes: true
       - name: some
         serverNames:
           - some.example.com
@@ -74,6 +115,21 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/gw|443|some
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 secrets:
   infra/early:
     name: infra/early
@@ -98,19 +154,19 @@ routeTables:
   infra/gw|443|early:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|early+host
+    name: infra/gw|443|early+fast+host
   infra/gw|443|expired:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|expired+host
+    name: infra/gw|443|expired+fast+host
   infra/gw|443|fine:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|fine+host
+    name: infra/gw|443|fine+fast+host
   infra/gw|443|some:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|some+host
+    name: infra/gw|443|some+fast+host
 virtualHosts:
   infra/gw|443|early/early.example.com:
     proxy: infra/gw

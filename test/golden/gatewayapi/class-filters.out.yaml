@@ -10,7 +10,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/wide:
     namespace: infra
     name: wide
@@ -22,7 +41,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/strict|80:
     proxy: infra/strict
@@ -36,6 +74,25 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/strict|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: strict
+      hasAttempts: true
   infra/wide|80:
     proxy: infra/wide
     name: http-80
@@ -48,15 +105,34 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/wide|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: wide
+      hasAttempts: true
 routeTables:
   infra/strict|80:
     proxy: infra/strict
     discovery: vhds
-    name: infra/strict|80+host
+    name: infra/strict|80+fast+host
   infra/wide|80:
     proxy: infra/wide
     discovery: vhds
-    name: infra/wide|80+host
+    name: infra/wide|80+fast+host
 virtualHosts:
   infra/strict|80/*:
     proxy: infra/strict
@@ -147,14 +223,6 @@ virtualHosts:
               weight: 1
           mirrors: []
         extensions:
-          - filter: envoy.filters.http.rbac
-            config:
-              typeUrl: envoy.filters.http.rbac
-              value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBACPerRoute"}'
-            origin:
-              kind: HTTPFilter
-              namespace: infra
-              name: guard
           - filter: envoy.filters.http.fault
             config:
               typeUrl: envoy.filters.http.fault
@@ -163,6 +231,14 @@ virtualHosts:
               kind: HTTPFilter
               namespace: infra
               name: fault
+          - filter: envoy.filters.http.rbac
+            config:
+              typeUrl: envoy.filters.http.rbac
+              value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBACPerRoute"}'
+            origin:
+              kind: HTTPFilter
+              namespace: infra
+              name: guard
       - name: infra/app/1/0
         origin:
           kind: HTTPRoute
@@ -292,8 +368,7 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=True Accepted: spec.rules[0].filters[1]: HTTPFilter guard runs before HTTPFilter fault, which is written first, so a
-            request that both refuse gets its response, not that of HTTPFilter fault"
+          - Accepted=True Accepted
           - ResolvedRefs=True ResolvedRefs
       - parentRef:
           name: strict

@@ -10,7 +10,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/json:
     namespace: infra
     name: json
@@ -22,7 +41,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/plain:
     namespace: infra
     name: plain
@@ -34,7 +72,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/configured|80:
     proxy: infra/configured
@@ -48,6 +105,18 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/configured|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
     accessLog:
       path: stdout
       format: |
@@ -56,6 +125,7 @@ listeners:
         kind: MeshConfig
         namespace: gatewright-system
         name: mesh
+      hasAttempts: true
   infra/json|80:
     proxy: infra/json
     name: http-80
@@ -68,6 +138,18 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/json|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
     accessLog:
       path: /dev/null
       json:
@@ -76,6 +158,7 @@ listeners:
         kind: MeshConfig
         namespace: gatewright-system
         name: json
+      hasAttempts: true
   infra/plain|80:
     proxy: infra/plain
     name: http-80
@@ -88,19 +171,34 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/plain|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 routeTables:
   infra/configured|80:
     proxy: infra/configured
     discovery: vhds
-    name: infra/configured|80+host
+    name: infra/configured|80+fast+host
   infra/json|80:
     proxy: infra/json
     discovery: vhds
-    name: infra/json|80+host
+    name: infra/json|80+fast+host
   infra/plain|80:
     proxy: infra/plain
     discovery: vhds
-    name: infra/plain|80+host
+    name: infra/plain|80+fast+host
 virtualHosts:
   infra/plain|80/*:
     proxy: infra/plain

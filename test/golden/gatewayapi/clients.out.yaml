@@ -10,14 +10,32 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
     clients:
       trustedProxies:
         kind: hops
         count: 1
       proxyProtocol: required
       idleTimeoutMs: 90000
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
     backendIdleTimeoutMs: 0
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/own:
     namespace: infra
     name: own
@@ -29,7 +47,13 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
     clients:
       trustedProxies:
         kind: addresses
@@ -42,7 +66,19 @@ proxies:
             prefixLength: 32
       idleTimeoutMs: 90000
       tcpIdleTimeoutMs: 86400000
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
     backendIdleTimeoutMs: 0
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/as-the-class|80:
     proxy: infra/as-the-class
@@ -56,12 +92,30 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/as-the-class|80
+          keepsEscapedSlashes: true
     clients:
       trustedProxies:
         kind: hops
         count: 1
       proxyProtocol: required
       idleTimeoutMs: 90000
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: mesh
+      hasAttempts: true
   infra/own|80:
     proxy: infra/own
     name: http-80
@@ -74,6 +128,7 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/own|80
+          keepsEscapedSlashes: true
     clients:
       trustedProxies:
         kind: addresses
@@ -86,15 +141,32 @@ listeners:
             prefixLength: 32
       idleTimeoutMs: 90000
       tcpIdleTimeoutMs: 86400000
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: mesh
+      hasAttempts: true
 routeTables:
   infra/as-the-class|80:
     proxy: infra/as-the-class
     discovery: vhds
-    name: infra/as-the-class|80+host
+    name: infra/as-the-class|80+fast+host
   infra/own|80:
     proxy: infra/own
     discovery: vhds
-    name: infra/own|80+host
+    name: infra/own|80+fast+host
 statuses:
   Gateway infra/as-the-class:
     addresses:

@@ -18,7 +18,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/gw|1443:
     proxy: infra/gw
@@ -41,6 +60,21 @@ listeners:
             accept: valid
         http:
           routeTable: infra/gw|1443|both
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|2443:
     proxy: infra/gw
     name: tls-2443
@@ -62,6 +96,21 @@ listeners:
             accept: valid
         http:
           routeTable: infra/gw|2443|half
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|443:
     proxy: infra/gw
     name: tls-443
@@ -83,6 +132,7 @@ listeners:
             accept: valid
         http:
           routeTable: infra/gw|443|default
+          keepsEscapedSlashes: true
       - name: other-host
         serverNames:
           - b.example.com
@@ -97,6 +147,21 @@ listeners:
             accept: valid
         http:
           routeTable: infra/gw|443|other-host
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|4443:
     proxy: infra/gw
     name: tls-4443
@@ -118,6 +183,21 @@ listeners:
             accept: any
         http:
           routeTable: infra/gw|4443|insecure
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|80:
     proxy: infra/gw
     name: http-80
@@ -130,6 +210,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/gw|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 secrets:
   infra/cert:
     name: infra/cert
@@ -145,27 +240,27 @@ routeTables:
   infra/gw|1443|both:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|1443|both+host
+    name: infra/gw|1443|both+fast+host
   infra/gw|2443|half:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|2443|half+host
+    name: infra/gw|2443|half+fast+host
   infra/gw|443|default:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|default+host
+    name: infra/gw|443|default+fast+host
   infra/gw|443|other-host:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|other-host+host
+    name: infra/gw|443|other-host+fast+host
   infra/gw|4443|insecure:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|4443|insecure+host
+    name: infra/gw|4443|insecure+fast+host
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+host
+    name: infra/gw|80+fast+host
 virtualHosts:
   infra/gw|443|default/b.example.com:
     proxy: infra/gw

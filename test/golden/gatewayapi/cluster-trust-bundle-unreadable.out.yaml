@@ -14,7 +14,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/gw|1443:
     proxy: infra/gw
@@ -37,6 +56,21 @@ listeners:
             accept: valid
         http:
           routeTable: infra/gw|1443|beside
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|2443:
     proxy: infra/gw
     name: tls-2443
@@ -58,6 +92,21 @@ listeners:
             accept: valid
         http:
           routeTable: infra/gw|2443|other-kind
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|80:
     proxy: infra/gw
     name: http-80
@@ -70,6 +119,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/gw|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 secrets:
   infra/cert:
     name: infra/cert
@@ -83,15 +147,15 @@ routeTables:
   infra/gw|1443|beside:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|1443|beside+host
+    name: infra/gw|1443|beside+fast+host
   infra/gw|2443|other-kind:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|2443|other-kind+host
+    name: infra/gw|2443|other-kind+fast+host
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+host
+    name: infra/gw|80+fast+host
 virtualHosts:
   infra/gw|1443|beside/*:
     proxy: infra/gw

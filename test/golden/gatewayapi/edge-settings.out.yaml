@@ -10,7 +10,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   team-a/gw|80:
     proxy: team-a/gw
@@ -24,11 +43,26 @@ listeners:
         serverNames: []
         http:
           routeTable: team-a/gw|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 routeTables:
   team-a/gw|80:
     proxy: team-a/gw
     discovery: vhds
-    name: team-a/gw|80+host
+    name: team-a/gw|80+fast+host
 virtualHosts:
   team-a/gw|80/*:
     proxy: team-a/gw
@@ -54,20 +88,6 @@ virtualHosts:
               weight: 1
           mirrors: []
         filters:
-          - filter: errorPages
-            config:
-              path: /
-              headers: {}
-              timeoutMs: 5000
-              statuses:
-                - 403
-            servers:
-              - cluster: team-a/app|81
-                authority: app.team-a.svc
-            origin:
-              kind: HTTPFilter
-              namespace: team-a
-              name: pages
           - filter: forwardAuth
             config:
               path: /
@@ -83,6 +103,20 @@ virtualHosts:
               kind: HTTPFilter
               namespace: team-a
               name: login
+          - filter: errorPages
+            config:
+              path: /
+              headers: {}
+              timeoutMs: 5000
+              statuses:
+                - 403
+            servers:
+              - cluster: team-a/app|81
+                authority: app.team-a.svc
+            origin:
+              kind: HTTPFilter
+              namespace: team-a
+              name: pages
         extensions: []
       - name: team-a/app/0/0
         origin:
@@ -209,8 +243,7 @@ statuses:
           kind: Gateway
         controllerName: gatewright.dev/gateway-controller
         conditions:
-          - "Accepted=True Accepted: spec.rules[1].filters[1]: HTTPFilter pages runs before HTTPFilter login, which is written first, so it
-            also replaces the errors of HTTPFilter login"
+          - Accepted=True Accepted
           - ResolvedRefs=True ResolvedRefs
   ServicePolicy team-a/a:
     conditions:

@@ -10,7 +10,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   team-a/strict:
     namespace: team-a
     name: strict
@@ -24,7 +43,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   team-a/gw|80:
     proxy: team-a/gw
@@ -38,6 +76,21 @@ listeners:
         serverNames: []
         http:
           routeTable: team-a/gw|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   team-a/strict|80:
     proxy: team-a/strict
     name: http-80
@@ -50,6 +103,25 @@ listeners:
         serverNames: []
         http:
           routeTable: team-a/strict|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: strict
+      hasAttempts: true
   team-a/strict|81:
     proxy: team-a/strict
     name: http-81
@@ -62,19 +134,38 @@ listeners:
         serverNames: []
         http:
           routeTable: team-a/strict|81
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: strict
+      hasAttempts: true
 routeTables:
   team-a/gw|80:
     proxy: team-a/gw
     discovery: vhds
-    name: team-a/gw|80+host
+    name: team-a/gw|80+fast+host
   team-a/strict|80:
     proxy: team-a/strict
     discovery: vhds
-    name: team-a/strict|80+host
+    name: team-a/strict|80+fast+host
   team-a/strict|81:
     proxy: team-a/strict
     discovery: vhds
-    name: team-a/strict|81+host
+    name: team-a/strict|81+fast+host
 virtualHosts:
   team-a/gw|80/*:
     proxy: team-a/gw

@@ -26,7 +26,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/shared:
     namespace: infra
     name: shared
@@ -40,7 +59,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/gw|10443:
     proxy: infra/gw
@@ -62,6 +100,20 @@ listeners:
           clients:
             authorities: (1 certificates)
             accept: valid
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|11443:
     proxy: infra/gw
     name: tls-11443
@@ -76,6 +128,20 @@ listeners:
           backends: []
           failingWeight: 0
         passthrough: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|1443:
     proxy: infra/gw
     name: tls-1443
@@ -94,6 +160,21 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/gw|1443|open
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|2443:
     proxy: infra/gw
     name: tls-2443
@@ -115,6 +196,21 @@ listeners:
             accept: valid
         http:
           routeTable: infra/gw|2443|several
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|3443:
     proxy: infra/gw
     name: tls-3443
@@ -136,6 +232,21 @@ listeners:
             accept: valid
         http:
           routeTable: infra/gw|3443|half
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|443:
     proxy: infra/gw
     name: tls-443
@@ -157,6 +268,21 @@ listeners:
             accept: valid
         http:
           routeTable: infra/gw|443|default
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|4443:
     proxy: infra/gw
     name: tls-4443
@@ -178,6 +304,21 @@ listeners:
             accept: valid
         http:
           routeTable: infra/gw|4443|granted
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|80:
     proxy: infra/gw
     name: http-80
@@ -190,6 +331,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/gw|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|8443:
     proxy: infra/gw
     name: tls-8443
@@ -211,6 +367,21 @@ listeners:
             accept: any
         http:
           routeTable: infra/gw|8443|insecure
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/shared|443:
     proxy: infra/shared
     name: tls-443
@@ -232,6 +403,21 @@ listeners:
             accept: valid
         http:
           routeTable: infra/shared|443|guests/set/guarded
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/shared|80:
     proxy: infra/shared
     name: http-80
@@ -244,6 +430,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/shared|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 secrets:
   guests/cert:
     name: guests/cert
@@ -268,31 +469,31 @@ routeTables:
   infra/gw|1443|open:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|1443|open+host
+    name: infra/gw|1443|open+fast+host
   infra/gw|2443|several:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|2443|several+host
+    name: infra/gw|2443|several+fast+host
   infra/gw|3443|half:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|3443|half+host
+    name: infra/gw|3443|half+fast+host
   infra/gw|443|default:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|default+host
+    name: infra/gw|443|default+fast+host
   infra/gw|4443|granted:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|4443|granted+host
+    name: infra/gw|4443|granted+fast+host
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+host
+    name: infra/gw|80+fast+host
   infra/gw|8443|insecure:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|8443|insecure+host
+    name: infra/gw|8443|insecure+fast+host
   infra/shared|443|guests/set/guarded:
     proxy: infra/shared
     discovery: vhds
@@ -300,7 +501,7 @@ routeTables:
   infra/shared|80:
     proxy: infra/shared
     discovery: vhds
-    name: infra/shared|80+host
+    name: infra/shared|80+fast+host
 statuses:
   Gateway infra/gw:
     addresses:

@@ -12,7 +12,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   edge/web|5432:
     proxy: edge/web
@@ -27,6 +46,24 @@ listeners:
         tcp:
           backends: []
           failingWeight: 0
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: mesh
+      hasAttempts: true
   edge/web|80:
     proxy: edge/web
     name: http-80
@@ -39,11 +76,30 @@ listeners:
         serverNames: []
         http:
           routeTable: edge/web|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: mesh
+      hasAttempts: true
 routeTables:
   edge/web|80:
     proxy: edge/web
     discovery: vhds
-    name: edge/web|80+host
+    name: edge/web|80+fast+host
 virtualHosts:
   edge/web|80/*:
     proxy: edge/web

@@ -12,7 +12,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   team-a/gw|80:
     proxy: team-a/gw
@@ -26,6 +45,25 @@ listeners:
         serverNames: []
         http:
           routeTable: team-a/gw|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: mesh
+      hasAttempts: true
   team-a/gw|81:
     proxy: team-a/gw
     name: http-81
@@ -38,15 +76,34 @@ listeners:
         serverNames: []
         http:
           routeTable: team-a/gw|81
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: mesh
+      hasAttempts: true
 routeTables:
   team-a/gw|80:
     proxy: team-a/gw
     discovery: vhds
-    name: team-a/gw|80+host
+    name: team-a/gw|80+fast+host
   team-a/gw|81:
     proxy: team-a/gw
     discovery: vhds
-    name: team-a/gw|81+host
+    name: team-a/gw|81+fast+host
 virtualHosts:
   team-a/gw|80/bad.example.com:
     proxy: team-a/gw
@@ -348,14 +405,6 @@ virtualHosts:
                     isOfService: true
           mirrors: []
         extensions:
-          - filter: envoy.filters.http.header_to_metadata
-            config:
-              typeUrl: envoy.filters.http.header_to_metadata
-              value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.header_to_metadata.v3.Config","requestRules":[{"header":"x-tenant","onHeaderPresent":{"metadataNamespace":"envoy.lb","key":"tenant","type":"STRING"}}]}'
-            origin:
-              kind: HTTPFilter
-              namespace: team-a
-              name: tenant
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -364,6 +413,14 @@ virtualHosts:
               kind: HTTPFilter
               namespace: team-a
               name: stamp
+          - filter: envoy.filters.http.header_to_metadata
+            config:
+              typeUrl: envoy.filters.http.header_to_metadata
+              value: '{"@type":"type.googleapis.com/envoy.extensions.filters.http.header_to_metadata.v3.Config","requestRules":[{"header":"x-tenant","onHeaderPresent":{"metadataNamespace":"envoy.lb","key":"tenant","type":"STRING"}}]}'
+            origin:
+              kind: HTTPFilter
+              namespace: team-a
+              name: tenant
 virtualHostsOf:
   team-a/gw|80:
     - team-a/gw|80/bad.example.com

@@ -12,7 +12,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/gw|443:
     proxy: infra/gw
@@ -32,6 +51,7 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/gw|443|https
+          keepsEscapedSlashes: true
       - name: second
         serverNames:
           - second-example.org
@@ -44,6 +64,7 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/gw|443|second
+          keepsEscapedSlashes: true
       - name: wild
         serverNames:
           - "*.wildcard.org"
@@ -55,6 +76,21 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/gw|443|wild
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|8443:
     proxy: infra/gw
     name: tls-8443
@@ -74,6 +110,21 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/gw|8443|alone
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 secrets:
   infra/second:
     name: infra/second
@@ -99,19 +150,19 @@ routeTables:
   infra/gw|443|https:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|https+host
+    name: infra/gw|443|https+fast+host
   infra/gw|443|second:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|second+host
+    name: infra/gw|443|second+fast+host
   infra/gw|443|wild:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|wild+host
+    name: infra/gw|443|wild+fast+host
   infra/gw|8443|alone:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|8443|alone+host
+    name: infra/gw|8443|alone+fast+host
 virtualHosts:
   infra/gw|443|https/*.wildcard.org:
     proxy: infra/gw

@@ -8,7 +8,26 @@ proxies:
     ports: []
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/broken-does-not-count:
     namespace: infra
     name: broken-does-not-count
@@ -22,7 +41,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/hostnames:
     namespace: infra
     name: hostnames
@@ -34,7 +72,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/protocols:
     namespace: infra
     name: protocols
@@ -46,7 +103,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/broken-does-not-count|443:
     proxy: infra/broken-does-not-count
@@ -67,6 +143,21 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/broken-does-not-count|443|ok
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/broken-does-not-count|80:
     proxy: infra/broken-does-not-count
     name: http-80
@@ -79,6 +170,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/broken-does-not-count|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/hostnames|80:
     proxy: infra/hostnames
     name: http-80
@@ -91,6 +197,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/hostnames|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/protocols|80:
     proxy: infra/protocols
     name: http-80
@@ -103,6 +224,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/protocols|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 secrets:
   infra/fine:
     name: infra/fine
@@ -115,19 +251,19 @@ routeTables:
   infra/broken-does-not-count|443|ok:
     proxy: infra/broken-does-not-count
     discovery: vhds
-    name: infra/broken-does-not-count|443|ok+host
+    name: infra/broken-does-not-count|443|ok+fast+host
   infra/broken-does-not-count|80:
     proxy: infra/broken-does-not-count
     discovery: vhds
-    name: infra/broken-does-not-count|80+host
+    name: infra/broken-does-not-count|80+fast+host
   infra/hostnames|80:
     proxy: infra/hostnames
     discovery: vhds
-    name: infra/hostnames|80+host
+    name: infra/hostnames|80+fast+host
   infra/protocols|80:
     proxy: infra/protocols
     discovery: vhds
-    name: infra/protocols|80+host
+    name: infra/protocols|80+fast+host
 virtualHosts:
   infra/broken-does-not-count|443|ok/h.example.com:
     proxy: infra/broken-does-not-count

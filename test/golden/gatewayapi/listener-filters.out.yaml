@@ -12,7 +12,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/good:
     namespace: infra
     name: good
@@ -28,7 +47,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/sets:
     namespace: infra
     name: sets
@@ -40,7 +78,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/bad|80:
     proxy: infra/bad
@@ -54,6 +111,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/bad|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/bad|8080:
     proxy: infra/bad
     name: http-8080
@@ -66,6 +138,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/bad|8080
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/good|443:
     proxy: infra/good
     name: tls-443
@@ -85,6 +172,21 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/good|443|secure
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/good|80:
     proxy: infra/good
     name: http-80
@@ -97,6 +199,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/good|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/good|8080:
     proxy: infra/good
     name: http-8080
@@ -109,6 +226,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/good|8080
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/sets|80:
     proxy: infra/sets
     name: http-80
@@ -121,6 +253,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/sets|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 secrets:
   infra/client:
     name: infra/client
@@ -139,27 +286,27 @@ routeTables:
   infra/bad|80:
     proxy: infra/bad
     discovery: vhds
-    name: infra/bad|80+host
+    name: infra/bad|80+fast+host
   infra/bad|8080:
     proxy: infra/bad
     discovery: vhds
-    name: infra/bad|8080+host
+    name: infra/bad|8080+fast+host
   infra/good|443|secure:
     proxy: infra/good
     discovery: vhds
-    name: infra/good|443|secure+host
+    name: infra/good|443|secure+fast+host
   infra/good|80:
     proxy: infra/good
     discovery: vhds
-    name: infra/good|80+host
+    name: infra/good|80+fast+host
   infra/good|8080:
     proxy: infra/good
     discovery: vhds
-    name: infra/good|8080+host
+    name: infra/good|8080+fast+host
   infra/sets|80:
     proxy: infra/sets
     discovery: vhds
-    name: infra/sets|80+host
+    name: infra/sets|80+fast+host
 virtualHosts:
   infra/bad|80/*.refused.io:
     proxy: infra/bad

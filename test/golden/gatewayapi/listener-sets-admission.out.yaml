@@ -10,7 +10,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/same:
     namespace: infra
     name: same
@@ -24,7 +43,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/selecting:
     namespace: infra
     name: selecting
@@ -38,7 +76,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/silent:
     namespace: infra
     name: silent
@@ -50,7 +107,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/none|80:
     proxy: infra/none
@@ -64,6 +140,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/none|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/same|80:
     proxy: infra/same
     name: http-80
@@ -76,6 +167,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/same|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/same|81:
     proxy: infra/same
     name: http-81
@@ -88,6 +194,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/same|81
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/selecting|80:
     proxy: infra/selecting
     name: http-80
@@ -100,6 +221,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/selecting|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/selecting|81:
     proxy: infra/selecting
     name: http-81
@@ -112,6 +248,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/selecting|81
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/silent|80:
     proxy: infra/silent
     name: http-80
@@ -124,31 +275,46 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/silent|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 routeTables:
   infra/none|80:
     proxy: infra/none
     discovery: vhds
-    name: infra/none|80+host
+    name: infra/none|80+fast+host
   infra/same|80:
     proxy: infra/same
     discovery: vhds
-    name: infra/same|80+host
+    name: infra/same|80+fast+host
   infra/same|81:
     proxy: infra/same
     discovery: vhds
-    name: infra/same|81+host
+    name: infra/same|81+fast+host
   infra/selecting|80:
     proxy: infra/selecting
     discovery: vhds
-    name: infra/selecting|80+host
+    name: infra/selecting|80+fast+host
   infra/selecting|81:
     proxy: infra/selecting
     discovery: vhds
-    name: infra/selecting|81+host
+    name: infra/selecting|81+fast+host
   infra/silent|80:
     proxy: infra/silent
     discovery: vhds
-    name: infra/silent|80+host
+    name: infra/silent|80+fast+host
 statuses:
   Gateway infra/none:
     addresses:

@@ -10,7 +10,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/quarrel:
     namespace: infra
     name: quarrel
@@ -22,7 +41,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/refused:
     namespace: infra
     name: refused
@@ -36,7 +74,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/starting:
     namespace: infra
     name: starting
@@ -50,7 +107,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/taken:
     namespace: infra
     name: taken
@@ -66,7 +142,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/unplaced:
     namespace: infra
     name: unplaced
@@ -80,7 +175,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/idle|81:
     proxy: infra/idle
@@ -94,6 +208,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/idle|81
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/quarrel|81:
     proxy: infra/quarrel
     name: http-81
@@ -106,6 +235,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/quarrel|81
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/refused|80:
     proxy: infra/refused
     name: http-80
@@ -118,6 +262,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/refused|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/refused|81:
     proxy: infra/refused
     name: http-81
@@ -130,6 +289,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/refused|81
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/starting|80:
     proxy: infra/starting
     name: http-80
@@ -142,6 +316,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/starting|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/starting|81:
     proxy: infra/starting
     name: http-81
@@ -154,6 +343,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/starting|81
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/taken|80:
     proxy: infra/taken
     name: http-80
@@ -166,6 +370,21 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/taken|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/taken|83:
     proxy: infra/taken
     name: http-83
@@ -178,47 +397,62 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/taken|83
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 routeTables:
   infra/idle|81:
     proxy: infra/idle
     discovery: vhds
-    name: infra/idle|81+host
+    name: infra/idle|81+fast+host
   infra/quarrel|81:
     proxy: infra/quarrel
     discovery: vhds
-    name: infra/quarrel|81+host
+    name: infra/quarrel|81+fast+host
   infra/refused|80:
     proxy: infra/refused
     discovery: vhds
-    name: infra/refused|80+host
+    name: infra/refused|80+fast+host
   infra/refused|81:
     proxy: infra/refused
     discovery: vhds
-    name: infra/refused|81+host
+    name: infra/refused|81+fast+host
   infra/starting|80:
     proxy: infra/starting
     discovery: vhds
-    name: infra/starting|80+host
+    name: infra/starting|80+fast+host
   infra/starting|81:
     proxy: infra/starting
     discovery: vhds
-    name: infra/starting|81+host
+    name: infra/starting|81+fast+host
   infra/taken|80:
     proxy: infra/taken
     discovery: vhds
-    name: infra/taken|80+host
+    name: infra/taken|80+fast+host
   infra/taken|83:
     proxy: infra/taken
     discovery: vhds
-    name: infra/taken|83+host
+    name: infra/taken|83+fast+host
   infra/unplaced|80:
     proxy: infra/unplaced
     discovery: vhds
-    name: infra/unplaced|80+host
+    name: infra/unplaced|80+fast+host
   infra/unplaced|81:
     proxy: infra/unplaced
     discovery: vhds
-    name: infra/unplaced|81+host
+    name: infra/unplaced|81+fast+host
 statuses:
   Gateway infra/bad:
     addresses: []

@@ -10,7 +10,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
   infra/gw:
     namespace: infra
     name: gw
@@ -22,7 +41,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/guarded|443:
     proxy: infra/guarded
@@ -46,6 +84,21 @@ listeners:
             accept: valid
         http:
           routeTable: infra/guarded|443|apps/guarded/own
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
   infra/gw|443:
     proxy: infra/gw
     name: tls-443
@@ -64,6 +117,7 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/gw|443|any
+          keepsEscapedSlashes: true
       - name: apps/granted/one
         serverNames:
           - one.example.com
@@ -75,6 +129,7 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/gw|443|apps/granted/one
+          keepsEscapedSlashes: true
       - name: apps/granted/own
         serverNames:
           - "*.example.com"
@@ -86,6 +141,21 @@ listeners:
             - http/1.1
         http:
           routeTable: infra/gw|443|apps/granted/own
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 secrets:
   apps/cert:
     name: apps/cert
@@ -110,7 +180,7 @@ routeTables:
   infra/gw|443|any:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|443|any+host
+    name: infra/gw|443|any+fast+host
   infra/gw|443|apps/granted/one:
     proxy: infra/gw
     discovery: vhds

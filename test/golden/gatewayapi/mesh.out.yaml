@@ -22,6 +22,13 @@ listeners:
       consumers: []
       others: everyone
       failureMode: open
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: default
+      hasAttempts: true
   nodes|7070|shop/cart:
     proxy: nodes
     name: shop/cart:7070
@@ -34,6 +41,7 @@ listeners:
         serverNames: []
         http:
           routeTable: nodes|7070|shop/cart
+          keepsEscapedSlashes: true
     clients:
       trustedProxies:
         kind: pods
@@ -43,6 +51,13 @@ listeners:
       consumers: []
       others: everyone
       failureMode: open
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: default
+      hasAttempts: true
   nodes|8080|shop/cart:
     proxy: nodes
     name: shop/cart:8080
@@ -55,10 +70,12 @@ listeners:
         serverNames: []
         http:
           routeTable: nodes|8080|shop/cart@blog
+          keepsEscapedSlashes: true
       - name: everyone
         serverNames: []
         http:
           routeTable: nodes|8080|shop/cart
+          keepsEscapedSlashes: true
     clients:
       trustedProxies:
         kind: pods
@@ -69,6 +86,13 @@ listeners:
         - blog
       others: everyone
       failureMode: open
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: default
+      hasAttempts: true
   nodes|80|shop/cart:
     proxy: nodes
     name: shop/cart:80
@@ -81,10 +105,12 @@ listeners:
         serverNames: []
         http:
           routeTable: nodes|80|shop/cart@blog
+          keepsEscapedSlashes: true
       - name: everyone
         serverNames: []
         http:
           routeTable: nodes|80|shop/cart
+          keepsEscapedSlashes: true
     clients:
       trustedProxies:
         kind: pods
@@ -95,6 +121,13 @@ listeners:
         - blog
       others: everyone
       failureMode: open
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: default
+      hasAttempts: true
   nodes|80|shop/single:
     proxy: nodes
     name: shop/single:80
@@ -107,6 +140,7 @@ listeners:
         serverNames: []
         http:
           routeTable: nodes|80|shop/single@empty
+          keepsEscapedSlashes: true
       - name: passed on
         serverNames: []
         tcp:
@@ -122,6 +156,13 @@ listeners:
       consumers:
         - empty
       failureMode: open
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: default
+      hasAttempts: true
   nodes|8443|shop/tcp-only:
     proxy: nodes
     name: shop/tcp-only:8443
@@ -145,6 +186,13 @@ listeners:
       consumers: []
       others: everyone
       failureMode: open
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: default
+      hasAttempts: true
 routeTables:
   nodes|7070|shop/cart:
     proxy: nodes

@@ -10,7 +10,13 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
     clients:
       trustedProxies:
         kind: addresses
@@ -25,10 +31,18 @@ proxies:
         connectionBytes: 1048576
         http2:
           initialStreamWindowSize: 65535
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
       routeDefaults:
         HTTPRoute:
           timeouts:
             requestTimeoutMs: 15000
+            backendTimeoutMs: 1000
           retry:
             attempts: 1
             statusCodes:
@@ -38,6 +52,8 @@ proxies:
           retry:
             attempts: 3
             statusCodes: []
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   shop/web|80:
     proxy: shop/web
@@ -51,6 +67,7 @@ listeners:
         serverNames: []
         http:
           routeTable: shop/web|80
+          keepsEscapedSlashes: true
     clients:
       trustedProxies:
         kind: addresses
@@ -65,10 +82,18 @@ listeners:
         connectionBytes: 1048576
         http2:
           initialStreamWindowSize: 65535
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
       routeDefaults:
         HTTPRoute:
           timeouts:
             requestTimeoutMs: 15000
+            backendTimeoutMs: 1000
           retry:
             attempts: 1
             statusCodes:
@@ -78,11 +103,18 @@ listeners:
           retry:
             attempts: 3
             statusCodes: []
+    accessLog:
+      path: stdout
+      origin:
+        kind: MeshConfig
+        namespace: gatewright-system
+        name: mesh
+      hasAttempts: true
 routeTables:
   shop/web|80:
     proxy: shop/web
     discovery: vhds
-    name: shop/web|80+host
+    name: shop/web|80+fast+host
 virtualHosts:
   shop/web|80/app.example.com:
     proxy: shop/web
@@ -160,6 +192,7 @@ virtualHosts:
               weight: 1
           mirrors: []
           requestTimeoutMs: 15000
+          backendTimeoutMs: 1000
           retry:
             attempts: 1
             statusCodes:
@@ -258,8 +291,7 @@ statuses:
         value: 192.0.2.1
         routability: ""
     conditions:
-      - "Accepted=True Accepted: spec.infrastructure.parametersRef: MeshConfig shop/own drops the class's
-        spec.routeDefaults.http.timeouts.backendRequest; copy these settings to it, or set spec.gatewayOverrides: Merge for the class"
+      - Accepted=True Accepted
       - ResolvedRefs=True ResolvedRefs
       - Programmed=True Programmed
       - AddressesAssigned=True AddressesAssigned

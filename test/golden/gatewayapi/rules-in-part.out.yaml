@@ -10,7 +10,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   infra/gw|80:
     proxy: infra/gw
@@ -24,11 +43,26 @@ listeners:
         serverNames: []
         http:
           routeTable: infra/gw|80
+          keepsEscapedSlashes: true
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    accessLog:
+      path: stdout
+      hasAttempts: true
 routeTables:
   infra/gw|80:
     proxy: infra/gw
     discovery: vhds
-    name: infra/gw|80+host
+    name: infra/gw|80+fast+host
 virtualHosts:
   infra/gw|80/part.example.com:
     proxy: infra/gw

@@ -10,7 +10,26 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment: {}
+    deployment:
+      drainSeconds: 60
+      resources:
+        requests:
+          memory: 256Mi
+        limits:
+          memory: 2Gi
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
+    namespaceBudget:
+      bufferedBytes: 536870912
 listeners:
   shop/web|80:
     proxy: shop/web
@@ -24,6 +43,7 @@ listeners:
         serverNames: []
         http:
           routeTable: shop/web|80
+          keepsEscapedSlashes: true
           tracing:
             collector:
               cluster: shop/otel|4317|h2c
@@ -61,6 +81,17 @@ listeners:
             rate: 0.01
             exceptRoutes:
               - shop/app/health/
+    clients:
+      buffers:
+        http2:
+          initialStreamWindowSize: 3145728
+          initialConnectionWindowSize: 25165824
+      limitsUnsentData: true
+      errorPage: true
+      errorPageSkipsPrograms: true
+      paths:
+        keepsEscapedSlashes: true
+      hasFastPath: true
     accessLog:
       logsFailedHandshakes: false
       logsEachAttempt: true
@@ -69,11 +100,12 @@ listeners:
         kind: MeshConfig
         namespace: shop
         name: own
+      hasAttempts: true
 routeTables:
   shop/web|80:
     proxy: shop/web
     discovery: vhds
-    name: shop/web|80+host
+    name: shop/web|80+fast+host
     routeAttributes:
       - http.route
 virtualHosts:

@@ -40,7 +40,7 @@ ConfigMap both-gatewright:
         name: both
         uid: 6ff2bb18-5d2c-4d35-a4ac-5bf7f7b1d9a2
   data:
-    bootstrap.json: '{"nodeCluster":"shop/both","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001,"drain":{"path":"/drain/2f0100b50141674729ea9464235989a3","seconds":30}},"maxHeapBytes":2147483648}'
+    bootstrap.json: '{"nodeCluster":"shop/both","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001,"drain":{"path":"/drain/2f0100b50141674729ea9464235989a3","seconds":60}},"maxHeapBytes":1825361100}'
 Secret both-gatewright:
   apiVersion: v1
   kind: Secret
@@ -171,7 +171,7 @@ Deployment both-gatewright:
       metadata:
         annotations:
           cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: work
-          gatewright.dev/config: 297cb157a02db21e
+          gatewright.dev/config: da4d6c244a051b68
           prometheus.io/path: /stats/prometheus
           prometheus.io/port: "19001"
           prometheus.io/scrape: "true"
@@ -207,7 +207,7 @@ Deployment both-gatewright:
               - --concurrency
               - "2"
               - --drain-time-s
-              - "30"
+              - "60"
               - --drain-strategy
               - immediate
               - --log-level
@@ -248,6 +248,8 @@ Deployment both-gatewright:
               periodSeconds: 2
               timeoutSeconds: 2
             resources:
+              limits:
+                memory: 2Gi
               requests:
                 cpu: 100m
                 memory: 256Mi
@@ -277,7 +279,7 @@ Deployment both-gatewright:
               value: "0"
         serviceAccountName: both-gatewright
         shareProcessNamespace: true
-        terminationGracePeriodSeconds: 40
+        terminationGracePeriodSeconds: 70
         topologySpreadConstraints:
           - labelSelector:
               matchLabels:
@@ -341,7 +343,7 @@ ConfigMap inside-gatewright:
         name: inside
         uid: 6ff2bb18-5d2c-4d35-a4ac-5bf7f7b1d9a1
   data:
-    bootstrap.json: '{"nodeCluster":"shop/inside","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001,"drain":{"path":"/drain/9310f3b061f169e0e9833674d1bec9ca","seconds":30}},"maxHeapBytes":2147483648}'
+    bootstrap.json: '{"nodeCluster":"shop/inside","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001,"drain":{"path":"/drain/9310f3b061f169e0e9833674d1bec9ca","seconds":60}},"maxHeapBytes":1825361100}'
 Secret inside-gatewright:
   apiVersion: v1
   kind: Secret
@@ -505,7 +507,7 @@ Deployment inside-gatewright:
       metadata:
         annotations:
           cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: work
-          gatewright.dev/config: f9cc878e43cf9ecf
+          gatewright.dev/config: e73f55077c578ee0
           prometheus.io/path: /stats/prometheus
           prometheus.io/port: "19001"
           prometheus.io/scrape: "true"
@@ -541,7 +543,7 @@ Deployment inside-gatewright:
               - --concurrency
               - "2"
               - --drain-time-s
-              - "30"
+              - "60"
               - --drain-strategy
               - immediate
               - --log-level
@@ -582,6 +584,8 @@ Deployment inside-gatewright:
               periodSeconds: 2
               timeoutSeconds: 2
             resources:
+              limits:
+                memory: 2Gi
               requests:
                 cpu: 100m
                 memory: 256Mi
@@ -611,7 +615,7 @@ Deployment inside-gatewright:
               value: "0"
         serviceAccountName: inside-gatewright
         shareProcessNamespace: true
-        terminationGracePeriodSeconds: 40
+        terminationGracePeriodSeconds: 70
         topologySpreadConstraints:
           - labelSelector:
               matchLabels:
@@ -675,7 +679,7 @@ ConfigMap never-exposed-gatewright:
         name: never-exposed
         uid: 6ff2bb18-5d2c-4d35-a4ac-5bf7f7b1d9a3
   data:
-    bootstrap.json: '{"nodeCluster":"shop/never-exposed","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001,"drain":{"path":"/drain/0cecb8296dd48eb4fd1b589e837a4883","seconds":30}},"maxHeapBytes":2147483648}'
+    bootstrap.json: '{"nodeCluster":"shop/never-exposed","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001,"drain":{"path":"/drain/0cecb8296dd48eb4fd1b589e837a4883","seconds":60}},"maxHeapBytes":1825361100}'
 Secret never-exposed-gatewright:
   apiVersion: v1
   kind: Secret
@@ -770,7 +774,7 @@ Deployment never-exposed-gatewright:
       metadata:
         annotations:
           cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: work
-          gatewright.dev/config: 4fa1e46b85244745
+          gatewright.dev/config: 0542f290213834c8
           prometheus.io/path: /stats/prometheus
           prometheus.io/port: "19001"
           prometheus.io/scrape: "true"
@@ -806,7 +810,7 @@ Deployment never-exposed-gatewright:
               - --concurrency
               - "2"
               - --drain-time-s
-              - "30"
+              - "60"
               - --drain-strategy
               - immediate
               - --log-level
@@ -847,6 +851,8 @@ Deployment never-exposed-gatewright:
               periodSeconds: 2
               timeoutSeconds: 2
             resources:
+              limits:
+                memory: 2Gi
               requests:
                 cpu: 100m
                 memory: 256Mi
@@ -876,7 +882,7 @@ Deployment never-exposed-gatewright:
               value: "0"
         serviceAccountName: never-exposed-gatewright
         shareProcessNamespace: true
-        terminationGracePeriodSeconds: 40
+        terminationGracePeriodSeconds: 70
         topologySpreadConstraints:
           - labelSelector:
               matchLabels:
@@ -940,7 +946,7 @@ ConfigMap nodes-gatewright:
         name: nodes
         uid: 6ff2bb18-5d2c-4d35-a4ac-5bf7f7b1d9a4
   data:
-    bootstrap.json: '{"nodeCluster":"shop/nodes","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001,"drain":{"path":"/drain/42a406c3ed17a4fa9313eebd19a22714","seconds":30}},"maxHeapBytes":2147483648}'
+    bootstrap.json: '{"nodeCluster":"shop/nodes","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001,"drain":{"path":"/drain/42a406c3ed17a4fa9313eebd19a22714","seconds":60}},"maxHeapBytes":1825361100}'
 Secret nodes-gatewright:
   apiVersion: v1
   kind: Secret
@@ -1038,7 +1044,7 @@ Deployment nodes-gatewright:
       metadata:
         annotations:
           cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: work
-          gatewright.dev/config: cf8c04b00797ebd8
+          gatewright.dev/config: f7a3d85fe150ad93
           prometheus.io/path: /stats/prometheus
           prometheus.io/port: "19001"
           prometheus.io/scrape: "true"
@@ -1074,7 +1080,7 @@ Deployment nodes-gatewright:
               - --concurrency
               - "2"
               - --drain-time-s
-              - "30"
+              - "60"
               - --drain-strategy
               - immediate
               - --log-level
@@ -1115,6 +1121,8 @@ Deployment nodes-gatewright:
               periodSeconds: 2
               timeoutSeconds: 2
             resources:
+              limits:
+                memory: 2Gi
               requests:
                 cpu: 100m
                 memory: 256Mi
@@ -1144,7 +1152,7 @@ Deployment nodes-gatewright:
               value: "0"
         serviceAccountName: nodes-gatewright
         shareProcessNamespace: true
-        terminationGracePeriodSeconds: 40
+        terminationGracePeriodSeconds: 70
         topologySpreadConstraints:
           - labelSelector:
               matchLabels:

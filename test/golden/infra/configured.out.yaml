@@ -282,6 +282,7 @@ Deployment web-edge:
                 memory: 1Gi
               requests:
                 cpu: "1"
+                memory: 256Mi
             securityContext:
               allowPrivilegeEscalation: false
               capabilities:

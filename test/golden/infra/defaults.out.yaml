@@ -40,7 +40,7 @@ ConfigMap web-gatewright:
         name: web
         uid: 6ff2bb18-5d2c-4d35-a4ac-5bf7f7b1d9a1
   data:
-    bootstrap.json: '{"nodeCluster":"shop/web","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001,"drain":{"path":"/drain/9310f3b061f169e0e9833674d1bec9ca","seconds":30}},"maxHeapBytes":2147483648}'
+    bootstrap.json: '{"nodeCluster":"shop/web","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001,"drain":{"path":"/drain/9310f3b061f169e0e9833674d1bec9ca","seconds":60}},"maxHeapBytes":1825361100}'
 Secret web-gatewright:
   apiVersion: v1
   kind: Secret
@@ -143,7 +143,7 @@ Deployment web-gatewright:
       metadata:
         annotations:
           cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: work
-          gatewright.dev/config: f81b56c5073b17cd
+          gatewright.dev/config: d21099949f3cd42e
           prometheus.io/path: /stats/prometheus
           prometheus.io/port: "19001"
           prometheus.io/scrape: "true"
@@ -179,7 +179,7 @@ Deployment web-gatewright:
               - --concurrency
               - "2"
               - --drain-time-s
-              - "30"
+              - "60"
               - --drain-strategy
               - immediate
               - --log-level
@@ -220,6 +220,8 @@ Deployment web-gatewright:
               periodSeconds: 2
               timeoutSeconds: 2
             resources:
+              limits:
+                memory: 2Gi
               requests:
                 cpu: 100m
                 memory: 256Mi
@@ -249,7 +251,7 @@ Deployment web-gatewright:
               value: "0"
         serviceAccountName: web-gatewright
         shareProcessNamespace: true
-        terminationGracePeriodSeconds: 40
+        terminationGracePeriodSeconds: 70
         topologySpreadConstraints:
           - labelSelector:
               matchLabels:

@@ -40,7 +40,7 @@ ConfigMap inner-edge:
         name: inner
         uid: 7ff2bb18-5d2c-4d35-a4ac-5bf7f7b1d9a1
   data:
-    bootstrap.json: '{"nodeCluster":"shop/inner","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001,"drain":{"path":"/drain/723cf7b13b6555cae57b4c12295827cd","seconds":30}},"maxHeapBytes":2147483648}'
+    bootstrap.json: '{"nodeCluster":"shop/inner","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001,"drain":{"path":"/drain/723cf7b13b6555cae57b4c12295827cd","seconds":60}},"maxHeapBytes":1825361100}'
 Secret inner-edge:
   apiVersion: v1
   kind: Secret
@@ -130,7 +130,7 @@ DaemonSet inner-edge:
       metadata:
         annotations:
           cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: work,agent
-          gatewright.dev/config: 69421a822c48ae5c
+          gatewright.dev/config: 92b208242cbb34bf
           prometheus.io/path: /stats/prometheus
           prometheus.io/port: "19001"
           prometheus.io/scrape: "true"
@@ -153,7 +153,7 @@ DaemonSet inner-edge:
               - --concurrency
               - "2"
               - --drain-time-s
-              - "30"
+              - "60"
               - --drain-strategy
               - immediate
               - --log-level
@@ -194,6 +194,8 @@ DaemonSet inner-edge:
               periodSeconds: 2
               timeoutSeconds: 2
             resources:
+              limits:
+                memory: 2Gi
               requests:
                 cpu: 100m
                 memory: 256Mi
@@ -255,7 +257,7 @@ DaemonSet inner-edge:
             - name: net.ipv4.ip_unprivileged_port_start
               value: "0"
         serviceAccountName: inner-edge
-        terminationGracePeriodSeconds: 40
+        terminationGracePeriodSeconds: 70
         volumes:
           - configMap:
               name: inner-edge
@@ -315,7 +317,7 @@ ConfigMap web-edge:
         name: web
         uid: 6ff2bb18-5d2c-4d35-a4ac-5bf7f7b1d9a1
   data:
-    bootstrap.json: '{"nodeCluster":"shop/web","admin":{"path":"/tmp/admin.sock"},"management":{"address":"127.152.56.87","port":19001,"drain":{"path":"/drain/9310f3b061f169e0e9833674d1bec9ca","seconds":30}},"maxHeapBytes":2147483648}'
+    bootstrap.json: '{"nodeCluster":"shop/web","admin":{"path":"/tmp/admin.sock"},"management":{"address":"127.152.56.87","port":19001,"drain":{"path":"/drain/9310f3b061f169e0e9833674d1bec9ca","seconds":60}},"maxHeapBytes":1825361100}'
 Secret web-edge:
   apiVersion: v1
   kind: Secret
@@ -413,7 +415,7 @@ DaemonSet web-edge:
       metadata:
         annotations:
           cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: work,agent
-          gatewright.dev/config: 0eaa6002198dd5fa
+          gatewright.dev/config: bfc3b6d259b2d08d
         labels:
           app.kubernetes.io/component: proxy
           app.kubernetes.io/managed-by: gatewright
@@ -433,7 +435,7 @@ DaemonSet web-edge:
               - --concurrency
               - "2"
               - --drain-time-s
-              - "30"
+              - "60"
               - --drain-strategy
               - immediate
               - --log-level
@@ -488,6 +490,8 @@ DaemonSet web-edge:
               periodSeconds: 2
               timeoutSeconds: 2
             resources:
+              limits:
+                memory: 2Gi
               requests:
                 cpu: 100m
                 memory: 256Mi
@@ -547,7 +551,7 @@ DaemonSet web-edge:
           seccompProfile:
             type: RuntimeDefault
         serviceAccountName: web-edge
-        terminationGracePeriodSeconds: 40
+        terminationGracePeriodSeconds: 70
         volumes:
           - configMap:
               name: web-edge

@@ -40,7 +40,7 @@ ConfigMap inner-gatewright:
         name: inner
         uid: 9d0a1a37-5f4e-45f0-8f43-0a4f1fd0b2c2
   data:
-    bootstrap.json: '{"nodeCluster":"shop/inner","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001},"maxHeapBytes":2147483648}'
+    bootstrap.json: '{"nodeCluster":"shop/inner","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001},"maxHeapBytes":1825361100}'
 Secret inner-gatewright:
   apiVersion: v1
   kind: Secret
@@ -170,7 +170,7 @@ Deployment inner-gatewright:
       metadata:
         annotations:
           cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: work
-          gatewright.dev/config: be66b5ee4dab17ce
+          gatewright.dev/config: 2303654d4f93be46
           prometheus.io/path: /stats/prometheus
           prometheus.io/port: "19001"
           prometheus.io/scrape: "true"
@@ -242,6 +242,8 @@ Deployment inner-gatewright:
               periodSeconds: 2
               timeoutSeconds: 2
             resources:
+              limits:
+                memory: 2Gi
               requests:
                 cpu: 100m
                 memory: 256Mi

@@ -44,7 +44,7 @@ ConfigMap web-edge:
         name: web
         uid: 6ff2bb18-5d2c-4d35-a4ac-5bf7f7b1d9a1
   data:
-    bootstrap.json: '{"nodeCluster":"shop/web","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001,"drain":{"path":"/drain/9310f3b061f169e0e9833674d1bec9ca","seconds":30}},"maxHeapBytes":2147483648}'
+    bootstrap.json: '{"nodeCluster":"shop/web","admin":{"path":"/tmp/admin.sock"},"management":{"port":19001,"drain":{"path":"/drain/9310f3b061f169e0e9833674d1bec9ca","seconds":60}},"maxHeapBytes":1825361100}'
 Secret web-edge:
   apiVersion: v1
   kind: Secret
@@ -149,7 +149,7 @@ Deployment web-edge:
           cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: work,logs
           example.com/role: admin
           example.org/role: admin
-          gatewright.dev/config: f81b56c5073b17cd
+          gatewright.dev/config: d21099949f3cd42e
           prometheus.io/path: /stats/prometheus
           prometheus.io/port: "19001"
           prometheus.io/scrape: "true"
@@ -186,7 +186,7 @@ Deployment web-edge:
               - --concurrency
               - "2"
               - --drain-time-s
-              - "30"
+              - "60"
               - --drain-strategy
               - immediate
               - --log-level
@@ -227,6 +227,8 @@ Deployment web-edge:
               periodSeconds: 2
               timeoutSeconds: 2
             resources:
+              limits:
+                memory: 2Gi
               requests:
                 cpu: 100m
                 memory: 256Mi
@@ -300,7 +302,7 @@ Deployment web-edge:
             - name: net.ipv4.ip_unprivileged_port_start
               value: "0"
         serviceAccountName: web-edge
-        terminationGracePeriodSeconds: 40
+        terminationGracePeriodSeconds: 70
         topologySpreadConstraints:
           - labelSelector:
               matchLabels:
