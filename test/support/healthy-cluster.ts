@@ -36,7 +36,7 @@ spec:
   controllerName: gatewright.dev/gateway-controller
   parametersRef: {group: config.aether.io, kind: MeshConfig, name: class, namespace: gatewright-system}
 ---
-{apiVersion: config.aether.io/v1, kind: MeshConfig, metadata: {name: class, namespace: gatewright-system}, spec: {proxy: {autoscaling: {maxReplicas: 9}}}}
+{apiVersion: config.aether.io/v1, kind: MeshConfig, metadata: {name: class, namespace: gatewright-system}, spec: {proxy: {autoscaling: {maxReplicas: 9}}, defaultGateways: {namespaces: [shop]}}}
 ---
 {apiVersion: config.aether.io/v1, kind: MeshConfig, metadata: {name: own, namespace: shop}, spec: {proxy: {}}}
 ---
