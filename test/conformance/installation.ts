@@ -97,7 +97,7 @@ export const meshSettings = `
 apiVersion: config.aether.io/v1
 kind: MeshConfig
 metadata: { name: mesh, namespace: ${systemNamespace} }
-spec: { mesh: { consumerRoutes: Allow }, extensionFilters: { ordering: AsWritten } }
+spec: { mesh: { consumerRoutes: Allow } }
 ---
 apiVersion: gateway.networking.x-k8s.io/v1alpha1
 kind: XMesh

@@ -48,7 +48,7 @@ export const startBudgets = {
   "commands/cli/index.ts": code(
     128,
     204,
-    "the options of all commands, the names of defaults, and the small modules of core",
+    "the options of all commands, and the small modules of core",
   ),
   "commands/operator/index.ts": code(
     1_919,

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { Agent } from "node:http";
 import { connect } from "node:tls";
-import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/internal";
 import { joinDocuments, service } from "../../e2e/support/manifests.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
@@ -24,10 +23,7 @@ const guard = {
 };
 const guardRef = filterRef("guard");
 
-const newClass = {
-  ...gatewayClass("gatewright", "gatewright.dev/gateway-controller"),
-  metadata: { name: "gatewright", annotations: { [defaultsAnnotation]: latestDefaults } },
-};
+const plainClass = gatewayClass("gatewright", "gatewright.dev/gateway-controller");
 
 /** Replaces the example's `basicAuth` by an `oidc` that also tells the backend who the user is. */
 function withOidc(object: KubernetesObject, issuer: string): readonly KubernetesObject[] {
@@ -65,7 +61,7 @@ export async function countRecommended(
 ) {
   const [port, ca] = [await freePort(), wildcard.certificate];
   await stopCounting();
-  await gateway.write("class.yaml", JSON.stringify(newClass));
+  await gateway.write("class.yaml", JSON.stringify(plainClass));
   await gateway.write("all.yaml", manifests(httpPort, port, backendPort));
   const asUser = { headers: password, ...patience };
   const [plain, guarded] = [hostOf("plain"), hostOf("guard")];

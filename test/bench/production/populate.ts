@@ -1,7 +1,7 @@
 // Fills a new cluster with the production workload.
 import { askUntil, isOk } from "../cluster/asking.ts";
 import { objectPath } from "../cluster/cluster-writer.ts";
-import { gatewayClass, type KubernetesObject, routeName } from "../cluster/objects.ts";
+import { type KubernetesObject, routeName } from "../cluster/objects.ts";
 import { until } from "../cluster/program.ts";
 import { seedObjects, untilCached } from "../cluster/seed.ts";
 import type { Session } from "../cluster/session.ts";
@@ -47,9 +47,7 @@ export async function populate(session: Session, routes: number): Promise<void> 
 
 /** Replaces the plain Gateway that a session starts with. */
 async function install({ side, writer }: Session): Promise<void> {
-  const { classAnnotations = {}, parameters, gateway, policies } = setupOf(side);
-  const metadata = { name: side.className, annotations: classAnnotations };
-  await writer.merge({ ...gatewayClass(side.className, side.controllerName), metadata });
+  const { parameters, gateway, policies } = setupOf(side);
   const replaced = [...(parameters ? [parameters] : []), withSpec(gateway, { gatewayClassName: side.className })];
   for (const object of replaced) await writer.remove(object);
   const applications = models.flatMap((index) => application(side, index));

@@ -1,6 +1,5 @@
 // How each implementation gets the features of examples/production: docs/performance/README.md#the-workload
 import assert from "node:assert/strict";
-import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/internal";
 import { gatewayName, type KubernetesObject, namespace, routeName, versionHeader } from "../cluster/objects.ts";
 import { parameters } from "../cluster/sides/envoy-gateway.ts";
 import type { Side } from "../cluster/sides/side.ts";
@@ -8,7 +7,6 @@ import { clientProtections, policy } from "../traffic/dialects/envoy-gateway.ts"
 import { allOfExample, backendOf, exampleRoute, ofExample, withSpec } from "./example.ts";
 
 type Setup = {
-  readonly classAnnotations?: Readonly<Record<string, string>>;
   /** Replaces the parameters of the class. */
   readonly parameters?: KubernetesObject;
   readonly gateway: KubernetesObject;
@@ -32,7 +30,6 @@ const gateway = ofExample("Gateway", gatewayName);
 const limit = ofExample<{ localRateLimit: object }>("HTTPFilter", "limit");
 
 const ours: Setup = {
-  classAnnotations: { [defaultsAnnotation]: latestDefaults },
   gateway,
   policies: ["MeshConfig", "HTTPFilter"].flatMap(allOfExample),
   limit: (requests) => withSpec(limit, { localRateLimit: { ...limit.spec.localRateLimit, requests } }),

@@ -10,7 +10,6 @@ apiVersion: config.aether.io/v1
 kind: MeshConfig
 metadata: {name: class, namespace: gatewright-system}
 spec:
-  extensionFilters: {ordering: AsWritten}
   trafficExtensions: {luaNamespaces: [shop]}
   modules:
     enabled: true

@@ -10,7 +10,6 @@ apiVersion: config.aether.io/v1
 kind: MeshConfig
 metadata: {name: mesh, namespace: gatewright-system}
 spec:
-  gatewayOverrides: Merge
   telemetry:
     accessLog: {failedHandshakes: true, attempts: true}
     untracedRoutes: [{name: gone}]
