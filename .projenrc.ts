@@ -3,7 +3,6 @@
 import { IgnoreFile, JsonFile, Project, TextFile } from "projen";
 import { typedocFile, typedocSettings } from "./projenrc/api-reference.ts";
 import { compilerOptions } from "./projenrc/compiler-options.ts";
-import { deprecatedPaths, listOf, pathsForUsers } from "./projenrc/released-paths.ts";
 import { scripts } from "./projenrc/scripts.ts";
 import { pick } from "./projenrc/versions.ts";
 
@@ -282,12 +281,9 @@ const packages: readonly Package[] = [
       sideEffects: ["./dist/main.js", "./dist/run.js", "./src/main.ts", "./src/run.ts"],
       exports: {
         "./package.json": "./package.json",
-        ...Object.fromEntries(
-          [...pathsForUsers, ...deprecatedPaths].map((path) => [
-            `./${path}`,
-            entry(`./src/${listOf(path)}.ts`, `./dist/${listOf(path)}.js`),
-          ]),
-        ),
+        "./check": entry("./src/api/check.ts", "./dist/api/check.js"),
+        "./check/formats": entry("./src/api/check-formats.ts", "./dist/api/check-formats.js"),
+        "./cli": entry("./src/api/cli.ts", "./dist/api/cli.js"),
       },
       dependencies: {
         "@gatewright/constructs": common.version,

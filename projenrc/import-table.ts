@@ -1,10 +1,10 @@
 // Who may import what: data for the linter, written into its configuration by .projenrc.ts.
 
 // Imports go one way: a folder may import what its row names, and a row may name only folders that stand before it here.
-// `operator/src/main.ts` and `compat` may import everything.
+// `operator/src/main.ts` and `api` may import everything.
 const layout = [
   { group: "core", folders: ["lib", "text", "ir", "store", "telemetry", "proto", "replay", "conditions"] },
-  { folders: ["modules", "providers", "filters", "access", "gatewayapi", "xds"] },
+  { folders: ["modules", "providers", "filters", "access", "gatewayapi", "xds", "stored"] },
   { group: "cluster", folders: ["kubernetes", "source", "discovery", "lease", "identity", "infra", "writer"] },
   { group: "serve", folders: ["reconcile", "ads", "relay", "delivery", "agent", "admission", "envoy"] },
   { group: "mesh", folders: ["node-identity", "keys", "nodes"] },
@@ -124,6 +124,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     folders: ["access", "filters", "ir", "lib", "proto"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@bufbuild/protovalidate"],
   },
+  stored: { folders: ["gatewayapi", "ir", "lib", "modules", "store"], libraries: ["@gatewright/crd-types"] },
   // Its tests speak to it with the client of grpc-js.
   ads: { folders: ["lib"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@grpc/grpc-js"] },
   infra: {
@@ -141,7 +142,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
   },
   delivery: {
-    folders: ["ads", "ir", "lib", "modules", "relay", "telemetry", "xds"],
+    folders: ["ads", "ir", "lib", "modules", "relay", "stored", "telemetry", "xds"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
   },
   agent: {
@@ -149,7 +150,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@grpc/grpc-js"],
   },
   reconcile: {
-    folders: ["ir", "lib", "modules", "providers", "store", "filters", "gatewayapi", "xds"],
+    folders: ["ir", "lib", "modules", "providers", "store", "filters", "gatewayapi", "xds", "stored"],
     libraries: ["@gatewright/crd-types"],
   },
   writer: { folders: ["gatewayapi", "kubernetes", "lib", "store"], libraries: ["@gatewright/crd-types", "yaml"] },
@@ -232,6 +233,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
       "modules",
       "providers",
       "store",
+      "stored",
     ],
     libraries: ["@gatewright/crd-types"],
   },
@@ -366,7 +368,7 @@ const upward = `^(\\.\\./)+(${anyOf(groups)}/)?`;
 
 const patternsOf = (folder: OperatorFolder) => [
   {
-    regex: `${upward}${anyOf([...operatorFolders.filter((other) => other !== folder && !importTable[folder].folders.includes(other)), "compat"])}/`,
+    regex: `${upward}${anyOf([...operatorFolders.filter((other) => other !== folder && !importTable[folder].folders.includes(other)), "api"])}/`,
     message: `${folder} may not import this folder: see the import table`,
   },
   {

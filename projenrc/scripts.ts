@@ -43,7 +43,6 @@ export const scripts = {
     ]),
   ),
   "release:kind": "bash packaging/src/release/kind.sh",
-  "release:record": "node --conditions=source test/packages/released/main.ts",
   predemo: "node packaging/requirements.js envoy",
   pretest: "node packaging/requirements.js envoy",
   predeploy: "node packaging/requirements.js",

@@ -56,7 +56,7 @@ describe("Gatewright in the image", function () {
   it("has each module and file that the code loads by its path", async () => {
     const { outputs } = await readBundleContents();
     const cwd = path.join(projectRoot, "operator/src");
-    const sources = globSync("**/*.ts", { cwd }).filter((name) => !/\.test\.ts$|(^|\/)(testing|compat)\//.test(name));
+    const sources = globSync("**/*.ts", { cwd }).filter((name) => !/\.test\.ts$|(^|\/)testing\//.test(name));
     for (const source of sources) {
       const lines = readFileSync(path.join(cwd, source), "utf8").split("\n");
       for (const line of lines.filter((each) => each.includes("import.meta.") && !sourcesOnly.test(each))) {

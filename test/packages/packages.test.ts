@@ -14,7 +14,6 @@ import {
 } from "node:fs";
 import path from "node:path";
 import { stripVTControlCharacters } from "node:util";
-import { Project, ts } from "ts-morph";
 import { hashFiles } from "../../codegen/src/run/hash.ts";
 import { blocksIn, openReaderOnFreePorts, type Reader } from "../examples/reader.ts";
 import { envoyBinary } from "../support/envoy.ts";
@@ -22,9 +21,6 @@ import { installOnce } from "../support/install-once.ts";
 import { needProgram } from "../support/needs.ts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 import { serveReadmeApp } from "./readme-app.ts";
-import { isOfOperator } from "./released/breaks.ts";
-import { isDeprecated } from "./released/exports.ts";
-import { fixedAt, readRecord } from "./released/records.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 const app = path.join(import.meta.dirname, "apps/main.ts");
@@ -201,62 +197,16 @@ describe("packages that are installed from tarballs", function () {
       run(process.execPath, ["--input-type=module", "--eval", script], operator);
     });
 
-    describe("the operator's import paths", () => {
-      const released = () =>
-        Object.entries(readRecord(fixedAt).paths).filter(([name]) => isOfOperator(name) && !name.endsWith(".json"));
-      /** In a project, npm puts the operator's libraries where crd-types finds them too. In a global prefix it does not. */
-      const runProgram = (args: readonly string[], cwd: string) =>
-        run(process.execPath, args, cwd, {
-          ...env,
-          NODE_PATH: path.join(prefix, "lib/node_modules/@gatewright/operator/node_modules"),
-        });
-
-      it("have the released values, and no others", () => {
-        const script = `const names = {};
-          for (const name of process.argv.slice(1)) names[name] = Object.keys(await import(name));
-          console.log(JSON.stringify(names));`;
-        const args = ["--input-type=module", "--eval", script, ...released().map(([name]) => name)];
-        const values = released().map(([importPath, names]) => [
-          importPath,
-          Object.keys(names)
-            .filter((name) => names[name]?.value !== undefined)
-            .toSorted(),
-        ]);
-        assert.deepEqual(JSON.parse(runProgram(args, path.join(prefix, "lib"))), Object.fromEntries(values));
-      });
-
-      it("are deprecated in an editor, name by name, except those for users", () => {
-        const imports = released().flatMap(([from, names]) => Object.keys(names).map((name) => ({ from, name })));
-        const lines = imports.map(({ from, name }, at) => `import type { ${name} as n${at} } from "${from}";`);
-        const editor = new Project({ compilerOptions: { module: ts.ModuleKind.NodeNext, types: [] } });
-        const file = editor.createSourceFile(path.join(prefix, "lib/program.mts"), lines.join("\n")).compilerNode;
-        const service = editor.getLanguageService().compilerObject;
-        assert.deepEqual(
-          service.getSemanticDiagnostics(file.fileName).map(({ messageText }) => messageText),
-          [],
-        );
-        const struck = new Set(
-          service
-            .getSuggestionDiagnostics(file.fileName)
-            .flatMap(({ reportsDeprecated, start }) =>
-              reportsDeprecated ? file.getLineAndCharacterOfPosition(start).line : [],
-            ),
-        );
-        // `Verdict` is an old name in a path for users.
-        const wrong = imports.filter(
-          ({ from, name }, at) => struck.has(at) !== (isDeprecated(from) || name === "Verdict"),
-        );
-        assert.deepEqual(wrong, []);
-      });
-
-      it("run the program of the README", () => {
-        const readme = readFileSync(path.join(prefix, "lib/node_modules/@gatewright/operator/README.md"), "utf8");
-        const work = path.join(prefix, "lib/readme");
-        mkdirSync(path.join(work, "manifests"), { recursive: true });
-        writeFileSync(path.join(work, "manifests/filter.json"), JSON.stringify(filter));
-        writeFileSync(path.join(work, "main.mjs"), /^```js\n([^]*?)^```/m.exec(readme)?.[1] ?? "");
-        assert.match(runProgram(["main.mjs"], work), /filter\.json:1: .*no route or listener refers to it/);
-      });
+    it("run the program of the operator's README", () => {
+      const readme = readFileSync(path.join(prefix, "lib/node_modules/@gatewright/operator/README.md"), "utf8");
+      const work = path.join(prefix, "lib/readme");
+      mkdirSync(path.join(work, "manifests"), { recursive: true });
+      writeFileSync(path.join(work, "manifests/filter.json"), JSON.stringify(filter));
+      writeFileSync(path.join(work, "main.mjs"), /^```js\n([^]*?)^```/m.exec(readme)?.[1] ?? "");
+      // In a project, npm puts the operator's libraries where crd-types finds them too. In a global prefix it does not.
+      const NODE_PATH = path.join(prefix, "lib/node_modules/@gatewright/operator/node_modules");
+      const printed = run(process.execPath, ["main.mjs"], work, { ...env, NODE_PATH });
+      assert.match(printed, /filter\.json:1: .*no route or listener refers to it/);
     });
 
     it("serve the app of the README", async function () {

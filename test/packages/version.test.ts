@@ -1,10 +1,10 @@
 // Everything that names the product's version names the same one: docs/contributing/release.md.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { newestChanges } from "./released/changelog.ts";
-import { readRecords } from "./released/records.ts";
+import { releases } from "../cluster/support/released-version.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 const read = (...parts: readonly string[]) => readFileSync(path.join(root, ...parts), "utf8");
@@ -20,13 +20,17 @@ describe("the version", () => {
     }
   });
 
-  it("is the heading of the changelog's top section", () => assert.equal(newestChanges(root).version, version));
+  it("is the heading of the changelog's top section", () =>
+    assert.equal(/^## (.*)/m.exec(read("CHANGELOG.md"))?.[1], version));
 
-  it("is not that of a release", () =>
-    assert.ok(
-      readRecords().every((record) => record.version !== version),
+  it("is not that of a release", () => {
+    const released = execFileSync("git", ["show", `${releases.at(-1)?.commit}:package.json`], { cwd: root });
+    assert.notEqual(
+      JSON.parse(released.toString()).version,
+      version,
       `${version} is released. Set the next version in .projenrc.ts, and give it a section in CHANGELOG.md`,
-    ));
+    );
+  });
 
   it("is in the name and in the content of each conformance report", () => {
     const reports = globSync("docs/conformance/*.yaml", { cwd: root });

@@ -1,6 +1,5 @@
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import type { ExtensionConfig, Route } from "../../operator/src/core/ir/index.ts";
-import { earlierLayout } from "../../operator/src/compat/earlier-layout.ts";
 import { createFilterLayout } from "../../operator/src/xds/filters/index.ts";
 import { messageToJson } from "../../operator/src/core/proto/index.ts";
 import type { StaticConfig } from "./envoy-validate.ts";
@@ -30,7 +29,7 @@ export function listenerWith(entries: readonly string[], perFilter: Readonly<Rec
   return { static_resources: { listeners: [listener] } };
 }
 
-/** A listener with a checked filter in a list and in a slot. */
+/** A listener with a checked filter in the listener's list and in a rule's. */
 export function listenerWithFilter(filter: string, config: ExtensionConfig): StaticConfig {
   const origin = { kind: "HTTPFilter", namespace: "infra", name: "f" };
   const stated = { filter, config, origin, servers: [{ cluster: "server", authority: "server" }] };
@@ -44,7 +43,7 @@ export function listenerWithFilter(filter: string, config: ExtensionConfig): Sta
   const layout = createFilterLayout({ proxy: "infra/gw", routeTable: "test", host: "*", routes: [route] });
   const all = {
     ...layout.listener([stated]).configs,
-    ...earlierLayout.route(route, []).configs,
+    ...layout.route(route, []).configs,
   };
   const configs = Object.entries(all).map(([name, any]) => [name, messageToJson(AnySchema, any)]);
   return listenerWith([], Object.fromEntries(configs));

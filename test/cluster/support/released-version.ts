@@ -6,7 +6,7 @@ import { sharedCacheFolder } from "../../support/cache-folders.ts";
 import { fromSources } from "../../support/commands.ts";
 import { makeOnce } from "../../support/make-once.ts";
 
-/** Oldest first. `npm run release:record` records the names of a new one. */
+/** Oldest first. */
 export const releases = [
   {
     title: "an entry for each filter",
