@@ -1,6 +1,5 @@
-// The answers of `gatewright standalone` to all requests: those of today's sources, or the recorded ones of a release.
+// The answers of `gatewright standalone` to all requests.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import type { RequestListener } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { asYaml } from "../../support/backend-objects.ts";
@@ -12,19 +11,10 @@ import { answerTo, authorizer, backend, type Place } from "./client.ts";
 import { exampleRequests, objectsOfExample } from "./examples.ts";
 import { hostOf, objectsOfApplications } from "./objects.ts";
 
-/** By `CONFIGURATION: REQUEST`. */
-export type Answers = Readonly<Record<string, string>>;
-
-export type Recording = { readonly commit: string; readonly answers: Answers };
-
-export const recordingFileOf = (version: string) => new URL(`answers/${version}.json`, import.meta.url);
-
-export const recordingOf = (version: string): Recording => JSON.parse(readFileSync(recordingFileOf(version), "utf8"));
-
 const freePorts = async () => ({ http: await freePort(), https: await freePort() });
 
-/** Serves the applications, and the examples of the commit. `sources` is the folder of a release. */
-export async function collectAnswers(commit: string, sources?: string): Promise<Answers> {
+/** Serves the applications and the examples. The answers are by `CONFIGURATION: REQUEST`. */
+export async function collectAnswers(): Promise<Readonly<Record<string, string>>> {
   await using closing = new AsyncDisposableStack();
   const start = async (listener: RequestListener) => {
     const { server, port } = closing.adopt(await startHttpServer(listener), ({ close }) => close());
@@ -52,7 +42,6 @@ export async function collectAnswers(commit: string, sources?: string): Promise<
     const own = await freePorts();
     const stated = objectsOfExample(
       name,
-      commit,
       new Map([
         [8080, own.http],
         [8443, own.https],
@@ -61,10 +50,10 @@ export async function collectAnswers(commit: string, sources?: string): Promise<
       ]),
     );
     objects.push(...stated);
-    if (stated.length > 0) sites.push({ name: `examples/${name}`, requests, host: "localhost", ...own });
+    sites.push({ name: `examples/${name}`, requests, host: "localhost", ...own });
   }
   const files = { "objects.yaml": asYaml(objects) };
-  const standalone = await startStandalone({ files, args: ["--drain-seconds=0"], ...(sources && { sources }) });
+  const standalone = await startStandalone({ files, args: ["--drain-seconds=0"] });
   closing.defer(standalone.close);
 
   const answers: Record<string, string> = {};

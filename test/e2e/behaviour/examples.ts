@@ -1,5 +1,6 @@
-// The examples as a release had them, since users have copied those. Each gets namespaces and ports of its own.
-import { execFileSync } from "node:child_process";
+// The examples, each with namespaces and ports of its own.
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { parseDocuments } from "../../support/golden.ts";
 
 /** The requests for each example that serves HTTP and needs nothing but backends. `tls` sends one over HTTPS. */
@@ -49,18 +50,15 @@ export const exampleRequests: Readonly<Record<string, string>> = {
   timeout: "GET /",
 };
 
-const git = (...args: readonly string[]) =>
-  execFileSync("git", ["-C", import.meta.dirname, ...args], { encoding: "utf8" });
-
-/** Has no objects if the release lacked the example. All examples share the default class. */
-export function objectsOfExample(name: string, commit: string, ports: ReadonlyMap<unknown, number>): readonly object[] {
-  const files = git("ls-tree", "-r", "--full-tree", "--name-only", commit, `examples/${name}/`)
-    .split("\n")
-    .filter((file) => file.endsWith(".yaml") && !file.endsWith("/class.yaml"));
+/** All examples share the default class. */
+export function objectsOfExample(name: string, ports: ReadonlyMap<unknown, number>): readonly object[] {
+  const files = globSync(join(import.meta.dirname, "../../../examples", name, "**/*.yaml")).filter(
+    (file) => !file.endsWith("/class.yaml"),
+  );
   const adapt = (key: string, value: unknown) =>
     key === "namespace" ? `${name}-${String(value)}` : key === "port" ? (ports.get(value) ?? value) : value;
   return files
-    .flatMap((file) => parseDocuments(git("show", `${commit}:${file}`)))
+    .flatMap((file) => parseDocuments(readFileSync(file, "utf8")))
     .map((document) => {
       const object = JSON.parse(JSON.stringify(document), adapt);
       const { kind, metadata } = object;

@@ -80,11 +80,7 @@ export function objectsOfApplications(ports: Ports): readonly object[] {
     controllerName: "gatewright.dev/gateway-controller",
     parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "applications", ...system },
   };
-  const settings = {
-    extensionFilters: { ordering: "AsWritten" },
-    paths: { escapedSlashes: "KeepUnchanged" },
-    trafficExtensions: { luaNamespaces: ["*"] },
-  };
+  const settings = { trafficExtensions: { luaNamespaces: ["*"] } };
   const listeners = all.flatMap(([name, application]) => listenersOf(name, application, ports));
   return [
     bareManifest("GatewayClass", "applications", ofClass),

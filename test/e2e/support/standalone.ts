@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
-import { fromSources, gatewrightMain } from "../../support/commands.ts";
+import { gatewrightMain } from "../../support/commands.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { splitsTables, withSplitTables } from "../../support/split-tables.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
@@ -75,8 +75,6 @@ export type StandaloneOptions = {
   readonly workers?: number;
   /** Beside the manifests unless given; false: no statuses are written. */
   readonly statusDirectory?: string | false;
-  /** The folder of the project. Default: this one. */
-  readonly sources?: string;
 };
 
 export async function startStandalone({ files, args = [], ...options }: StandaloneOptions): Promise<Standalone> {
@@ -98,7 +96,7 @@ export async function startStandalone({ files, args = [], ...options }: Standalo
     child = spawn(
       process.execPath,
       [
-        ...(options.sources === undefined ? gatewrightMain : fromSources("operator", options.sources)),
+        ...gatewrightMain,
         "standalone",
         directory,
         ...(options.statusDirectory === false ? [] : ["--status-dir", statusDirectory]),
