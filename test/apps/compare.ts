@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
-import { latestDefaults, namedDefaults } from "@gatewright/crd-types/internal";
 import { allowingClass } from "../e2e/support/filters.ts";
 import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
 import type { Application, Machine } from "./application.ts";
@@ -24,7 +23,6 @@ export function describeApplications(title: string, applications: readonly Appli
       const luaNamespaces = applications.flatMap((_, at) => [`example-${at}`, `edited-${at}`]);
       const files = {
         "class.yaml": allowingClass([], {
-          ...namedDefaults[latestDefaults],
           trafficExtensions: { luaNamespaces },
           ...(firewallLibrary && { modules: { enabled: true } }),
         }),

@@ -3,13 +3,12 @@
 import assert from "node:assert/strict";
 import { desiredInfra } from "../../operator/src/cluster/infra/desired-infra.ts";
 import { proxyFiles } from "../../operator/src/commands/operator/proxy-files.ts";
-import { httpGateway, joinDocuments } from "../e2e/support/manifests.ts";
-import { classWithDefaults } from "../e2e/support/measured-gateway.ts";
+import { classWith, httpGateway, joinDocuments } from "../e2e/support/manifests.ts";
 import { warningsOfBoth } from "./support/same-warnings.ts";
 import { translatedOf } from "./support/versions.ts";
 
 const watching = (proxy: object = {}, more: object = {}) =>
-  classWithDefaults({ proxy: { watchContainerMemory: true, ...proxy }, ...more });
+  classWith({ proxy: { watchContainerMemory: true, ...proxy }, ...more });
 const limited = (memory: string) => watching({ resources: { limits: { memory } } });
 const patched = (spec: object) =>
   watching({ patches: [{ kind: "Deployment", value: { spec: { template: { spec } } } }] });
@@ -32,7 +31,7 @@ function envoysWith(settings: string) {
 
 describe("the Envoys of a Gateway", () => {
   it("do not watch their cgroup unless they are told to", () => {
-    const { watches, warnings } = envoysWith(classWithDefaults());
+    const { watches, warnings } = envoysWith(classWith());
     assert.deepEqual({ watches, warnings }, { watches: false, warnings: [] });
   });
 
@@ -58,7 +57,7 @@ describe("the Envoys of a Gateway", () => {
   it("are replaced when they must stop watching it, and otherwise stay", () => {
     for (const writing of [logFile, modules]) {
       assert.notDeepEqual(envoysWith(watching({}, writing)).deployment, envoysWith(watching()).deployment);
-      assert.deepEqual(envoysWith(classWithDefaults(writing)).deployment, envoysWith(classWithDefaults()).deployment);
+      assert.deepEqual(envoysWith(classWith(writing)).deployment, envoysWith(classWith()).deployment);
     }
   });
 });

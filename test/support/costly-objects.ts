@@ -15,10 +15,7 @@ export const range = <T>(length: number, make: (index: number) => T): T[] =>
 /** A class with this budget, and its Gateway `team-a/gw`. */
 export function sharedGateway(configuration: string | undefined, port = 80): readonly Manifest[] {
   const parametersRef = { group, kind: "MeshConfig", name: "class", namespace: rootNamespace };
-  const spec = {
-    extensionFilters: { ordering: "AsWritten" },
-    ...(configuration && { namespaceBudget: { configuration } }),
-  };
+  const spec = configuration ? { namespaceBudget: { configuration } } : {};
   const listeners = [{ name: "web", port, protocol: "HTTP", allowedRoutes: { namespaces: { from: "All" } } }];
   return [
     {

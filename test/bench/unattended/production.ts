@@ -5,8 +5,8 @@ import { connect as connectTcp, type Socket } from "node:net";
 import { connect, createSecureContext } from "node:tls";
 import { promisify } from "node:util";
 import { containerMemory } from "../../../operator/src/cluster/infra/index.ts";
-import { joinDocuments, service } from "../../e2e/support/manifests.ts";
-import { classWithDefaults, startCgroupStandIn, startMeasuredGateway } from "../../e2e/support/measured-gateway.ts";
+import { classWith, joinDocuments, service } from "../../e2e/support/manifests.ts";
+import { startCgroupStandIn, startMeasuredGateway } from "../../e2e/support/measured-gateway.ts";
 import { freePort } from "../../support/free-port.ts";
 import { ignoringErrors } from "../../support/paused-clients.ts";
 
@@ -33,7 +33,7 @@ export async function startProduction(
   const maxHeapBytes = Math.floor(limitMiB * mebibyte * containerMemory.heapShare);
   const gateway = await startMeasuredGateway(
     started,
-    joinDocuments(classWithDefaults({ clients }), example, service("app", [backend]), ...more),
+    joinDocuments(classWith({ clients }), example, service("app", [backend]), ...more),
     { workers: 2, alter, limits: { maxHeapBytes, watchesCgroup } },
   );
   let opened = 0;

@@ -6,8 +6,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
-import { joinDocuments, service } from "../../e2e/support/manifests.ts";
-import { classWithDefaults, startMeasuredGateway } from "../../e2e/support/measured-gateway.ts";
+import { classWith, joinDocuments, service } from "../../e2e/support/manifests.ts";
+import { startMeasuredGateway } from "../../e2e/support/measured-gateway.ts";
 import { poll } from "../../support/wait.ts";
 import { freePort } from "../../support/free-port.ts";
 import { installOnce } from "../../support/install-once.ts";
@@ -128,7 +128,7 @@ export async function benchPushBack([seconds = "300"]: readonly string[]): Promi
     }),
   ]);
   const gateway = object("Gateway", "gw", { gatewayClassName: "gatewright", listeners });
-  await startMeasuredGateway(started, joinDocuments(classWithDefaults(), gateway, ...routes));
+  await startMeasuredGateway(started, joinDocuments(classWith(), gateway, ...routes));
   const results = await Promise.allSettled([copyBehindLock(places[0]), publishDuringAlarm(places[1])]);
   for (const result of results) if (result.status === "rejected") console.error(result.reason);
   return results.every((result) => result.status === "fulfilled" && result.value);

@@ -3,8 +3,8 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import type { RequestListener } from "node:http";
 import { poll } from "../../support/wait.ts";
-import { httpGateway, httpRoute, joinDocuments, service } from "../../e2e/support/manifests.ts";
-import { classWithDefaults, startMeasuredGateway } from "../../e2e/support/measured-gateway.ts";
+import { classWith, httpGateway, httpRoute, joinDocuments, service } from "../../e2e/support/manifests.ts";
+import { startMeasuredGateway } from "../../e2e/support/measured-gateway.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
@@ -66,7 +66,7 @@ async function ofWorkers(workers: number) {
   const port = await freePort();
   const plain = httpRoute("app", "app.test", "  rules: [{backendRefs: [{name: app, port: 80}]}]");
   const objects = joinDocuments(
-    classWithDefaults({ trafficExtensions: { luaNamespaces: ["team-a"] } }),
+    classWith({ trafficExtensions: { luaNamespaces: ["team-a"] } }),
     httpGateway(port),
     service("app", [server]),
     plain,

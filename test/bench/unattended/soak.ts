@@ -3,8 +3,8 @@ import { randomInt, randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { silentLogger } from "../../../operator/src/core/lib/index.ts";
 import { createProviderStore } from "../../../operator/src/providers/index.ts";
-import { httpGateway, httpRoute, joinDocuments, service } from "../../e2e/support/manifests.ts";
-import { classWithDefaults, startMeasuredGateway } from "../../e2e/support/measured-gateway.ts";
+import { classWith, httpGateway, httpRoute, joinDocuments, service } from "../../e2e/support/manifests.ts";
+import { startMeasuredGateway } from "../../e2e/support/measured-gateway.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
@@ -69,7 +69,7 @@ async function start(started: AsyncDisposableStack) {
   const [port, filters] = [await freePort(), Object.entries(filtersWith(provider.issuerOf("realm")))];
   const sticky = "  rules: [{backendRefs: [{name: app, port: 80}], sessionPersistence: {cookie: {name: session}}}]";
   const objects = joinDocuments(
-    classWithDefaults({ telemetry: { routeMetrics: true }, cache: { maxSize: "1Mi" } }),
+    classWith({ telemetry: { routeMetrics: true }, cache: { maxSize: "1Mi" } }),
     httpGateway(port),
     service("app", [backend]),
     service("provider", [provider]),

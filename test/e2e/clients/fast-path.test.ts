@@ -1,4 +1,4 @@
-// The fast path of the defaults 0.8 changes what a request costs, and nothing that a client, a backend or a log sees.
+// The fast path changes what a request costs, and nothing that a client, a backend or a log sees.
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { type Answer, send, type SendOptions } from "../../support/http-client.ts";
@@ -12,6 +12,7 @@ import {
   loginFilter,
   newPorts,
   ofGateway,
+  plainChain,
   type Ports,
   route,
   startFastGateway,
@@ -95,7 +96,7 @@ const routes = [
 const hops = { trustedProxies: { hops: 1 } };
 const routeDefaults = { http: { retry: { attempts: 3 } } };
 
-/** `entries` are those that the hosts of the Gateway's own HTTPS listener switch on under 0.8. */
+/** `entries` are those that the hosts of the Gateway's own HTTPS listener switch on. */
 const variants = [
   { name: "behind a proxy", settings: { clients: hops }, entries: ["chain-limit", "etags", "scheme"] },
   {
@@ -120,7 +121,7 @@ const essenceOfLine = (line: string): string =>
     .replace(/ \d+ "(\S+):\d+" /, ' "$1" ')
     .replace(/"[0-9a-f-]{36}"/, "ID");
 
-describe("the same requests under the defaults 0.7 and 0.8", function () {
+describe("the same requests on the plain chain and on the fast path", function () {
   this.timeout(300_000);
   const started = new AsyncDisposableStack();
   let rig: Awaited<ReturnType<typeof startFastGateway>>;
@@ -153,9 +154,9 @@ describe("the same requests under the defaults 0.7 and 0.8", function () {
   }
 
   /** New ports give each run its own chains, and so full buckets. */
-  async function observe(defaults: string, settings: object, hasHttp3 = false) {
+  async function observe(settings: object, hasHttp3 = false) {
     const ports = await newPorts();
-    await rig.apply(gatewayWith(defaults, ports, { ...settings, routeDefaults }), ...filters, ...routes);
+    await rig.apply(gatewayWith(ports, { ...settings, routeDefaults }), ...filters, ...routes);
     const entrances = entrancesAt(ports, hasHttp3);
     const all = Object.values(entrances).flat();
     const free = { ...user, "x-forwarded-for": "198.51.100.1" };
@@ -183,7 +184,11 @@ describe("the same requests under the defaults 0.7 and 0.8", function () {
           refused.push((await record(ask, sent % 2 ? {} : asUser(), client)) === 429);
         }
         const isLimited = clients.includes(addresses);
-        assert.deepEqual(refused, [false, false, false, isLimited, isLimited], `${defaults} ${name} ${addresses[0]}`);
+        assert.deepEqual(
+          refused,
+          [false, false, false, isLimited, isLimited],
+          `${JSON.stringify(settings)} ${name} ${addresses[0]}`,
+        );
       }
 
     await until(async () => (await linesOfRun()).length >= earlier + answers.length);
@@ -201,10 +206,11 @@ describe("the same requests under the defaults 0.7 and 0.8", function () {
 
   for (const { name, settings, entries, hasHttp3 } of variants)
     it(`get the same responses, headers at the backend, log lines and limits ${name}`, async () => {
-      const [before, now] = [await observe("0.7", settings, hasHttp3), await observe("0.8", settings, hasHttp3)];
-      assert.deepEqual([before.entries, now.entries], [[], splitsTables ? [] : entries]);
-      assert.deepEqual(now.answers, before.answers);
-      assert.deepEqual(now.lines, before.lines);
+      const plain = await observe({ ...settings, ...plainChain }, hasHttp3);
+      const now = await observe(settings, hasHttp3);
+      assert.deepEqual([plain.entries, now.entries], [[], splitsTables ? [] : entries]);
+      assert.deepEqual(now.answers, plain.answers);
+      assert.deepEqual(now.lines, plain.lines);
       assert.ok(now.answers.some((answer) => answer.includes(`"etag":${JSON.stringify(marked)}`)));
       assert.ok(now.lines.some((line) => / 200 - oauth\./.test(line)));
       assert.ok(!now.lines.join().includes("secret-code"));

@@ -68,9 +68,8 @@ function inputsFor(features: readonly Feature[], port: number) {
       for (let attempt = 0; attempt < 50; attempt++) {
         const drawn = draw(drawerOf(features, dice));
         const objects = drawn.sites.map((site, side) => objectsOf(site, `${id}-${side}`, port));
-        const ordering = drawn.isAsWritten || dice.chance(0.5) ? "AsWritten" : "Fixed";
         if (objects.flat().every((each) => isValid(schemas[each.kind as keyof typeof schemas], each)))
-          return { ...drawn, law, id, ordering, objects: objects.map((own) => own.map((each) => admit(each))) };
+          return { ...drawn, law, id, objects: objects.map((own) => own.map((each) => admit(each))) };
       }
       throw new Error(`no valid input for ${id}`);
     }),
@@ -110,7 +109,7 @@ describe(`the laws of filters (seed ${seed})`, function () {
       check(seen);
       results.push({ law, isServed });
     } catch (error) {
-      const about = `FUZZ_SEED=${seed} FUZZ_INPUT=${id}, ${input.ordering}: ${JSON.stringify(input.sites[0])}`;
+      const about = `FUZZ_SEED=${seed} FUZZ_INPUT=${id}: ${JSON.stringify(input.sites[0])}`;
       results.push({ law, isServed, fault: `${about}\n${(error as Error).message}` });
     }
   }
@@ -120,19 +119,15 @@ describe(`the laws of filters (seed ${seed})`, function () {
     const main = started.adopt(await startBackend(), ({ close }) => close());
     const gateway = started.adopt(await startCombinationGateway(), ({ close }) => close());
     const common = { combination: { name: "common", objects: secrets.map((each) => admit(each)) }, main };
-    for (const [ordering, inputs] of Map.groupBy(
-      inputsFor(await allFeatures(), gateway.port),
-      (each) => each.ordering,
-    )) {
-      await gateway.configure({ extensionFilters: { allowed: extensionFilterNames, ordering } });
-      while (inputs.length > 0) {
-        const round = inputs.splice(0, perRound);
-        const sites = round.flatMap(({ id, objects }) =>
-          objects.map((own, side) => ({ combination: { name: `${id}-${side}`, objects: own }, main })),
-        );
-        await gateway.serve([common, ...sites]);
-        await Promise.all(round.map((input) => tryOut(gateway, input)));
-      }
+    const inputs = inputsFor(await allFeatures(), gateway.port);
+    await gateway.configure({ extensionFilters: { allowed: extensionFilterNames } });
+    while (inputs.length > 0) {
+      const round = inputs.splice(0, perRound);
+      const sites = round.flatMap(({ id, objects }) =>
+        objects.map((own, side) => ({ combination: { name: `${id}-${side}`, objects: own }, main })),
+      );
+      await gateway.serve([common, ...sites]);
+      await Promise.all(round.map((input) => tryOut(gateway, input)));
     }
   });
 

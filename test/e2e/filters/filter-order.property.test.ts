@@ -1,4 +1,4 @@
-// With `ordering: AsWritten`, a real Envoy runs random lists of filters as they are written, or the lists are refused.
+// A real Envoy runs random lists of filters as they are written, or the lists are refused.
 import assert from "node:assert/strict";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -104,7 +104,7 @@ function manifestsOf(ports: readonly [number, number]): string {
   const perClient = { ipv6PrefixLength: 64 };
   return joinDocuments(
     classWith("written", {
-      extensionFilters: { ordering: "AsWritten", allowed: ["envoy.filters.http.buffer"] },
+      extensionFilters: { allowed: ["envoy.filters.http.buffer"] },
       telemetry: { accessLog: { json: logFormat } },
     }),
     gateway("gw", [listener("web", ports[0]), ...listeners]),

@@ -72,7 +72,6 @@ describe("the status of an error page", function () {
     backend.server.on("request", ({ url }) => (indexRequests += url === "/index.html" ? 1 : 0));
     const all = joinDocuments(
       allowingClass([], {
-        extensionFilters: { ordering: "AsWritten" },
         trafficExtensions: { luaNamespaces: ["team-a"] },
       }),
       httpGateway(port),

@@ -38,15 +38,11 @@ const writers: Readonly<Record<string, readonly [writer: object, guard: object]>
 };
 const names = ["rbac", "header_to_metadata", "json_to_metadata", "set_filter_state", "set_metadata", "basic_auth"];
 
-for (const [ordering, hasExtension] of [
-  ["Fixed", false],
-  ["AsWritten", false],
-  ["AsWritten", true],
-] as const)
-  describe(`a guard that decides by metadata, with ordering ${ordering}${hasExtension ? " and an extension of phase AUTHZ" : ""}`, function () {
+for (const hasExtension of [false, true])
+  describe(`a guard that decides by metadata${hasExtension ? ", with an extension of phase AUTHZ" : ""}`, function () {
     this.timeout(120_000);
     const { add, ask, filter, object, route, status } = useCaseGateway([], "HTTP/1.1", undefined, {
-      extensionFilters: { ordering, allowed: names.map((name) => `envoy.filters.http.${name}`) },
+      extensionFilters: { allowed: names.map((name) => `envoy.filters.http.${name}`) },
       trafficExtensions: { luaNamespaces: ["team-a"] },
     });
     const listing = (name: string, ...filters: readonly string[]) =>
@@ -107,8 +103,8 @@ for (const [ordering, hasExtension] of [
     listing("wrong", "guard", "header");
     it("decides behind its writer in a list, and is never served before it", async () => {
       assert.deepEqual(await answers("right"), [403, 200]);
-      assert.deepEqual(await answers("wrong"), ordering === "Fixed" ? [403, 200] : [500, 500]);
+      assert.deepEqual(await answers("wrong"), [500, 500]);
       const advice = /move HTTPFilter header before HTTPFilter guard: HTTPFilter guard depends on metadata shop:tenant/;
-      if (ordering === "AsWritten") assert.match(JSON.stringify(await status("HTTPRoute", "wrong")), advice);
+      assert.match(JSON.stringify(await status("HTTPRoute", "wrong")), advice);
     });
   });

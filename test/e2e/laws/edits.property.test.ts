@@ -27,18 +27,13 @@ type Site = {
 
 const sites: readonly Site[] = [
   {
-    title: "at a Gateway with the defaults 0.8",
-    start: (closing, servers) => startGateway(closing, servers, { defaults: "0.8", drainsFast: false, workers: 1 }),
+    title: "at a Gateway",
+    start: (closing, servers) => startGateway(closing, servers, { drainsFast: false, workers: 1 }),
     known: Object.keys(knownRounds),
   },
   {
     title: "at a Gateway with two workers, whose replaced listeners close after a second",
-    start: (closing, servers) => startGateway(closing, servers, { defaults: "0.8", drainsFast: true, workers: 2 }),
-    known: [],
-  },
-  {
-    title: "at a Gateway without defaults",
-    start: (closing, servers) => startGateway(closing, servers, { defaults: "none", drainsFast: false, workers: 1 }),
+    start: (closing, servers) => startGateway(closing, servers, { drainsFast: true, workers: 2 }),
     known: [],
   },
   { title: "in the mesh", start: startMesh, known: ["last-rule-limit", "plugin-of-service"], isMesh: true },

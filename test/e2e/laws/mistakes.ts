@@ -11,15 +11,14 @@ const group = "gateway.networking.k8s.io";
 const teams = ["shop", "blog"];
 const app = { name: "app", port: 80 };
 
-type Setup = { readonly ordering?: "AsWritten"; readonly requireGuards?: true; readonly hasExtensions?: true };
-type SetupName = "plain" | "fixedOrder" | "asWritten" | "requiringGuards";
+type Setup = { readonly requireGuards?: true; readonly hasExtensions?: true };
+type SetupName = "plain" | "withExtensions" | "requiringGuards";
 
 /** The settings of the class and the Gateway, which all sites of a round share. */
 export const setups: Readonly<Record<SetupName, Setup>> = {
-  plain: { ordering: "AsWritten" },
-  fixedOrder: { hasExtensions: true },
-  asWritten: { ordering: "AsWritten", hasExtensions: true },
-  requiringGuards: { ordering: "AsWritten", requireGuards: true, hasExtensions: true },
+  plain: {},
+  withExtensions: { hasExtensions: true },
+  requiringGuards: { requireGuards: true, hasExtensions: true },
 };
 
 /** A part of a rule. If it can close the rule, a true report of that has these `words`. */
@@ -251,10 +250,10 @@ export function objectsOf(site: Site, port: number): readonly Manifest[] {
   return [...ofSets, ...site.routes.flatMap((route) => objectsOfRoute(site, route))].map((each) => admit(each));
 }
 
-function classOf({ requireGuards, ordering }: Setup): readonly Manifest[] {
+function classOf({ requireGuards }: Setup): readonly Manifest[] {
   const allowed = ["transform", "basic_auth", "rbac"].map((each) => `envoy.filters.http.${each}`);
   const settings = {
-    extensionFilters: { allowed, ordering },
+    extensionFilters: { allowed },
     backends: { externalNames: "Deny" },
     modules: { enabled: true },
     rootNamespace: "team-a",

@@ -55,7 +55,7 @@ export function platformOf(
   authorizer: number,
 ): readonly Manifest[] {
   const settings = {
-    extensionFilters: { allowed: extensionFilterNames, ordering: "AsWritten" },
+    extensionFilters: { allowed: extensionFilterNames },
     paths: { escapedSlashes: "KeepUnchanged", repeatedSlashes: "KeepUnchanged" },
     trafficExtensions: { luaNamespaces: ["*"] },
   };

@@ -1,4 +1,4 @@
-// Under the defaults 0.8, a listener's first limit is an entry of its filter chain.
+// On the fast path, a listener's first limit is an entry of its filter chain.
 import assert from "node:assert/strict";
 import { Agent } from "node:http";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
@@ -7,6 +7,7 @@ import {
   gatewayWith,
   newPorts,
   ofGateway,
+  plainChain,
   type Ports,
   route,
   startFastGateway,
@@ -41,11 +42,11 @@ describe("a limit in the filter chain", function () {
   const target = () => ({ port: ports.http, host: "a.app.test" });
 
   /** Waits until the route has the edit. Each probe comes from a new address, and so has a full bucket. */
-  async function edit(documents: readonly string[], { defaults = "0.8", filters = [] as readonly object[] } = {}) {
+  async function edit(documents: readonly string[], { settings = {}, filters = [] as readonly object[] } = {}) {
     const value = String(++edits);
     const stamp = { type: "ResponseHeaderModifier", responseHeaderModifier: { set: [{ name: "x-edit", value }] } };
     const own = route("a", "a.app.test", [{ filters: [...filters, stamp], backendRefs }]);
-    await rig.apply(gatewayWith(defaults, ports, {}), own, ...documents);
+    await rig.apply(gatewayWith(ports, settings), own, ...documents);
     const prober = {
       ...target(),
       get from() {
@@ -142,16 +143,16 @@ describe("a limit in the filter chain", function () {
     }
   });
 
-  for (const [from, to] of [
-    ["0.7", "0.8"],
-    ["0.8", "0.7"],
+  for (const [change, from, to] of [
+    ["joined", plainChain, {}],
+    ["left", {}, plainChain],
   ] as const)
-    it(`still limits a connection that was open when the defaults went from ${from} to ${to}`, async () => {
-      await edit([limit("first")], { defaults: from });
+    it(`still limits a connection that was open when its listener ${change} the fast path`, async () => {
+      await edit([limit("first")], { settings: from });
       const agent = new Agent({ keepAlive: true, maxSockets: 1 });
       started.defer(() => agent.destroy());
       assert.equal(await passing(agent), burst);
-      await edit([limit("first")], { defaults: to });
+      await edit([limit("first")], { settings: to });
       assert.ok((await passing(agent)) <= 2 * burst);
     });
 });

@@ -13,8 +13,8 @@ import { startHttpServer } from "../../support/http-server.ts";
 import { skipWithout } from "../../support/needs.ts";
 import { ignoringErrors, pauseOverHttp1, pauseOverHttp2, serveMebibytes } from "../../support/paused-clients.ts";
 import type { DataPlaneOptions } from "../support/control-plane.ts";
-import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
-import { classWithDefaults, startCgroupStandIn, startMeasuredGateway } from "../support/measured-gateway.ts";
+import { classWith, gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
+import { startCgroupStandIn, startMeasuredGateway } from "../support/measured-gateway.ts";
 
 const mebibyte = 2 ** 20;
 const download = { host: "app.test", path: "/16" };
@@ -24,7 +24,7 @@ async function start(started: AsyncDisposableStack, options: DataPlaneOptions = 
   started.defer(backend.close);
   const target = { port: await freePort(), host: download.host };
   const route = httpRoute("app", target.host, "  rules: [{backendRefs: [{name: app, port: 80}]}]");
-  const objects = given ?? joinDocuments(classWithDefaults(), service("app", [backend]));
+  const objects = given ?? joinDocuments(classWith(), service("app", [backend]));
   const gateway = await startMeasuredGateway(started, joinDocuments(objects, httpGateway(target.port), route), options);
   const serves = () => eventually(target, "/", ({ body }) => body === "small");
   await serves();
@@ -97,7 +97,7 @@ describe("clients that read nothing", function () {
     backend.on("upgrade", (_, socket) => ignoringErrors(socket).pipe(socket).write(`HTTP/1.1 101 OK\r\n${upgrade}`));
     await once(backend, "listening");
     started.defer(() => void backend.close());
-    const objects = joinDocuments(classWithDefaults(), service("app", [backend.address() as AddressInfo]));
+    const objects = joinDocuments(classWith(), service("app", [backend.address() as AddressInfo]));
     const { open, reaches, target } = await start(started, { limits: { maxConnections: 20 } }, objects);
     const socket = open();
     const received = socket.setEncoding("utf8").iterator();

@@ -1,14 +1,13 @@
 import assert from "node:assert/strict";
 import { freePort } from "../../support/free-port.ts";
 import { eventually } from "../../support/http-client.ts";
-import { httpGateway, joinDocuments } from "../support/manifests.ts";
-import { classWithDefaults } from "../support/measured-gateway.ts";
+import { classWith, httpGateway, joinDocuments } from "../support/manifests.ts";
 import { startStandalone } from "../support/standalone.ts";
 
 it("standalone mode limits Envoy's heap to 85 % of the memory limit", async function () {
   this.timeout(60_000);
   const [port, admin] = [await freePort(), await freePort()];
-  const settings = classWithDefaults({ proxy: { resources: { limits: { memory: "200Mi" } } } });
+  const settings = classWith({ proxy: { resources: { limits: { memory: "200Mi" } } } });
   const files = { "all.yaml": joinDocuments(settings, httpGateway(port)) };
   const gateway = await startStandalone({ files, args: ["--admin-port", String(admin)] });
   try {
@@ -27,7 +26,7 @@ it("standalone mode limits Envoy's heap to 85 % of the memory limit", async func
 it("standalone mode says which settings of the proxy a running Envoy does not get", async function () {
   this.timeout(60_000);
   const port = await freePort();
-  const withProxy = (proxy: object) => joinDocuments(classWithDefaults({ proxy }), httpGateway(port));
+  const withProxy = (proxy: object) => joinDocuments(classWith({ proxy }), httpGateway(port));
   const gateway = await startStandalone({ files: { "all.yaml": withProxy({ logLevel: "debug" }) } });
   try {
     await gateway.outputWhen((text) => text.includes("ignores proxy.logLevel") && text.includes("Envoy is ready"));

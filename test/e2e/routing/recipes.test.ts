@@ -209,7 +209,7 @@ describe("recipes of the manual", function () {
       args: ["--admin-port", `${adminPort}`],
       files: {
         "class.yaml": allowingClass([], {
-          extensionFilters: { ordering: "AsWritten", alsoAllowed: ["envoy.filters.http.ip_tagging"] },
+          extensionFilters: { alsoAllowed: ["envoy.filters.http.ip_tagging"] },
           trafficExtensions: { luaNamespaces: ["team-a"] },
           backends: { unverifiedTLS: "Allow" },
           telemetry: { accessLog: { format } },

@@ -110,7 +110,6 @@ export function drawInput(features: readonly Feature[], dice: Dice) {
     open,
     ways: [pick<Way>(namings), pick(exceptings)],
     listener: chance(isByCertificate ? 0.9 : 0.3) ? tls : ("HTTP" as const),
-    ordering: pick(["AsWritten", "Fixed"]),
     settings: { requireGuards: false, ...someOf(ofClass, dice, 0.8), clients },
     broken: chance(0.3)
       ? pick(["the guard's Secret", "the TLS Secret", "the CA", "a match", "a name"] as const)

@@ -148,7 +148,7 @@ function siteOf(usual: Input, { name: site, way, shape, hasNeighbour }: Site, po
 }
 
 export function objectsOf(input: Input, { sites, port, application, authorizer }: Place): readonly Manifest[] {
-  const { listener, ordering, settings } = input;
+  const { listener, settings } = input;
   const validation = { mode: listener, caCertificateRefs: [{ group: "", kind: "ConfigMap", name: caOf(input) }] };
   const gateway = {
     gatewayClassName: "gatewright",
@@ -159,7 +159,7 @@ export function objectsOf(input: Input, { sites, port, application, authorizer }
   };
   const rest = { parentRefs: [{ name: "gw" }], rules: [{ backendRefs: [{ name: "rest", port: 80 }] }] };
   const texts = [
-    allowingClass([], { ...settings, extensionFilters: { allowed: extensionFilterNames, ordering } }),
+    allowingClass([], { ...settings, extensionFilters: { allowed: extensionFilterNames } }),
     ...[...sites.map(({ name }) => name), "second", "rest"].map((name) => service(name, [application])),
     service("helper", [authorizer]),
   ];

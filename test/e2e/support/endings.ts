@@ -95,16 +95,12 @@ const rules = {
 
 const settings = {
   extensionFilters: {
-    ordering: "AsWritten",
     alsoAllowed: ["csrf", "cdn_loop", "fault", "custom_response"].map((name) => `envoy.filters.http.${name}`),
   },
   modules: { enabled: true },
   trafficExtensions: { luaNamespaces: ["team-a"] },
   rateLimitService: ref("down"),
-  telemetry: { accessLog: {}, failureDetails: true },
   clients: {
-    errorPage: true,
-    errorPageSkipsPrograms: true,
     requestID: "Preserve",
     headersWithUnderscores: "Reject",
     trustedProxies: { hops: 1 },

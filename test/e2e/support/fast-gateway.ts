@@ -1,4 +1,4 @@
-// A Gateway with the filters of examples/production, whose class and settings a test can change.
+// A Gateway with the filters of examples/production, whose settings a test can change.
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { providerDocument } from "../../bench/filtered-hosts.ts";
@@ -37,8 +37,11 @@ const listenersAt = ({ http, https }: Ports, hostname: string) => [
   { name: "https", port: https, protocol: "HTTPS", hostname, tls: { certificateRefs: [{ name: "tls" }] } },
 ];
 
+/** Tables that may be split get the plain filter chain, even while they are too small for that. */
+export const plainChain = { proxy: { splitRouteTables: { minHosts: 1_000 } } };
+
 /** The class, and the Gateway for `*.app.test` with a ListenerSet for `set.test`. */
-export function gatewayWith(defaults: string, ports: Ports, settings: object): string {
+export function gatewayWith(ports: Ports, settings: object): string {
   const infrastructure = { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "gw" } };
   const allowedListeners = { namespaces: { from: "All" } };
   const listeners = listenersAt(ports, "*.app.test");
@@ -46,7 +49,7 @@ export function gatewayWith(defaults: string, ports: Ports, settings: object): s
     JSON.stringify({
       apiVersion: api,
       kind: "GatewayClass",
-      metadata: { name: "gatewright", annotations: { "gatewright.dev/defaults": defaults } },
+      metadata: { name: "gatewright" },
       spec: { controllerName: "gatewright.dev/gateway-controller" },
     }),
     manifestText("MeshConfig", "gw", { apiVersion: ours, spec: settings }),
@@ -108,7 +111,7 @@ export async function startFastGateway(started: AsyncDisposableStack) {
     typedFilter("sso", { oidc: { issuer: provider.issuer, clientID: "app", clientSecretFrom: { name: "users" } } }),
   );
   const gateway = await startStandalone({
-    files: { "common.yaml": common, "all.yaml": gatewayWith("0.7", await newPorts(), {}) },
+    files: { "common.yaml": common, "all.yaml": gatewayWith(await newPorts(), {}) },
     args: ["--access-log", log, "--admin-port", String(adminPort)],
   });
   started.defer(gateway.close);

@@ -1,6 +1,7 @@
 // Short forms of HTTPFilters, and of rules that refer to them.
 import { greeterDescriptors } from "../../../operator/src/xds/extension/testing/grpc-cases.ts";
 import { manifestText } from "../../support/manifest.ts";
+import { classWith } from "./manifests.ts";
 
 const type = "type.googleapis.com/envoy.extensions.filters.http";
 
@@ -80,18 +81,8 @@ export const rules = (...stated: readonly object[]): string => `  rules: ${JSON.
 export const atPath = (path: string) => ({ matches: [{ path: { value: path } }] });
 
 /** The GatewayClass `gatewright`, with a MeshConfig that allows these filters. */
-export const allowingClass = (allowed: readonly string[], more = {}): string => `
-apiVersion: gateway.networking.k8s.io/v1
-kind: GatewayClass
-metadata: {name: gatewright}
-spec:
-  controllerName: gatewright.dev/gateway-controller
-  parametersRef: {group: config.aether.io, kind: MeshConfig, name: mesh, namespace: gatewright-system}
----
-apiVersion: config.aether.io/v1
-kind: MeshConfig
-metadata: {name: mesh, namespace: gatewright-system}
-spec: ${JSON.stringify({ extensionFilters: { allowed }, ...more })}`;
+export const allowingClass = (allowed: readonly string[], more = {}): string =>
+  classWith({ extensionFilters: { allowed }, ...more });
 
 /** Passes all our checks; Envoy cannot parse the path template. */
 export const badTemplate = [

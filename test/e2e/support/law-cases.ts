@@ -24,8 +24,6 @@ export type Case = {
   readonly sites: readonly Site[];
   /** Each site gets these requests, in this order. */
   readonly probes: readonly Probe[];
-  /** Set if the law needs `ordering: AsWritten`. */
-  readonly isAsWritten?: true;
   /** Set if the law must hold even where a status says that a filter is not in effect. */
   readonly holdsIfRefused?: true;
   /** Throws unless the law holds. `seen` has a list for each site. */
@@ -221,7 +219,6 @@ const inKnownPhases: Law = (drawer) => {
   return {
     sites: [{ filters }],
     probes,
-    isAsWritten: true,
     check: ([seen]) => assert.deepEqual(statusesOf(seen), wanted),
   };
 };
@@ -242,7 +239,6 @@ const asListedInPhases: Law = (drawer) => {
   return {
     sites: [{ filters: shuffled(drawer, filters) }, { filters: filters.map((each) => ({ ...each, at: list })) }],
     probes: [{}, ...usualProbes(pick(["/", "/admin", "/healthz"])).map((probe) => ({ ...probe, from: "127.0.0.2" }))],
-    isAsWritten: true,
     check: areAlike,
   };
 };

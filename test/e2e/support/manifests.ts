@@ -48,3 +48,17 @@ metadata: {name: ${name}, namespace: team-a}
 spec:
   parentRefs: [{name: ${gateway}}]
 ${host === undefined ? "" : `  hostnames: ["${host}"]\n`}${spec}`;
+
+/** The GatewayClass `gatewright`, with these settings. */
+export const classWith = (settings: object = {}): string => `
+apiVersion: gateway.networking.k8s.io/v1
+kind: GatewayClass
+metadata: {name: gatewright}
+spec:
+  controllerName: gatewright.dev/gateway-controller
+  parametersRef: {group: config.aether.io, kind: MeshConfig, name: mesh, namespace: gatewright-system}
+---
+apiVersion: config.aether.io/v1
+kind: MeshConfig
+metadata: {name: mesh, namespace: gatewright-system}
+spec: ${JSON.stringify(settings)}`;

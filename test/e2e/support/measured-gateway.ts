@@ -4,7 +4,6 @@ import { rename, rm, writeFile } from "node:fs/promises";
 import { get } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { latestDefaults } from "@gatewright/crd-types/internal";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { poll } from "../../support/wait.ts";
 import { type ControlPlane, type DataPlaneOptions, startControlPlane, startDataPlane } from "./control-plane.ts";
@@ -16,19 +15,6 @@ export type MeasuredGateway = {
   /** The sum of the counters and gauges whose names match this regex. */
   readonly statistic: (pattern: string) => Promise<number>;
 };
-
-export const classWithDefaults = (settings: object = {}): string => `
-apiVersion: gateway.networking.k8s.io/v1
-kind: GatewayClass
-metadata: {name: gatewright, annotations: {gatewright.dev/defaults: "${latestDefaults}"}}
-spec:
-  controllerName: gatewright.dev/gateway-controller
-  parametersRef: {group: config.aether.io, kind: MeshConfig, name: mesh, namespace: gatewright-system}
----
-apiVersion: config.aether.io/v1
-kind: MeshConfig
-metadata: {name: mesh, namespace: gatewright-system}
-spec: ${JSON.stringify(settings)}`;
 
 /**
  * Stands in for the cgroup of a container: Envoy's monitor reads from a file which share of the limit is used. Pass

@@ -23,9 +23,9 @@ const ownFormat = '%REQ(x-mark)% "%REQ(X-A?X-B):8%" "%QUERY_PARAM(q)%" 100%% %PA
 
 const setUps = {
   "the default format": { telemetry: { accessLog: { attempts: true } } },
-  "the default format on the fast path, behind proxies": {
+  "the default format, behind proxies": {
     telemetry: { accessLog: { attempts: true } },
-    clients: { fastPath: true, trustedProxies: { addresses: ["127.0.0.0/8"] } },
+    clients: { trustedProxies: { addresses: ["127.0.0.0/8"] } },
   },
   "a user's format": { telemetry: { accessLog: { format: ownFormat } } },
 };

@@ -9,16 +9,16 @@ import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { controllerName, rootNamespace } from "../../../support/translation.ts";
 import { patienceMs, until } from "../../../support/wait.ts";
 import { objectsOf } from "./objects.ts";
-import { authority, host, type Setting } from "./platform.ts";
+import { authority, host } from "./platform.ts";
 import { countAt, createApplier, describeStatuses, hasStepsLeft, type Proxy, writeHastyEnvoy } from "./proxy.ts";
 import type { Servers } from "./servers.ts";
 
-export type GatewayOptions = Pick<Setting, "defaults"> & Pick<Proxy, "drainsFast"> & { readonly workers: number };
+export type GatewayOptions = Pick<Proxy, "drainsFast"> & { readonly workers: number };
 
 export async function startGateway(
   closing: AsyncDisposableStack,
   servers: Servers,
-  { defaults, drainsFast, workers }: GatewayOptions,
+  { drainsFast, workers }: GatewayOptions,
 ): Promise<Proxy> {
   const folder = temporaryFolder("edits");
   const ports = { plain: await freePort(), tls: await freePort(), other: await freePort() };
@@ -51,7 +51,7 @@ export async function startGateway(
 
   return {
     serve: async (state) => {
-      apply(objectsOf(state, { defaults, servers, address: "127.0.0.1", entrance: { kind: "gateway", ports } }));
+      apply(objectsOf(state, { servers, address: "127.0.0.1", entrance: { kind: "gateway", ports } }));
       reconciler.synced();
       const explain = () => `Envoy has the edit\n${log}`;
       await until(async () => hasDied() || (await isApplied()), patienceMs, explain);

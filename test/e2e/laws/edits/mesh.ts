@@ -59,7 +59,7 @@ export async function startMesh(closing: AsyncDisposableStack, servers: Servers)
 
   return {
     serve: async (state) => {
-      apply(objectsOf(state, { defaults: "0.8", servers, address, entrance: { kind: "mesh", clusterIP } }));
+      apply(objectsOf(state, { servers, address, entrance: { kind: "mesh", clusterIP } }));
       if (pid === undefined) await startAgent();
       const explain = () => `Envoy has the edit\n${log}`;
       await until(async () => hasDied() || (await isApplied()), patienceMs, explain);

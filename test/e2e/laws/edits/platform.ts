@@ -13,7 +13,6 @@ const certificates = [0, 1].map(() => makeCertificate({ dnsNames: [host], issuer
 type Ports = { readonly plain: number; readonly tls: number; readonly other: number };
 
 export type Setting = {
-  readonly defaults: "0.8" | "none";
   readonly entrance:
     | { readonly kind: "gateway"; readonly ports: Ports }
     | { readonly kind: "mesh"; readonly clusterIP: string };
@@ -66,7 +65,7 @@ function gatewayOf(state: State, ports: Ports): readonly Manifest[] {
   ];
 }
 
-export function platformOf(state: State, { defaults, entrance, servers, address }: Setting): readonly Manifest[] {
+export function platformOf(state: State, { entrance, servers, address }: Setting): readonly Manifest[] {
   const registered = extensionNames.map((name) => ({
     name,
     ...servers.sourceOf(`/native/${name}`),
@@ -87,7 +86,7 @@ export function platformOf(state: State, { defaults, entrance, servers, address 
   return [
     manifest(
       "GatewayClass",
-      { name: "gatewright", annotations: { "gatewright.dev/defaults": defaults } },
+      { name: "gatewright" },
       { spec: { controllerName: "gatewright.dev/gateway-controller", parametersRef } },
     ),
     manifest("MeshConfig", "settings", { spec: settings }, { namespace: root, annotations }),
