@@ -141,7 +141,7 @@ const operatorFlags = ({
   imageRegistry,
 }: Options): string[] =>
   Object.entries({
-    "--namespace": namespace,
+    "--operator-namespace": namespace,
     "--controller-name": controllerName,
     "--ads-port": ports.ads,
     "--health-port": ports.health,

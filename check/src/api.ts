@@ -31,8 +31,6 @@ export type CheckOptions = {
   readonly controllerName?: string;
   /** The name of a GatewayClass that is assumed to exist in the cluster. Default: `gatewright`. */
   readonly gatewayClass?: string;
-  /** The defaults of a GatewayClass that names none. A new installation has `0.8`. Default: `none`. */
-  readonly defaults?: "none" | "0.7" | "0.8";
   readonly rootNamespace?: string;
   /** Objects that the cluster is known to have besides the checked ones. References to them get no finding. */
   readonly existing?: readonly ObjectId[];

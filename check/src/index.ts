@@ -38,7 +38,6 @@ function optionsOf(options: api.CheckOptions): CheckOptions {
     isComplete: options.isComplete ?? false,
     controllerName: options.controllerName ?? "gatewright.dev/gateway-controller",
     gatewayClass: options.gatewayClass ?? "gatewright",
-    defaults: options.defaults,
     rootNamespace: options.rootNamespace ?? "gatewright-system",
     nowMs: Date.now(),
     existing,

@@ -99,7 +99,7 @@ describe("gatewright explain", () => {
       paths.map((path) => JSON.stringify({ method: "GET", authority: "a.io", path })),
     ]) {
       const { results } = await runJson<{ results: CaseResult[] }>(
-        ["--requests", "-", "--before", old, now],
+        ["--requests", "-", "--old", old, now],
         lines.join("\n"),
       );
       assert.deepEqual(
@@ -108,7 +108,7 @@ describe("gatewright explain", () => {
       );
     }
     assert.match(
-      (await run(["http://a.io/?a=1&b=1", "--before", old, now])).text,
+      (await run(["http://a.io/?a=1&b=1", "--old", old, now])).text,
       /before .*team-a\/a:80.* now .*team-a\/b:80.* 1 changed/,
     );
   });

@@ -148,7 +148,7 @@ describe("explain answers", function () {
   it("which lines of Envoy's own access log a change affects", async () => {
     await run([local("http://www.io:8080/only"), product.directory, ...sending()]);
     const { code, out } = await run(
-      ["--requests", join(folder, "access.log"), "--before", product.directory, "-"],
+      ["--requests", join(folder, "access.log"), "--old", product.directory, "-"],
       local(shop).replace("/only", "/other"),
     );
     assert.equal(code, 1);

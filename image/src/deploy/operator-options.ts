@@ -43,7 +43,8 @@ const setHelmValueNames = ({ metadata }: OperatorDeployment) =>
 export function optionsLostByUpgrade(installed: OperatorDeployment, next: OperatorDeployment): readonly string[] {
   const [flags, fields] = [argumentsOf(next), configurableFieldsOf(next)];
   return [
-    ...argumentsOf(installed).filter((each) => !each.startsWith("--agent-image=") && !flags.includes(each)),
+    // The namespace is that of the Deployment, whichever flag names it.
+    ...argumentsOf(installed).filter((each) => !/^--(agent-image|namespace)=/.test(each) && !flags.includes(each)),
     ...setHelmValueNames(installed).filter((each) => !setHelmValueNames(next).includes(each)),
     ...Object.entries(configurableFieldsOf(installed)).flatMap(([name, value]) =>
       value === undefined || isDeepStrictEqual(value, fields[name]) ? [] : name,

@@ -28,7 +28,7 @@ export const agentContainer = (
   args: [
     "agent",
     `--socket=${agentSocket}`,
-    `--cache-folder=${agentMount.mountPath}/modules`,
+    `--module-cache=${agentMount.mountPath}/modules`,
     `--identity-folder=${reservedProxyFolders.identity}`,
     `--ads-name=${adsName}`,
     ...(adsHost === undefined ? [] : [`--ads-host=${adsHost}`]),

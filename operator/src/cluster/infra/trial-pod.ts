@@ -42,7 +42,7 @@ export function moduleTestPodSpec({
   });
   const downloadFlags = {
     sha256,
-    output: moduleTestFiles.module,
+    out: moduleTestFiles.module,
     "identity-folder": reservedProxyFolders.identity,
     "ads-name": operator.adsName,
     "ads-host": operator.adsHost ?? operator.adsName,

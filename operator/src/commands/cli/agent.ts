@@ -4,7 +4,11 @@ import { createLogger, type LogFormat, type LogLevel, messageOf, printable } fro
 import { type ExitCode, exitCodes, type Io, type SetExitCode } from "./io.ts";
 import { logFormatOption, logLevelOption, rootNamespace, wholeNumberParser } from "./options.ts";
 
-type AgentFlags = Omit<AgentOptions, "logger"> & { readonly logLevel?: LogLevel; readonly logFormat: LogFormat };
+type AgentFlags = Omit<AgentOptions, "logger" | "cacheFolder"> & {
+  readonly moduleCache: string;
+  readonly logLevel?: LogLevel;
+  readonly logFormat: LogFormat;
+};
 
 const parsePort = wholeNumberParser(1, 65_535);
 
@@ -23,7 +27,7 @@ export function agentCommand(io: Io, finish: SetExitCode): Command {
     .description("Pass xDS between an Envoy and the operator, and fetch and verify the modules that Envoy needs.")
     .option("--socket <path>", "the Unix socket on which Envoy connects", "/var/lib/gatewright/xds.sock")
     .option(
-      "--module-cache, --cache-folder <dir>",
+      "--module-cache <dir>",
       "where modules are kept; Envoy must see the same path",
       "/var/lib/gatewright/modules",
     )
@@ -43,14 +47,17 @@ The operator adds an agent to each proxy pod if the MeshConfig has spec.modules.
 Exit codes: 0 stopped by a signal, 2 could not run.
 `;
 
-async function runAgent(io: Io, { logLevel = "info", logFormat, ...options }: AgentFlags): Promise<ExitCode> {
+async function runAgent(
+  io: Io,
+  { logLevel = "info", logFormat, moduleCache, ...options }: AgentFlags,
+): Promise<ExitCode> {
   const logger = createLogger({ level: logLevel, format: logFormat, write: io.err });
   const shutdown = Promise.withResolvers<void>();
   const stopListening = io.onEndRequest(shutdown.resolve);
   // Imported lazily, so that help and usage errors are fast.
   const { startAgent } = await import("../../serve/agent/index.ts");
   try {
-    const agent = await startAgent({ ...options, logger });
+    const agent = await startAgent({ ...options, cacheFolder: moduleCache, logger });
     await shutdown.promise;
     await agent.close();
     return exitCodes.ok;

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Io, SetExitCode } from "./io.ts";
-import { classOption, controllerOption, defaultsOption, valuesOption } from "./options.ts";
+import { classOption, controllerOption, valuesOption } from "./options.ts";
 import type { CheckCommandOptions } from "./run-check.ts";
 
 // Copies of the checker's constants, so that help and usage errors need not load its code.
@@ -34,10 +34,9 @@ export function checkCommand(io: Io, finish: SetExitCode): Command {
     )
     .addOption(valuesOption())
     .option("--envoy", "also validate with a real Envoy: GATEWRIGHT_ENVOY, or found in PATH, or downloaded", false)
-    .option("--context, --against <name>", "also validate by a dry run in the cluster of this kubeconfig context")
+    .option("--context <name>", "also validate by a dry run in the cluster of this kubeconfig context")
     .option("--kubeconfig <file>", "the kubeconfig for --context; also KUBECONFIG")
     .addOption(classOption())
-    .addOption(defaultsOption())
     .addOption(controllerOption())
     .addHelpText("after", examples)
     .action(async (paths: string[], options: CheckCommandOptions) => {

@@ -34,18 +34,14 @@ describe("gatewright", () => {
     assert.equal(names.at(-1), "operator agent node capture-test");
   });
 
-  const aliases = [
-    [["doctor"], ["--operator-namespace", "--namespace", "-n"], "A/b", /"A\/b" is not the name of a namespace/],
-    [["import", "x"], ["--operator-namespace", "--root-namespace"], "A/b", /must be the name of a namespace/],
-    [["dashboard"], ["--dashboard-port", "--port"], "70000", /must be a whole number/],
-    [["check", ".", "--kubeconfig", "/no/such/file"], ["--context", "--against"], "x", /\/no\/such\/file/],
-  ] as const;
-  for (const [args, flags, value, words] of aliases) {
-    it(`takes ${flags.join(" and ")} for the same option of ${args[0]}`, async () => {
-      for (const flag of flags) assert.match((await run([...args, flag, value])).err, words);
-      assert.match((await run([...args, `${flags[0]}=${value}`])).err, words);
-    });
-  }
+  for (const [args, words] of [
+    [["doctor", "--operator-namespace=A/b"], /"A\/b" is not the name of a namespace/],
+    [["doctor", "-n", "A/b"], /"A\/b" is not the name of a namespace/],
+    [["import", "x", "--operator-namespace=A/b"], /must be the name of a namespace/],
+    [["dashboard", "--dashboard-port=70000"], /must be a whole number/],
+    [["check", ".", "--defaults=0.8"], /unknown option '--defaults=0.8'/],
+  ] as const)
+    it(`refuses ${args.join(" ")}`, async () => assert.match((await run(args)).err, words));
 
   for (const name of ["check", "diff", "exposure", "standalone", "to-typescript", "translate", "version"]) {
     it(`explains ${name} with examples`, async () => {
@@ -77,7 +73,7 @@ describe("gatewright", () => {
     [["check", "/dev/zero"], /no such file or folder: \/dev\/zero/],
     [["check", ".", "--kubernetes-version", "2"], /must be a release from 1\.30 to 1\.38/],
     [["check", ".", "--output", "xml"], /Allowed choices are text, json, sarif, junit/],
-    [["check", ".", "--against", "x", "--kubeconfig", "/no/such/file"], /error: .*\/no\/such\/file/],
+    [["check", ".", "--context", "x", "--kubeconfig", "/no/such/file"], /error: .*\/no\/such\/file/],
     [["translate", "/dev/zero"], /no such file or folder: \/dev\/zero/],
     [["standalone", ".", "--log-level", "loud"], /Allowed choices are debug, info, warn, error, silent/],
     [["standalone", "/no/such/folder"], /error: no such file or folder: \/no\/such\/folder/],

@@ -1,13 +1,13 @@
 import { Command, Option } from "commander";
 import { createLogger, messageOf, printable } from "../../core/lib/index.ts";
 import { exitCodes, type Io, type SetExitCode } from "./io.ts";
-import { operatorNamespaceOption, shortNamespaceOption, wholeNumberParser } from "./options.ts";
+import { operatorNamespaceOption, wholeNumberParser } from "./options.ts";
 
 type DashboardFlags = {
   readonly kubeconfig?: string;
   readonly context?: string;
-  readonly namespace: string;
-  readonly port?: number;
+  readonly operatorNamespace: string;
+  readonly dashboardPort?: number;
   readonly asViewer?: boolean;
 };
 
@@ -17,9 +17,8 @@ export function dashboardCommand(io: Io, finish: SetExitCode): Command {
     .option("--kubeconfig <file>", "the kubeconfig; also KUBECONFIG")
     .option("--context <name>", "the kubeconfig's context (default: its current one)")
     .addOption(operatorNamespaceOption())
-    .addOption(shortNamespaceOption())
     .addOption(
-      new Option("--dashboard-port, --port <port>", "the port on 127.0.0.1 (default: a free one)").argParser(
+      new Option("--dashboard-port <port>", "the port on 127.0.0.1 (default: a free one)").argParser(
         wholeNumberParser(0, 65_535),
       ),
     )
@@ -45,9 +44,9 @@ Exit codes: 0 stopped by a signal, 2 could not run.
 async function run(io: Io, options: DashboardFlags): Promise<void> {
   const logger = createLogger({ level: "error", format: "text", write: io.err });
   const { connectToDashboard, serveOnLoopback } = await import("../../inspect/dashboard/kubernetes/index.ts");
-  const client = await connectToDashboard({ ...options, env: io.env, logger });
+  const client = await connectToDashboard({ ...options, namespace: options.operatorNamespace, env: io.env, logger });
   try {
-    const server = await serveOnLoopback(options.port ?? 0, logger, client.relay);
+    const server = await serveOnLoopback(options.dashboardPort ?? 0, logger, client.relay);
     const ended = Promise.withResolvers<void>();
     const stopListening = io.onEndRequest(ended.resolve);
     io.out(`Dashboard: ${server.link}\n`);

@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import type { Io, SetExitCode } from "./io.ts";
-import { operatorNamespaceOption, shortNamespaceOption } from "./options.ts";
+import { operatorNamespaceOption } from "./options.ts";
 import type { DoctorCommandOptions } from "./run-doctor.ts";
 
 export function doctorCommand(io: Io, finish: SetExitCode): Command {
@@ -9,7 +9,6 @@ export function doctorCommand(io: Io, finish: SetExitCode): Command {
     .option("--kubeconfig <file>", "the kubeconfig; also KUBECONFIG")
     .option("--context <name>", "the kubeconfig's context (default: its current one)")
     .addOption(operatorNamespaceOption())
-    .addOption(shortNamespaceOption())
     .option("--mesh", "also check that the mesh would work, even if it is not installed", false)
     .option("--production", "also check replicas, requireGuards, alerts and pruning", false)
     .option("--skip-providers", "send no requests to the identity providers of OIDC filters", false)

@@ -1,13 +1,6 @@
 import { Command, Option } from "commander";
 import type { Io, SetExitCode } from "./io.ts";
-import {
-  classOption,
-  collectRepeated,
-  controllerOption,
-  defaultsOption,
-  parseNamespacedName,
-  rootNamespace,
-} from "./options.ts";
+import { classOption, collectRepeated, controllerOption, parseNamespacedName, rootNamespace } from "./options.ts";
 import type { ExplainCommandOptions } from "./run-explain.ts";
 
 export function explainCommand(io: Io, finish: SetExitCode): Command {
@@ -39,14 +32,14 @@ export function explainCommand(io: Io, finish: SetExitCode): Command {
     )
     .option("--requests <file>", "instead of a question: a file of requests and expectations, or an access log")
     .option(
-      "--old, --before <path>",
+      "--old <path>",
       "list the requests that these earlier manifests handle differently; can be repeated",
       collectRepeated,
     )
     .addOption(
       new Option("--send", "also send the request to gatewright standalone, and compare").conflicts([
         "requests",
-        "before",
+        "old",
         "expect",
         "context",
         "kubeconfig",
@@ -70,7 +63,6 @@ export function explainCommand(io: Io, finish: SetExitCode): Command {
     .option("--all", "list all routes that do not get the request", false)
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json"]).default("text"))
     .addOption(classOption())
-    .addOption(defaultsOption().conflicts("live"))
     .addOption(controllerOption())
     .addHelpText("after", examples)
     .action(async (first: string | undefined, rest: string[], options: ExplainCommandOptions) => {

@@ -1,7 +1,6 @@
 // Loads and translates files or a cluster's objects, so that `gatewright explain` can ask questions about them.
 // `maxLost` limits how many routes an answer lists that do not get the request.
-import { type DefaultsName, latestDefaults } from "@gatewright/crd-types/internal";
-import { createLogger, deepEqual } from "../../core/lib/index.ts";
+import { createLogger } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { locateBug } from "../../gatewayapi/index.ts";
 import {
@@ -13,7 +12,7 @@ import {
   type Question,
   reachableHostsFilter,
 } from "../../inspect/explain/index.ts";
-import { assumedDefaultsNote, formatDisplayedProblem, invalidObjects } from "../../inspect/overview/index.ts";
+import { formatDisplayedProblem, invalidObjects } from "../../inspect/overview/index.ts";
 import { assumedModule, type ModuleStore, type WantedModule } from "../../modules/index.ts";
 import type { Io } from "./io.ts";
 import { loadManifests, type ManifestOptions } from "./manifests.ts";
@@ -34,7 +33,6 @@ export type Explainer = {
 
 export type ExplainSourceOptions = ManifestOptions & {
   readonly operatorNamespace: string;
-  readonly defaults?: DefaultsName | undefined;
   readonly namespace?: string;
   readonly context?: string;
   readonly kubeconfig?: string;
@@ -54,33 +52,18 @@ export async function createFileExplainer(
   const errors = manifests.problems.filter(({ isWarning }) => !isWarning).map(formatDisplayedProblem);
   // The default GatewayClass is always added, so with fewer than two objects the files contained none.
   if (manifests.changes.length < 2) throw new ExplainError(errors[0] ?? `no objects in ${paths.join(", ")}`);
-  const translateWith = (defaults: DefaultsName | undefined) =>
-    translateToExplainer(
-      manifests.changes.map(withClusterIP),
-      { place: manifests.locate, invalid: invalidObjects(manifests.problems), isFiles: true },
-      { ...options, defaults },
-      io,
-    );
-  const explainer = await translateWith(options.defaults);
+  const explainer = await translateToExplainer(
+    manifests.changes.map(withClusterIP),
+    { place: manifests.locate, invalid: invalidObjects(manifests.problems), isFiles: true },
+    options,
+    io,
+  );
   const notes = [
     ...explainer.notes,
     ...errors.slice(0, maxListedItems).map((error) => `Left out as invalid: ${error}`),
     ...(errors.length > maxListedItems ? [`gatewright check lists all ${errors.length} errors.`] : []),
   ];
-  if (!manifests.lacksClass || options.defaults !== undefined) return { ...explainer, notes };
-  let latest: Explainer | undefined;
-  return {
-    ...explainer,
-    notes,
-    ask: async (question, maxLost) => {
-      const explanation = await explainer.ask(question, maxLost);
-      if (notes.includes(assumedDefaultsNote)) return explanation;
-      latest ??= await translateWith(latestDefaults);
-      if (!deepEqual(explanation, await latest.ask(question, maxLost))) notes.push(assumedDefaultsNote);
-      return explanation;
-    },
-    close: () => explainer.close().finally(latest?.close),
-  };
+  return { ...explainer, notes };
 }
 
 /**
@@ -146,12 +129,12 @@ async function translateToExplainer(
     isFiles,
     ...known
   }: ExplainOptions & { readonly invalid?: ReadonlySet<string>; readonly isFiles?: true },
-  { controllerName, operatorNamespace: rootNamespace, defaults, question: onlyQuestion }: ExplainSourceOptions,
+  { controllerName, operatorNamespace: rootNamespace, question: onlyQuestion }: ExplainSourceOptions,
   io: Io,
 ): Promise<Explainer> {
   const modules = createAssumedModules();
   // As in standalone mode and `check`, no other controller is assumed to read objects that come from files.
-  const settings = { controllerName, rootNamespace, defaults, ...(isFiles && { isOnlyController: isFiles }) };
+  const settings = { controllerName, rootNamespace, ...(isFiles && { isOnlyController: isFiles }) };
   const { translation, store, xds, ir, bugs, close } = await translateObjects(changes, {
     invalid,
     settings,

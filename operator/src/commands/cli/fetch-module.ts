@@ -8,7 +8,7 @@ export function fetchModuleCommand(io: Io, finish: SetExitCode): Command {
   return addOperatorAccessOptions(new Command("fetch-module"))
     .description("Copy a module from the operator. Module trial pods run this command.")
     .requiredOption("--sha256 <hash>", "the SHA-256 hash of the module's file")
-    .requiredOption("--out, --output <file>", "where to write it")
+    .requiredOption("--out <file>", "where to write it")
     .addHelpText("after", "\nExit codes: 0 written, 2 could not run.\n")
     .action(async (options: FetchModuleOptions) => {
       const { fetchModule } = await import("../../serve/agent/index.ts");

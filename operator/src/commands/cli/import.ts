@@ -3,6 +3,8 @@ import type { Io, SetExitCode } from "./io.ts";
 import { controllerOption, rootNamespace } from "./options.ts";
 import type { ImportCommandOptions } from "./run-import.ts";
 
+type ImportFlags = Omit<ImportCommandOptions, "rootNamespace"> & { readonly operatorNamespace: string };
+
 export function importCommand(io: Io, finish: SetExitCode): Command {
   return new Command("import")
     .description("Convert Ingresses of ingress-nginx or the policies of Envoy Gateway, and report what differs.")
@@ -55,21 +57,16 @@ export function importCommand(io: Io, finish: SetExitCode): Command {
       "an existing namespace for the Gateway (default: a new one, gatewright-ingress)",
       parseNamespace,
     )
-    .option(
-      "--operator-namespace, --root-namespace <name>",
-      "the namespace of Gatewright's operator",
-      parseNamespace,
-      rootNamespace,
-    )
+    .option("--operator-namespace <name>", "the namespace of Gatewright's operator", parseNamespace, rootNamespace)
     .addOption(controllerOption())
     .addOption(
       new Option("-o, --output <format>", "format of the report").choices(["text", "json", "markdown"]).default("text"),
     )
     .option("--verbose", "also report minor differences", false)
     .addHelpText("after", examples)
-    .action(async (paths: string[], options: ImportCommandOptions) => {
+    .action(async (paths: string[], { operatorNamespace, ...options }: ImportFlags) => {
       const { runImportCommand } = await import("./run-import.ts");
-      finish(await runImportCommand(paths, options, io));
+      finish(await runImportCommand(paths, { ...options, rootNamespace: operatorNamespace }, io));
     });
 }
 

@@ -2,7 +2,6 @@
 import {
   createFileLocator,
   type DisplayedProblem,
-  lacksOwnGatewayClass,
   problemsOfFiles,
   type RowContext,
   withDefaultClass,
@@ -28,8 +27,6 @@ export type LoadedManifests =
   | {
       readonly kind: "read";
       readonly changes: readonly Change[];
-      /** Whether the files lack a Gatewright GatewayClass. `changes` has the default one in any case. */
-      readonly lacksClass: boolean;
       readonly problems: readonly DisplayedProblem[];
       readonly place: RowContext["place"];
       readonly locate: ReturnType<typeof createFieldLocator>;
@@ -69,7 +66,6 @@ export async function loadManifests(
   return {
     kind: "read",
     changes: [fallback.initial, ...loadedChanges],
-    lacksClass: lacksOwnGatewayClass(loadedChanges, options.controllerName),
     problems: parts.flatMap(({ problems }) => problemsOfFiles(problems)),
     locate: createFieldLocator(
       (kind, key) => parts.map((part) => part.place(kind, key)).findLast(Boolean),

@@ -8,8 +8,9 @@ import { productVersion } from "./version.ts";
 
 type OperatorFlags = Omit<
   OperatorOptions,
-  "version" | "defaultNamespace" | "discoveryIntervalMs" | "logger" | "env" | "onEndRequest"
+  "namespace" | "version" | "defaultNamespace" | "discoveryIntervalMs" | "logger" | "env" | "onEndRequest"
 > & {
+  readonly operatorNamespace?: string;
   readonly discoverySeconds: number;
   readonly logLevel?: LogLevel;
   readonly logFormat: LogFormat;
@@ -43,7 +44,7 @@ export function operatorCommand(io: Io, finish: SetExitCode): Command {
     .option("--kubeconfig <file>", "the kubeconfig; also KUBECONFIG (default in a pod: its service account)")
     .option("--context <name>", "the kubeconfig's context (default: its current one)")
     .option(
-      "--operator-namespace, --namespace <name>",
+      "--operator-namespace <name>",
       "the namespace of the operator's own objects (default: that of the pod or context)",
     )
     .addOption(controllerOption())
@@ -123,12 +124,13 @@ Exit codes: 0 stopped by a signal, 2 could not run.
 `;
 
 async function run(io: Io, options: OperatorFlags): Promise<OperatorEnd> {
-  const { logLevel, logFormat, discoverySeconds, ...rest } = options;
+  const { logLevel, logFormat, discoverySeconds, operatorNamespace: namespace, ...rest } = options;
   const logger = createLogger({ level: logLevel ?? "info", format: logFormat, write: io.err });
   // Imported lazily, so that help and usage errors are fast.
   const { runOperator } = await import("../operator/index.ts");
   return runOperator({
     ...rest,
+    ...(namespace !== undefined && { namespace }),
     version: productVersion(),
     defaultNamespace: rootNamespace,
     discoveryIntervalMs: discoverySeconds * 1000,

@@ -1,6 +1,4 @@
-// Options that several subcommands share. A concept has the same flag in all of them. If a command was released with a
-// different flag, that flag stays as the option's alias. Commander names the parsed value after the alias.
-import { defaultsNames } from "@gatewright/crd-types/internal";
+// Options that several subcommands share. A concept has the same flag in all of them.
 import { InvalidArgumentError, Option } from "commander";
 import { logFormats, logLevels } from "../../core/lib/index.ts";
 
@@ -14,20 +12,11 @@ export const controllerOption = (): Option =>
   );
 
 export const operatorNamespaceOption = (): Option =>
-  new Option("--operator-namespace, --namespace <name>", "the operator's namespace").default(rootNamespace);
-
-/** An option can have only two flags, so `-n` is an option of its own for the same value. */
-export const shortNamespaceOption = (): Option =>
-  Object.assign(new Option("-n <name>", "the same as --operator-namespace"), { attributeName: () => "namespace" });
+  new Option("-n, --operator-namespace <name>", "the operator's namespace").default(rootNamespace);
 
 export const classOption = (): Option =>
   new Option("--gateway-class <name>", "a GatewayClass that is assumed to exist, even if no file defines it").default(
     defaultClass,
-  );
-
-export const defaultsOption = (): Option =>
-  new Option("--defaults <name>", "the named defaults to assume for a GatewayClass that selects none").choices(
-    defaultsNames,
   );
 
 export const logLevelOption = (byDefault = "info"): Option =>

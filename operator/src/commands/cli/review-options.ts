@@ -1,5 +1,5 @@
 import { type Command, Option } from "commander";
-import { classOption, controllerOption, defaultsOption, rootNamespace, valuesOption } from "./options.ts";
+import { classOption, controllerOption, rootNamespace, valuesOption } from "./options.ts";
 
 /** Adds the options that `diff` and `exposure` share. `context` is the help text of `--context`. */
 export const addReviewOptions = (command: Command, context: string): Command =>
@@ -17,5 +17,4 @@ export const addReviewOptions = (command: Command, context: string): Command =>
     .option("--kubeconfig <file>", "the kubeconfig; without --context, its current context is read")
     .option("--operator-namespace <namespace>", "the operator's namespace", rootNamespace)
     .addOption(classOption())
-    .addOption(defaultsOption())
     .addOption(controllerOption());

@@ -1,10 +1,8 @@
 // Runs `gatewright check`, which validates manifests offline, and optionally with a real Envoy or a dry run.
-import { type DefaultsName, latestDefaults } from "@gatewright/crd-types/internal";
 import {
   type Channel,
   check,
   type CheckOptions,
-  type CheckResult,
   checkWithEnvoy,
   collectInputs,
   compareWithCluster,
@@ -15,8 +13,7 @@ import {
   sortAndDeduplicate,
 } from "../../inspect/check/index.ts";
 import { type ApiServer, ApiUnreachableError, checkApiServer, ClusterError } from "../../cluster/kubernetes/index.ts";
-import { deepEqual, printable, printableLines } from "../../core/lib/index.ts";
-import { assumedDefaultsNote } from "../../inspect/overview/index.ts";
+import { printable, printableLines } from "../../core/lib/index.ts";
 import { connectForCommand } from "./connect-command.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { OptionFileError, readPlaceholderValues } from "./option-files.ts";
@@ -33,18 +30,17 @@ export type CheckCommandOptions = {
   readonly kubernetesVersion: number;
   readonly values?: string;
   readonly envoy: boolean;
-  readonly against?: string;
+  readonly context?: string;
   readonly kubeconfig?: string;
   readonly gatewayClass: string;
-  readonly defaults?: DefaultsName | undefined;
   readonly controllerName: string;
 };
 
 export async function runCheck(paths: readonly string[], options: CheckCommandOptions, io: Io): Promise<ExitCode> {
-  const { against } = options;
+  const { context } = options;
   try {
-    if (against === undefined) return await checkPaths(paths, options, io);
-    const api = await connect(against, options, io);
+    if (context === undefined) return await checkPaths(paths, options, io);
+    const api = await connect(context, options, io);
     try {
       return await checkPaths(paths, options, io, api);
     } finally {
@@ -79,22 +75,6 @@ async function checkWithLocalEnvoy(inputs: readonly Input[], options: CheckOptio
   return await checkWithEnvoy(inputs, options, (config) => validateConfig(envoy.path, config));
 }
 
-/** Whether the latest defaults could change the result. All that they reject gets a warning under older ones. */
-function dependsOnDefaults(
-  inputs: readonly Input[],
-  options: CheckOptions,
-  { objects, findings }: CheckResult,
-): boolean {
-  if (options.defaults !== undefined || objects.some(({ kind }) => kind === "GatewayClass")) return false;
-  const offlineFindings = findings.filter(({ rule }) => rule !== "envoy");
-  if (!offlineFindings.some(({ severity }) => severity === "warning")) return false;
-  const latest = check(inputs, { ...options, defaults: latestDefaults }).findings;
-  return !deepEqual(
-    offlineFindings,
-    latest.filter(({ rule }) => rule !== "envoy"),
-  );
-}
-
 async function checkPaths(
   paths: readonly string[],
   options: CheckCommandOptions,
@@ -115,7 +95,6 @@ async function checkPaths(
     isComplete: complete,
     controllerName,
     gatewayClass,
-    defaults: options.defaults,
     rootNamespace,
     nowMs: Date.now(),
     values: await readPlaceholderValues(options.values, io),
@@ -132,7 +111,6 @@ async function checkPaths(
   const result = { ...checked, findings: sortAndDeduplicate([...checked.findings, ...dryRunFindings]) };
   const isColoured = io.terminal !== undefined && (io.env["NO_COLOR"] ?? "") === "";
   io.out(formatFindings(output, result, { isStrict: strict, isColoured, version: productVersion() }));
-  if (dependsOnDefaults(read.inputs, settings, checked)) io.err(`note: ${assumedDefaultsNote}\n`);
   if (output === "text") io.err(`${formatCheckSummary(result)}\n`);
   const fails = result.findings.some(({ severity }) => strict || severity === "error");
   return fails ? exitCodes.problems : exitCodes.ok;

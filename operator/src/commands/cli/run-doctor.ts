@@ -13,7 +13,7 @@ import { defaultController as controllerName } from "./options.ts";
 export type DoctorCommandOptions = {
   readonly kubeconfig?: string;
   readonly context?: string;
-  readonly namespace: string;
+  readonly operatorNamespace: string;
   readonly mesh: boolean;
   readonly skipProviders?: boolean;
   readonly production?: boolean;
@@ -41,11 +41,11 @@ export async function runDoctor(options: DoctorCommandOptions, io: Io): Promise<
 }
 
 async function diagnose(
-  { namespace, mesh, skipProviders = false, production = false, ...where }: DoctorCommandOptions,
+  { operatorNamespace: namespace, mesh, skipProviders = false, production = false, ...where }: DoctorCommandOptions,
   io: Io,
 ): Promise<DoctorReport> {
   if (!/^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(namespace))
-    throw new ClusterError(`--namespace: "${namespace}" is not the name of a namespace`);
+    throw new ClusterError(`--operator-namespace: "${namespace}" is not the name of a namespace`);
   const { api } = await connectForCommand(where, io);
   try {
     const reached = await checkApiServer(api);

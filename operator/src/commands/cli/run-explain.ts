@@ -40,7 +40,7 @@ export type ExplainCommandOptions = ExplainSourceOptions &
     readonly header?: readonly string[];
     readonly expect?: readonly string[];
     readonly requests?: string;
-    readonly before?: readonly string[];
+    readonly old?: readonly string[];
     readonly send?: true;
     readonly accessLog?: string;
     readonly sendTo?: string;
@@ -73,7 +73,7 @@ export async function runExplain(args: readonly string[], options: ExplainComman
       { ...options, question, ...(namespace && { namespace }) },
       io,
     );
-    before = options.before && (await createFileExplainer(options.before, { ...options, question }, io));
+    before = options.old && (await createFileExplainer(options.old, { ...options, question }, io));
     const run = { options, io, now: current, before };
     if (question === undefined) return await runRequestsFile(options.requests ?? "", run);
     if (question.kind === "request" && (options.expect ?? before))
@@ -122,7 +122,7 @@ function parseQuestionArgument(text: string, options: ExplainCommandOptions): Qu
     "fromNamespace",
     "gateway",
     "expect",
-    "before",
+    "old",
     "send",
   ] as const;
   const misplaced = requestOnlyOptions.find((name) => options[name] !== undefined);
@@ -162,7 +162,7 @@ async function runForLogLine(
   options: ExplainCommandOptions,
   io: Io,
 ): Promise<ExitCode> {
-  if (options.expect ?? options.before ?? options.send ?? options.requests)
+  if (options.expect ?? options.old ?? options.send ?? options.requests)
     throw new ExplainError("to test the requests of an access log, pass only its file, with --requests");
   const current = paths.length > 0 || hasClusterOption(options) ? await openExplainer(paths, options, io) : undefined;
   const explanation = explainLogged(

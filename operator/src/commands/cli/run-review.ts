@@ -1,10 +1,8 @@
 // Runs the two review commands: `gatewright diff`, which compares how two versions of manifests treat requests, and
 // `gatewright exposure`, which lists what is served and what protects it.
-import { type DefaultsName, latestDefaults } from "@gatewright/crd-types/internal";
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { printable, printableJson } from "../../core/lib/index.ts";
 import { collectInputs, type Input } from "../../inspect/check/index.ts";
-import { assumedDefaultsNote, lacksOwnGatewayClass } from "../../inspect/overview/index.ts";
 import {
   adviceForGaps,
   type AllowListEntry,
@@ -23,7 +21,6 @@ import {
   ReviewError,
   type ReviewOptions,
   type ReviewSource,
-  type ReviewVersion,
   sourceFromCluster,
   sourceFromInputs,
   translateVersion,
@@ -31,34 +28,6 @@ import {
 } from "../../inspect/review/index.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { OptionFileError, readAcceptedInputs, readDocuments, readPlaceholderValues } from "./option-files.ts";
-
-/** Adds a note if the review had to assume the class's defaults, and the latest ones give another result. */
-function reviewWithDefaultsNote<
-  Versions extends readonly ReviewVersion[],
-  Result extends { readonly notes: readonly string[] },
->(
-  options: ReviewOptions,
-  translate: (options: ReviewOptions) => Versions,
-  review: (versions: Versions) => Result,
-): Result {
-  const versions = translate(options);
-  const result = review(versions);
-  const usesAssumedDefaults = (version: ReviewVersion) =>
-    lacksOwnGatewayClass(version.changes, options.controllerName) && latestDefaultsMayDiffer(version);
-  if (options.defaults !== undefined || !versions.some(usesAssumedDefaults)) return result;
-  const latest = review(translate({ ...options, defaults: latestDefaults }));
-  return JSON.stringify(latest) === JSON.stringify(result)
-    ? result
-    : { ...result, notes: [...result.notes, assumedDefaultsNote] };
-}
-
-/**
- * Whether the latest defaults could change the result. Under older defaults, anything that the latest would reorder or
- * reject gets a warning; only a default Gateway does not.
- */
-const latestDefaultsMayDiffer = ({ changes, configuration: { statuses } }: ReviewVersion): boolean =>
-  changes.some(({ object }) => object?.kind === "Gateway" && object.spec.defaultScope === "All") ||
-  [...statuses.keys()].some((key) => statuses.get(key)?.problems?.some(({ isWarning }) => isWarning));
 
 type CommonOptions = {
   readonly output: "text" | "json" | "markdown";
@@ -70,7 +39,6 @@ type CommonOptions = {
   readonly kubeconfig?: string;
   readonly operatorNamespace: string;
   readonly gatewayClass: string;
-  readonly defaults?: DefaultsName | undefined;
   readonly controllerName: string;
 };
 
@@ -97,11 +65,7 @@ export const runDiff = (paths: readonly string[], options: DiffOptions, io: Io):
   withExitCode(io, async () => {
     const settings = await settingsOf(options, io);
     const sides = await readBothSources(paths, options, settings, io);
-    const result = reviewWithDefaultsNote(
-      settings,
-      (each) => translateVersions(sides, each),
-      (versions) => diff(versions, options.maxClasses),
-    );
+    const result = diff(translateVersions(sides, settings), options.maxClasses);
     const format = { text: diffAsText, markdown: diffAsMarkdown, json: printableJson }[options.output];
     io.out(format(withGapAdvice(result), options.all));
     const { failOn = ["any"] } = options;
@@ -148,11 +112,7 @@ export const runExposure = (paths: readonly string[], options: ExposureOptions, 
     const source = hasClusterOption(options)
       ? sourceFromCluster(await readCluster(options, io))
       : readSource(await readInputs(paths, io), settings);
-    const result = reviewWithDefaultsNote(
-      settings,
-      (each) => [translateVersion(source, each)] as const,
-      ([version]) => computeExposure(version, options.maxClasses, allowed, options.strict),
-    );
+    const result = computeExposure(translateVersion(source, settings), options.maxClasses, allowed, options.strict);
     io.out(
       { text: exposureAsText, markdown: exposureAsMarkdown, json: printableJson }[options.output](
         withGapAdvice(result),

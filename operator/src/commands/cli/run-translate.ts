@@ -1,12 +1,10 @@
 // Runs `gatewright translate`, which prints the Envoy configuration of a Gateway from manifest files.
 import { isIP } from "node:net";
-import type { DefaultsName } from "@gatewright/crd-types/internal";
 import { Document, visit } from "yaml";
 import { formatOrigin } from "../../core/ir/index.ts";
 import { createLogger, printable, printableLines } from "../../core/lib/index.ts";
 import { rewordMissingAsInvalid } from "../../gatewayapi/index.ts";
 import {
-  assumedDefaultsNote,
   createDanglingReferences,
   createListenerLookup,
   type DisplayedProblem,
@@ -30,7 +28,6 @@ export type TranslateCommandOptions = {
   readonly bind: string;
   readonly showSecrets: boolean;
   readonly gatewayClass: string;
-  readonly defaults?: DefaultsName | undefined;
   readonly controllerName: string;
 };
 
@@ -49,7 +46,7 @@ export async function runTranslate(
   const invalid = invalidObjects(manifests.problems);
   const translation = await translateObjects(manifests.changes, {
     invalid,
-    settings: { controllerName: options.controllerName, rootNamespace, defaults: options.defaults },
+    settings: { controllerName: options.controllerName, rootNamespace },
     bindAddress: options.bind,
     logger: createLogger({ level: "warn", format: "text", write: io.err }),
   });
@@ -68,8 +65,6 @@ export async function runTranslate(
     const { kind, showSecrets } = options;
     const output = renderEnvoyConfig(translation.xds, { gateway: gateway.key, kind, showSecrets });
     io.out(format(showSecrets ? output : withoutSecretValues(output, translation.store), options.output));
-    // The defaults affect every Gateway's configuration, so the note would always appear. Show it only on a terminal.
-    if (manifests.lacksClass && options.defaults === undefined && io.terminal) io.err(`note: ${assumedDefaultsNote}\n`);
     return problems.some(({ isWarning }) => !isWarning) ? exitCodes.problems : exitCodes.ok;
   } finally {
     await translation.close();

@@ -1,5 +1,4 @@
 import { availableParallelism } from "node:os";
-import type { DefaultsName } from "@gatewright/crd-types/internal";
 import { Command, Option } from "commander";
 import { type LogFormat, type LogLevel, printable } from "../../core/lib/index.ts";
 import type { StandaloneEnd } from "../standalone/index.ts";
@@ -7,7 +6,6 @@ import { type ExitCode, exitCodes, type Io, type SetExitCode } from "./io.ts";
 import {
   classOption,
   controllerOption,
-  defaultsOption,
   logFormatOption,
   logLevelOption,
   rootNamespace,
@@ -26,7 +24,6 @@ type StandaloneFlags = {
   readonly concurrency: number;
   readonly drainSeconds: number;
   readonly gatewayClass: string;
-  readonly defaults?: DefaultsName | undefined;
   readonly controllerName: string;
   readonly strict: boolean;
   readonly plain: boolean;
@@ -50,7 +47,6 @@ export function standaloneCommand(io: Io, finish: SetExitCode): Command {
     .addOption(concurrencyOption())
     .addOption(drainOption())
     .addOption(classOption())
-    .addOption(defaultsOption())
     .addOption(controllerOption())
     .option("--strict", "exit with code 1 if there are problems after reading all files", false)
     .option("--plain", "print lines instead of a table on a terminal", false)
@@ -111,7 +107,6 @@ async function run(io: Io, paths: readonly string[], options: StandaloneFlags): 
     settings: {
       controllerName,
       rootNamespace,
-      defaults: options.defaults,
       isOnlyController: true,
       ...(accessLogPath === undefined ? {} : { accessLogPath }),
     },

@@ -16,12 +16,10 @@ import {
 import { rewordMissingAsInvalid, type TranslationSettings } from "../../gatewayapi/index.ts";
 import {
   appendUnprotectedRoutes,
-  assumedDefaultsNote,
   createDanglingReferences,
   createFileLocator,
   type DisplayedProblem,
   invalidObjects,
-  lacksOwnGatewayClass,
   problemsOfFiles,
   withDefaultClass,
 } from "../../inspect/overview/index.ts";
@@ -135,7 +133,6 @@ async function serve(
   let limitExceeded: string | undefined;
   let isServing = false;
   let hasForeignPolicy = false;
-  let assumesDefaults = settings.defaults === undefined;
   let dashboard: LocalDashboard | undefined;
   const source: FileSource = createFileSource({
     paths,
@@ -144,7 +141,6 @@ async function serve(
     onChanges: (changes) => {
       if (!isServing) limitExceeded ??= memoryProblem(changes);
       if (limitExceeded !== undefined) return;
-      assumesDefaults &&= lacksOwnGatewayClass(changes, settings.controllerName);
       const all = defaultClass.apply(changes);
       session.reconciler.apply(all);
       danglingReferences.apply(all);
@@ -214,7 +210,6 @@ async function serve(
       return { kind: "problems" };
     }
     isServing = true;
-    if (assumesDefaults) logger.info({}, assumedDefaultsNote);
     reconciler.synced();
     void session.settled().then(() => {
       statusFiles?.open();

@@ -1,5 +1,5 @@
 // Describes the maximum age and the buffers of connections in words, for `gatewright explain`.
-import { latestDefaults, namedDefaults } from "@gatewright/crd-types/internal";
+import { defaultSettings } from "@gatewright/crd-types/internal";
 import type { Buffers, Listener } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import { translateBuffers } from "../../gatewayapi/index.ts";
@@ -22,8 +22,7 @@ export const describeBuffers = ({ connectionBytes, http2 = {} }: Buffers): strin
     .filter(Boolean)
     .join(", ") || "the default buffers";
 
-const areDefault = (buffers: Buffers): boolean =>
-  deepEqual({ buffers }, translateBuffers(namedDefaults[latestDefaults].clients));
+const areDefault = (buffers: Buffers): boolean => deepEqual({ buffers }, translateBuffers(defaultSettings.clients));
 
 /** Adds the age and the buffers of a client's connection, unless they have their defaults. */
 export function explainConnectionSettings(

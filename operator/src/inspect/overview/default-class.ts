@@ -1,5 +1,4 @@
 import type { GatewayClass } from "@gatewright/crd-types/gateway/v1";
-import { latestDefaults } from "@gatewright/crd-types/internal";
 import type { Change } from "../../core/store/index.ts";
 
 /**
@@ -22,10 +21,3 @@ export function withDefaultClass(name: string, controllerName: string) {
       ),
   };
 }
-
-/** Whether objects lack a GatewayClass of ours, so that nothing shows which defaults the cluster has. */
-export const lacksOwnGatewayClass = (changes: readonly Change[], controllerName: string): boolean =>
-  !changes.some(({ object }) => object?.kind === "GatewayClass" && object.spec.controllerName === controllerName);
-
-/** The note for input without a class or a name of defaults, if the latest defaults would change the result. */
-export const assumedDefaultsNote = `The input has no GatewayClass, so the defaults "none" are assumed. A new installation has "${latestDefaults}", which changes the result; choose with --defaults.`;

@@ -1,5 +1,5 @@
 export { namespaceOf } from "../../core/lib/index.ts";
-export { assumedDefaultsNote, lacksOwnGatewayClass, withDefaultClass } from "./default-class.ts";
+export { withDefaultClass } from "./default-class.ts";
 export {
   createListenerLookup,
   type DisplayedProblem,

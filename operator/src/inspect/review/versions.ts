@@ -1,6 +1,5 @@
 // Translates the input of `diff` and `exposure`: files, or a cluster with files applied to it. Referenced objects that
 // the input lacks get made-up stubs.
-import { type DefaultsName, defaultsAnnotation } from "@gatewright/crd-types/internal";
 import { memoryProblem } from "../../cluster/source/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { locateBug } from "../../gatewayapi/index.ts";
@@ -18,8 +17,6 @@ export type ReviewOptions = PlaceholderValues & {
   readonly controllerName: string;
   /** The GatewayClass that is assumed to exist. */
   readonly gatewayClass: string;
-  /** The defaults of a class that names none. */
-  readonly defaults?: DefaultsName | undefined;
   readonly rootNamespace: string;
   /** If true, files are taken to be all that the cluster has. */
   readonly isComplete: boolean;
@@ -67,14 +64,8 @@ export function applyFilesToCluster(cluster: ClusterObjects, files: ReviewSource
   const now = new Date().toISOString().replace(/\.\d+/, "");
   for (const change of files.changes) {
     const existing = objects.get(kindAndKey(change))?.object;
-    // A class keeps the name of its defaults.
-    const name = existing?.metadata.annotations?.[defaultsAnnotation];
-    const defaultsAnnotationField = name && {
-      annotations: { [defaultsAnnotation]: name, ...change.object?.metadata.annotations },
-    };
     const metadata = {
       ...change.object?.metadata,
-      ...defaultsAnnotationField,
       creationTimestamp: existing?.metadata.creationTimestamp ?? now,
     };
     const status = existing && "status" in existing && { status: existing.status };
@@ -116,7 +107,6 @@ export function createTranslator(
     const translated = translateOnce([...defaultClass, ...stubsForSource, ...source.changes], {
       controllerName,
       rootNamespace,
-      defaults: options.defaults,
       nowMs: Date.now(),
       absent: [],
       assumesModules: true,

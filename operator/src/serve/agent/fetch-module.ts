@@ -5,7 +5,7 @@ import { setTimeout } from "node:timers/promises";
 import { getFromMirror, trialDownloadPath } from "../delivery/index.ts";
 import { type AccessOptions, readOperatorAccess } from "./operator-access.ts";
 
-export type FetchModuleOptions = AccessOptions & { readonly sha256: string; readonly output: string };
+export type FetchModuleOptions = AccessOptions & { readonly sha256: string; readonly out: string };
 
 const retryForMs = 60_000;
 const retryMs = 200;
@@ -15,7 +15,7 @@ const retryMs = 200;
  * for a minute, because the replica that responds may not have the module yet.
  */
 export async function fetchModule(options: FetchModuleOptions): Promise<void> {
-  const { sha256, output } = options;
+  const { sha256, out } = options;
   const [access, signal] = [readOperatorAccess(options), AbortSignal.timeout(retryForMs)];
   for (let lastError: unknown; ; await setTimeout(retryMs)) {
     try {
@@ -23,7 +23,7 @@ export async function fetchModule(options: FetchModuleOptions): Promise<void> {
       const bytes = await buffer(body);
       if (status !== 200) throw new Error(`the operator answers ${status}`);
       if (hash("sha256", bytes) !== sha256) throw new Error("the operator has sent a different file than requested");
-      return await writeFile(output, bytes);
+      return await writeFile(out, bytes);
     } catch (error) {
       if (signal.aborted) throw lastError ?? error;
       lastError = error;

@@ -68,7 +68,7 @@ export function createOurs(options: OursOptions = {}): Side {
           ...nodeFlags,
           ...main,
           "operator",
-          `--namespace=${systemNamespace}`,
+          `--operator-namespace=${systemNamespace}`,
           "--ads-name=localhost",
           "--log-level=error",
           "--no-leader-election",
