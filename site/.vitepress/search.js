@@ -7,8 +7,7 @@ export const search = {
   provider: "local",
   options: {
     detailedView: true,
-    _render: (source, env, md) =>
-      unlisted.test(env.relativePath) || source.startsWith("# Moved: ") ? "" : md.render(source, env),
+    _render: (source, env, md) => (unlisted.test(env.relativePath) ? "" : md.render(source, env)),
     // VitePress sends these functions to the browser as text, so they can use nothing from outside.
     miniSearch: {
       options: {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { defaultsAnnotation, latestDefaults, namedDefaults } from "@gatewright/crd-types/internal";
+import { defaultSettings } from "@gatewright/crd-types/internal";
 import { parseAllDocuments } from "yaml";
 import { fieldAt, mergePatch, removedFields } from "../../operator/src/core/lib/index.ts";
 import { createClasses } from "../../operator/src/gatewayapi/classes.ts";
@@ -15,11 +15,7 @@ const pages = readdirSync(docs, { recursive: true, encoding: "utf8" }).filter((n
 );
 
 const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "default", namespace };
-const installed = manifest(
-  "GatewayClass",
-  { name: "gatewright", annotations: { [defaultsAnnotation]: latestDefaults } },
-  { spec: { controllerName, parametersRef } },
-);
+const installed = manifest("GatewayClass", { name: "gatewright" }, { spec: { controllerName, parametersRef } });
 const guarding = manifest("MeshConfig", { name: "default", namespace }, { spec: { requireGuards: true } });
 
 /** The classes and the MeshConfigs of classes that a page shows, and its patches of the MeshConfig `default`. */
@@ -49,13 +45,13 @@ describe("the settings of a page, patched into a new installation that requires 
       world.apply([...objects.values()].map(admit));
       assert.equal(world.classes.get("gatewright")?.mesh?.spec?.requireGuards, true);
       for (const name of world.classes.keys())
-        assert.deepEqual(removedFields(namedDefaults[latestDefaults], world.classes.get(name)?.mesh?.spec), [], name);
+        assert.deepEqual(removedFields(defaultSettings, world.classes.get(name)?.mesh?.spec), [], name);
     });
   }
 });
 
-it("docs/reference/meshconfig.md names each entry of the latest defaults", () => {
+it("docs/reference/meshconfig.md names each of the default settings", () => {
   const text = readFileSync(path.join(docs, "reference/meshconfig.md"), "utf8");
-  for (const field of removedFields(namedDefaults[latestDefaults], {}))
+  for (const field of removedFields(defaultSettings, {}))
     assert(text.includes(`\`${field.slice(0, 2).join(".")}`), field.join("."));
 });

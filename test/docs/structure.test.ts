@@ -31,9 +31,6 @@ function anchorsOf(page: string): string[] {
 const isBroken = (target: string, anchor?: string) =>
   !exists(target) || (anchor !== undefined && target.endsWith(".md") && !anchorsOf(target).includes(anchor));
 
-/** Such a page only leads from an old address to the new one. */
-const hasMoved = (page: string) => read(page).startsWith("# Moved: ");
-
 describe("the Markdown of the repository", () => {
   let pages: readonly string[];
   before(() => {
@@ -106,17 +103,8 @@ describe("the Markdown of the repository", () => {
     const reached = new Set(["docs/README.md"]);
     for (const page of reached)
       if (/^docs\/.*\.md$/.test(page)) for (const { target } of linksOf(page)) reached.add(target);
-    const lost = pages.filter((page) => page.startsWith("docs/") && !reached.has(page) && !hasMoved(page));
+    const lost = pages.filter((page) => page.startsWith("docs/") && !reached.has(page));
     assert.deepEqual(lost, []);
-  });
-
-  it("keeps the addresses that released messages and sources name", () => {
-    const addresses = read("test/docs/released-addresses.txt").trim().split("\n");
-    const broken = addresses.filter((address) => {
-      const [target = "", anchor] = address.split("#");
-      return isBroken(target, anchor);
-    });
-    assert.deepEqual(broken, []);
   });
 
   it("fetches no package of ours from a registry, because none is published", () => {
