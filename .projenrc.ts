@@ -4,6 +4,7 @@ import { IgnoreFile, JsonFile, Project, TextFile } from "projen";
 import { typedocFile, typedocSettings } from "./projenrc/api-reference.ts";
 import { compilerOptions } from "./projenrc/compiler-options.ts";
 import { scripts } from "./projenrc/scripts.ts";
+import { unusedSettings } from "./projenrc/unused.ts";
 import { pick } from "./projenrc/versions.ts";
 
 const nodeVersion = "26.15.1";
@@ -51,6 +52,8 @@ new JsonFile(project, "operator/page/tsconfig.json", {
 });
 
 new JsonFile(project, typedocFile, { obj: typedocSettings });
+
+new JsonFile(project, "knip.json", { marker: false, obj: unusedSettings });
 
 new JsonFile(project, ".mocharc.json", {
   obj: {
@@ -395,6 +398,7 @@ new JsonFile(project, "package.json", {
       "axe-core",
       "ajv",
       "fast-check",
+      "knip",
       "mocha",
       "oidc-provider",
       "oxlint",

@@ -10,7 +10,9 @@ export const scripts = {
   format: "biome format --write .",
   lint: "oxlint --type-aware --deny-warnings",
   typecheck: "tsc --noEmit --incremental --tsBuildInfoFile .cache/typecheck.json && tsc -p operator/page",
-  check: "npm run -s generate && npm run -s lint && npm run -s typecheck && biome format . && npm run -s check:go",
+  check:
+    "npm run -s generate && npm run -s lint && npm run -s typecheck && npm run -s unused && biome format . && npm run -s check:go",
+  unused: "knip --no-progress",
   "check:go": "node test/support/go-vet.ts",
   test: "npm run --silent generate && node --conditions=source test/runner/main.ts",
   "test:cluster":

@@ -30,6 +30,7 @@ const versions = {
   esbuild: "0.28.2", // bundles the operator and the dashboard
   hono: "5.0.9", // optional peer of the package middleware
   "js-yaml": "5.7.1", // reads manifests fast
+  knip: "6.63.0", // finds unused files and exports
   luaparse: "0.3.1", // finds syntax errors before Envoy does
   mocha: "12.0.3", // test runner
   "modern-tar": "0.8.7", // layers of OCI images
