@@ -8,7 +8,7 @@ import { isMapping, type Merged, mergeHelmValues } from "./mappings.ts";
 import type { OperatorOptions } from "./operator-options.ts";
 
 /** What is installed beside the operator. */
-export type Extras = {
+type Extras = {
   readonly guard: boolean;
   /** Whether HTTPFilters and MeshConfigs are checked before they are stored. */
   readonly webhook: boolean;

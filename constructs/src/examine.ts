@@ -20,7 +20,7 @@ import { asWritten } from "./written.ts";
 /**
  * Something that the checks could not do. It never fails the synthesis, and an app can acknowledge it by its `rule`.
  */
-export type Note = { readonly rule: string; readonly message: string };
+type Note = { readonly rule: string; readonly message: string };
 
 export type Examination = Input & {
   readonly cluster: Cluster;

@@ -1,6 +1,6 @@
 // Reads manifests, which may have any form: an app can be wrong, and surroundings come from files.
 
-export { entriesIn, isWithin } from "@gatewright/crd-types/internal";
+export { entriesIn } from "@gatewright/crd-types/internal";
 
 export type Fields = Readonly<Record<string, unknown>>;
 

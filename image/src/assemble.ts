@@ -10,7 +10,7 @@ import { buildSbom } from "./sbom.ts";
 import type { System } from "./system.ts";
 
 /** The layers above the system, ordered from the least to the most often changed. */
-export const layerNames = ["node", "dependencies", "gatewright"] as const;
+const layerNames = ["node", "dependencies", "gatewright"] as const;
 export type LayerContents = Readonly<Record<(typeof layerNames)[number], readonly Entry[]>>;
 
 export type Platform = {
@@ -38,7 +38,7 @@ export type BuiltImage = {
   readonly platforms: readonly BuiltPlatform[];
 };
 
-export type BuiltPlatform = {
+type BuiltPlatform = {
   readonly architecture: Architecture;
   readonly manifest: Descriptor;
   readonly layers: readonly Layer[];

@@ -24,7 +24,7 @@ export type BuildOptions = Pick<SystemOptions, "base" | "insecureHost" | "needsM
   readonly report: (line: string) => void;
 };
 
-export const defaultCache = (env: NodeJS.ProcessEnv): string => path.join(userCacheFolder(env), "image");
+const defaultCache = (env: NodeJS.ProcessEnv): string => path.join(userCacheFolder(env), "image");
 
 export async function buildImage(options: BuildOptions): Promise<BuiltImage> {
   const { output, architectures, mirrors = {}, offline = false, env = process.env, report } = options;

@@ -7,7 +7,7 @@ import { ImageError } from "./image-error.ts";
 export const projectRoot = path.resolve(import.meta.dirname, "../..");
 
 /** An entry of package-lock.json: https://docs.npmjs.com/cli/v11/configuring-npm/package-lock-json#packages */
-export type LockedPackage = {
+type LockedPackage = {
   readonly version?: string;
   readonly license?: string;
   readonly integrity?: string;

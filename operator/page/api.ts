@@ -1,5 +1,5 @@
 /** The server refused a request; the message is for the user. */
-export class Rejection extends Error {}
+class Rejection extends Error {}
 
 /** Moves the key from the address bar, where others may see it, to the storage of this tab. */
 export function takeKey(): void {

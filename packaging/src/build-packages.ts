@@ -60,7 +60,7 @@ export function buildPackages(names: readonly PackageName[] = packages): Promise
 }
 
 /** A hash of files and folders of the repository, without tests and without what a build has written. */
-export const hashSources = (paths: readonly string[]): Promise<string> =>
+const hashSources = (paths: readonly string[]): Promise<string> =>
   hashFiles(root, paths, (file) => /^[^/]+\/(dist|node_modules)\/|\.test\.ts$/.test(file));
 
 export const withBuildLock = <T>(work: () => Promise<T>): Promise<T> =>

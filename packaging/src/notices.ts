@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 
-export const noticesFile = "THIRD-PARTY-NOTICES";
+const noticesFile = "THIRD-PARTY-NOTICES";
 
 /** The part of esbuild's metafile that says which files are in the bundle. Paths are relative to the package. */
 export type Bundle = { readonly outputs: Readonly<Record<string, Output>> };

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { makeBed } from "./routes.ts";
 
-export type CheckResult = {
+type CheckResult = {
   readonly routes: number;
   /** Wall time of the whole process, its start included. */
   readonly ms: number;
@@ -22,7 +22,7 @@ const reporter = `data:text/javascript,${encodeURIComponent(
   'process.on("exit", () => { const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage(); process.stderr.write("\\n" + JSON.stringify({ cpuMs: (userCPUTime + systemCPUTime) / 1000, peakMiB: maxRSS / 1024 })); });',
 )}`;
 
-export async function benchCheck(count: number, command: readonly string[] = ["check"]): Promise<CheckResult> {
+async function benchCheck(count: number, command: readonly string[] = ["check"]): Promise<CheckResult> {
   const folder = await mkdtemp(join(tmpdir(), "gw-bench-check-"));
   try {
     const isDiff = command[0] === "diff";

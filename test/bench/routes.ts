@@ -5,7 +5,7 @@ import { join } from "node:path";
 export type Layout = "files" | "one-file";
 
 /** A route with a host of its own, one prefix rule and one header filter, as in published comparisons. */
-export const route = (index: number, version: string, note = ""): string => `apiVersion: gateway.networking.k8s.io/v1
+const route = (index: number, version: string, note = ""): string => `apiVersion: gateway.networking.k8s.io/v1
 kind: HTTPRoute
 metadata: {name: route-${index}, namespace: bench, annotations: {note: "${note}"}}
 spec:
@@ -35,7 +35,7 @@ spec: {ports: [{name: http, port: 80}]}
 ---
 ${endpoints(backendPort)}`;
 
-export const endpoints = (backendPort: number): string => `apiVersion: discovery.k8s.io/v1
+const endpoints = (backendPort: number): string => `apiVersion: discovery.k8s.io/v1
 kind: EndpointSlice
 metadata: {name: app-1, namespace: bench, labels: {kubernetes.io/service-name: app}}
 addressType: IPv4

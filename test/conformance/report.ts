@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { parse } from "yaml";
 
-export type Statistics = { readonly Passed: number; readonly Failed: number; readonly Skipped: number };
+type Statistics = { readonly Passed: number; readonly Failed: number; readonly Skipped: number };
 type Status = { readonly result: string; readonly statistics: Statistics };
 
 export type Report = {

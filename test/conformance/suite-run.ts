@@ -35,7 +35,7 @@ export type SuiteResult = {
   readonly unfinished: readonly string[];
 };
 
-export function suiteArguments(
+function suiteArguments(
   options: Omit<SuiteOptions, "program" | "ownTests" | "onFailure" | "logFile" | "signal">,
 ): string[] {
   const { runTests, features, report } = options;

@@ -19,8 +19,8 @@ export const patienceMs = 240_000;
 const ports = { redis: 16_379, git: 19_418, repo: 18_081, api: 18_080 };
 const repoURL = `git://127.0.0.1:${ports.git}/repository`;
 
-export type Health = { readonly status: string; readonly message?: string };
-export type Status = {
+type Health = { readonly status: string; readonly message?: string };
+type Status = {
   readonly health?: Health;
   readonly sync?: { readonly status: string; readonly revision?: string };
   readonly resources?: readonly { readonly kind: string; readonly name: string; readonly health?: Health }[];
@@ -44,7 +44,7 @@ export type ArgoCd = {
   readonly untilHealth: (name: string, health: string, timeoutMs?: number) => Promise<unknown>;
 };
 
-export const asList = (items: readonly object[]): string => JSON.stringify({ apiVersion: "v1", kind: "List", items });
+const asList = (items: readonly object[]): string => JSON.stringify({ apiVersion: "v1", kind: "List", items });
 
 /** conda-forge has only the program, which needs no schemas. */
 const definition = (kind: string) => ({

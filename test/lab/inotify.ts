@@ -3,7 +3,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 
 /** Distributions that are meant for nodes have 1024 and more; the kernel's own 128 is not enough for 30 Envoys. */
-export const wantedInstances = 1024;
+const wantedInstances = 1024;
 
 const file = "/proc/sys/fs/inotify/max_user_instances";
 

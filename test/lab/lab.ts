@@ -57,7 +57,7 @@ export type UpOptions = {
   readonly secondNode?: boolean;
 };
 
-export type LabStatus =
+type LabStatus =
   | { readonly kind: "down" }
   | {
       readonly kind: "up";

@@ -28,7 +28,7 @@ export type Choose = {
   readonly index: (length: number) => number;
 };
 
-export const smallest: Choose = { optional: () => false, edge: () => false, index: () => 0 };
+const smallest: Choose = { optional: () => false, edge: () => false, index: () => 0 };
 
 const maxDepth = 7;
 

@@ -1,7 +1,7 @@
 // XBackends, ServiceImports, InferencePools and what belongs to them, in the namespace team-a.
 import { manifest } from "./manifest.ts";
 
-export const xGroup = "gateway.networking.x-k8s.io";
+const xGroup = "gateway.networking.x-k8s.io";
 const importGroup = "multicluster.x-k8s.io";
 
 export const toXBackend = (name: string) => ({ group: xGroup, kind: "XBackend", name });

@@ -161,7 +161,7 @@ export function healthy(name: string): Manifest {
 }
 
 /** What the operator makes of an object that a cluster has stored. */
-export function fromCluster(object: Manifest): Change {
+function fromCluster(object: Manifest): Change {
   const metadata = { ...object.metadata, resourceVersion: "1", generation: 1 };
   assert.ok(isStoredKind(object.kind), `the operator does not read ${object.kind}`);
   const reading = readClusterObject(object.kind, { ...object, metadata });

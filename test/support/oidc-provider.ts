@@ -4,7 +4,7 @@ import { text } from "node:stream/consumers";
 import { type Configuration, Provider } from "oidc-provider";
 import { startHttpServer } from "./http-server.ts";
 
-export type TokenFault = "down" | "slow" | "garbage" | "forged" | "of another issuer" | "for another client";
+type TokenFault = "down" | "slow" | "garbage" | "forged" | "of another issuer" | "for another client";
 
 export type OidcProvider = {
   readonly issuer: string;

@@ -45,7 +45,7 @@ export async function packLayer(files: TestLayer["files"]): Promise<Buffer> {
 }
 
 /** Pushes a blob unless the registry has it. */
-export async function pushBlob(registry: Registry, repository: string, bytes: Buffer): Promise<string> {
+async function pushBlob(registry: Registry, repository: string, bytes: Buffer): Promise<string> {
   const digest = digestOf(bytes);
   const { location } = await registry.send("POST", `/v2/${repository}/blobs/uploads/`);
   if (location === undefined) throw new Error("the registry takes no blob");
@@ -56,7 +56,7 @@ export async function pushBlob(registry: Registry, repository: string, bytes: Bu
   return digest;
 }
 
-export async function pushManifest(
+async function pushManifest(
   registry: Registry,
   repository: string,
   tag: string,

@@ -36,7 +36,7 @@ export type Registry = {
 
 type SendOptions = { readonly type?: string; readonly body?: Buffer };
 
-export type RegistryResponse = { readonly status: number; readonly location: string | undefined };
+type RegistryResponse = { readonly status: number; readonly location: string | undefined };
 
 const user = { name: "puller", password: "open-sesame" };
 /** The password above, as bcrypt. */

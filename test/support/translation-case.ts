@@ -11,7 +11,7 @@ import { bareManifest, manifest, type Manifest } from "./manifest.ts";
 import { admit, createWorld, placed, type World } from "./translation.ts";
 
 /** The options of a golden case, in a document of `kind: Case`. */
-export type CaseOptions = {
+type CaseOptions = {
   readonly settings?: Partial<TranslationSettings>;
   /** Secrets whose certificates are made on the spot, and where they are served from. */
   readonly certificates?: readonly CaseCertificate[];

@@ -1,7 +1,7 @@
 // The panels and PromQL queries of the two Grafana dashboards: one for traffic, one for the operator.
 import { backendClusterSelector, errorRatioQuery, requestRateQuery, ruleGroupingLabels } from "./queries.ts";
 
-export type Panel = Graph | Table;
+type Panel = Graph | Table;
 
 export type Table = {
   readonly kind: "table";

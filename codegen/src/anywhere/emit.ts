@@ -40,7 +40,7 @@ export type KindVersion = {
 };`;
 
 /** The name of a kind in one of its versions, for example `source.toolkit.fluxcd.io/v1/Bucket`. */
-export const objectName = (definition: Crd, version: CrdVersion): string =>
+const objectName = (definition: Crd, version: CrdVersion): string =>
   `${moduleNameOf(definition, version)}/${definition.kind}`;
 
 const mapVersions = <T>(definitions: readonly Crd[], map: (definition: Crd, version: CrdVersion) => T) =>
@@ -105,7 +105,7 @@ export function emitCrdSchemas(definitions: readonly Crd[]): readonly SourceStat
 }
 
 /** Removes a schema's `description` texts, which are 90 % of its bytes. A property named `description` stays. */
-export function withoutDescriptions(schema: unknown): unknown {
+function withoutDescriptions(schema: unknown): unknown {
   if (!isFields(schema)) return schema;
   return Object.fromEntries(
     Object.entries(schema).flatMap(([key, value]): (readonly [string, unknown])[] => {

@@ -1,1 +1,1 @@
-export { type CommandOutput, runCodegen } from "./command.ts";
+export { runCodegen } from "./command.ts";

@@ -103,7 +103,7 @@ export type ApiKind = {
   readonly versions: readonly ApiKindVersion[];
 };
 
-export type ApiKindVersion = {
+type ApiKindVersion = {
   readonly name: string;
   readonly module: string;
   readonly served: boolean;

@@ -53,7 +53,7 @@ const multiclusterPackage = (version: string): PackageRequest => ({
 });
 
 /** All API types that Gatewright uses. Adding a kind here generates everything for it. */
-export const modules: readonly PackageRequest[] = [
+const modules: readonly PackageRequest[] = [
   {
     name: "meta/v1",
     package: "k8s.io/apimachinery/pkg/apis/meta/v1",

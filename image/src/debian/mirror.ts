@@ -31,7 +31,7 @@ export function mirrorOf(archive: Archive, explicitMirrors: Mirrors, env: NodeJS
 }
 
 /** The mirrors that apt reaches by HTTP; none if apt is not installed. */
-export function aptMirrors(): Mirrors {
+function aptMirrors(): Mirrors {
   const format = "$(ORIGIN) $(CREATED_BY) $(CODENAME) $(REPO_URI)";
   const { stdout } = spawnSync("apt-get", ["indextargets", "--format", format], { encoding: "utf8" });
   return parseAptIndexTargets(stdout ?? "");

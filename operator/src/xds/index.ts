@@ -17,25 +17,20 @@ export {
   podCelMapEntry,
   podMatcherAdaptation,
   receivedFirewallMark,
-  withPodChainMatcher,
 } from "./mesh/index.ts";
 export { adaptationsForRelease } from "./earlier-envoys.ts";
 export { buildDrainingTable } from "./draining-table.ts";
 export {
   checkExtension,
-  defaultFilters,
   deprecatedFields,
   knownFilters,
   withoutCredentials,
 } from "./extension/index.ts";
 export {
-  type ProblemDetail,
-  type ProxyResource,
   type ResourceType,
   type XdsProblem,
   xdsResourceTypes,
 } from "./resource.ts";
-export type { ExtensionProblem, ExtensionSpec, ExtensionResult as ExtensionCheck } from "../core/ir/index.ts";
 export {
   authnExceptContainer,
   backstopFilterName,
@@ -43,7 +38,6 @@ export {
   dotSegmentMatchers,
   dotSegmentsFilterName,
   filtersOfRoute,
-  filtersOfRule,
   matchesExceptions,
   shrinkClientTable,
 } from "./filters/index.ts";

@@ -33,7 +33,7 @@ const algorithms = {
 };
 
 /** TLS to a backend. */
-export function upstreamTlsSocket(
+function upstreamTlsSocket(
   { serverName, authorities, subjectAltNames, clientCertificate, parameters }: UpstreamTls,
   protocol: Cluster["protocol"],
   caFile = defaultCaFile,

@@ -9,7 +9,7 @@ export const pluralOf = (kind: string): string =>
     .concat("s");
 
 /** The path of all objects of a kind, in their namespace if they have one. */
-export function collectionPath({ apiVersion, kind, metadata }: KubernetesObject): string {
+function collectionPath({ apiVersion, kind, metadata }: KubernetesObject): string {
   const root = apiVersion.includes("/") ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
   const place = metadata.namespace === undefined ? "" : `/namespaces/${metadata.namespace}`;
   return `${root}${place}/${pluralOf(kind)}`;

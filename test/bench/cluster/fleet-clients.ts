@@ -9,7 +9,7 @@ export type FleetTotals = {
   readonly types: Readonly<Record<ResourceType, Counts>>;
 };
 
-export type Settled = {
+type Settled = {
   /** When the last proxy finished, in milliseconds since 1970. */
   readonly lastAtMs: number;
   readonly firstAtMs: number;

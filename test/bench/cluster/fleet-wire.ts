@@ -2,7 +2,7 @@
 import { create, toBinary } from "@bufbuild/protobuf";
 import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 
-export type WireResource = { readonly name: string; readonly version: string; readonly body: Uint8Array };
+type WireResource = { readonly name: string; readonly version: string; readonly body: Uint8Array };
 
 export type WireResponse = {
   readonly typeUrl: string;

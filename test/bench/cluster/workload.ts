@@ -4,7 +4,7 @@ import type { Session } from "./session.ts";
 export type Figures = Readonly<Record<string, number>>;
 
 /** The context of a workload. */
-export type WorkloadRun = {
+type WorkloadRun = {
   readonly session: Session;
   /** Routes that are there, `routeName(0)` and following. */
   readonly routes: number;

@@ -2,7 +2,7 @@
 import type { ReportEntry } from "../../../operator/src/commands/import/report/report.ts";
 import { noAnswer, type Observation } from "./client.ts";
 
-export type Difference = {
+type Difference = {
   readonly aspect: string;
   readonly theirs: string | undefined;
   readonly ours: string | undefined;

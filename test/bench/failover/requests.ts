@@ -9,7 +9,7 @@ export type Taker = "primary" | "standby";
 /** `taker` is undefined if the request failed. */
 export type Sample = { readonly sentMs: number; readonly tookMs: number; readonly taker: Taker | undefined };
 
-export const perSecond = 200;
+const perSecond = 200;
 const slowMs = 1_000;
 /** Shorter than the loss of a node, so that a request that hangs does not succeed afterwards. */
 const timeoutMs = 15_000;

@@ -4,7 +4,7 @@ import { slowTimers, underValgrind } from "../counts/instructions.ts";
 import { bareResources } from "../traffic/bare-envoy.ts";
 import { podPort } from "../traffic/objects.ts";
 
-export const barePort = 11_000;
+const barePort = 11_000;
 
 /** Makes Envoy run under Valgrind, and adds a bare listener. */
 export function counted(options: EnvoyOptions): EnvoyOptions {

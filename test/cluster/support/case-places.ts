@@ -11,7 +11,7 @@ export type Condition = {
   readonly message: string;
   readonly observedGeneration?: number;
 };
-export type Entry = { readonly controllerName: string; readonly conditions: readonly Condition[] };
+type Entry = { readonly controllerName: string; readonly conditions: readonly Condition[] };
 export type Found = {
   readonly metadata: {
     readonly name: string;

@@ -102,9 +102,9 @@ export type FaultLab = {
   readonly close: () => Promise<void>;
 };
 
-export type Operator = { readonly pod: string; readonly ip: string };
+type Operator = { readonly pod: string; readonly ip: string };
 
-export type AskOptions = { readonly address?: string; readonly tls?: boolean };
+type AskOptions = { readonly address?: string; readonly tls?: boolean };
 
 export async function openFaultLab(name: string): Promise<FaultLab> {
   const own = ownLab(name);

@@ -16,7 +16,7 @@ type Endpoint = {
   readonly metricRelabelings?: readonly object[];
 };
 
-export type Rule = { readonly alert: string; readonly expr: string };
+type Rule = { readonly alert: string; readonly expr: string };
 
 /** A ServiceMonitor, PodMonitor or PrometheusRule. */
 export type Monitoring = {

@@ -10,7 +10,7 @@ import { patienceMs } from "./case-places.ts";
 import { systemNamespace } from "./manifests.ts";
 
 /** What a reader of the guides has of a release. */
-export type ReleaseAtHand = {
+type ReleaseAtHand = {
   readonly checkout: string;
   /** The folder that the guides call `release`. */
   readonly files: string;

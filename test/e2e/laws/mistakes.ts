@@ -77,7 +77,7 @@ type Rule = {
   readonly hasInvalidOverride: boolean;
 };
 
-export type ListenerSet = {
+type ListenerSet = {
   readonly name: string;
   readonly namespace: string;
   readonly host: string;

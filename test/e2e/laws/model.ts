@@ -198,7 +198,7 @@ function canGuardRewrite({ guard, rules }: Host, own: Rule, request: Request): b
 }
 
 /** `path` is undefined where a rule replaces a prefix that the request spells in another way. */
-export type Destination = { readonly backend: string | number; readonly path?: string; readonly hostname?: string };
+type Destination = { readonly backend: string | number; readonly path?: string; readonly hostname?: string };
 
 function destinationOf(rule: Rule, { path }: Request): Destination {
   const { to: backend, match, rewrite } = rule;

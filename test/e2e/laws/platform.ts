@@ -12,7 +12,7 @@ import { hostnameOf, platformOf } from "./objects.ts";
 
 type Headers = Readonly<Record<string, string>>;
 
-export type Arrival = {
+type Arrival = {
   readonly backend: string;
   readonly method: string;
   readonly url: string;

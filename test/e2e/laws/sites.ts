@@ -53,9 +53,9 @@ const strict = {
   deleted: undefined,
 };
 
-export type Kind = keyof typeof lenient | keyof typeof strict;
+type Kind = keyof typeof lenient | keyof typeof strict;
 export type Check = { readonly kind: Kind; readonly except?: readonly Exception[] };
-export type CheckedRule = Rule & { readonly checks: readonly Check[] };
+type CheckedRule = Rule & { readonly checks: readonly Check[] };
 export type Site = { readonly listener: readonly Check[]; readonly rules: readonly CheckedRule[] };
 
 const kindsOf = (specs: object) => Object.keys(specs).filter((name): name is Kind => name in specs);

@@ -8,7 +8,7 @@ import { type Dice, type Feature, isValid } from "./features.ts";
 const api = "gateway.networking.k8s.io";
 
 /** The weights of a rule's backends. The Service `missing` does not exist. */
-export type Weights = Readonly<Partial<Record<"main" | "canary" | "missing", number>>>;
+type Weights = Readonly<Partial<Record<"main" | "canary" | "missing", number>>>;
 
 const splits: readonly Weights[] = [
   { main: 1 },

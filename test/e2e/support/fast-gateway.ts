@@ -15,7 +15,7 @@ import { startStandalone } from "./standalone.ts";
 
 const [api, ours] = ["gateway.networking.k8s.io/v1", "config.aether.io/v1"];
 
-export const certificate = makeCertificate({ dnsNames: ["*.app.test", "set.test"] });
+const certificate = makeCertificate({ dnsNames: ["*.app.test", "set.test"] });
 export const credentials = Buffer.from("admin:secret").toString("base64");
 export const ofGateway = [{ kind: "Gateway", name: "gw" }];
 export const backendRefs = [{ name: "app", port: 80 }];

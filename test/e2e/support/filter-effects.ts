@@ -5,7 +5,7 @@ import { gzipSync } from "node:zlib";
 import type { Answer, SendOptions } from "../../support/http-client.ts";
 
 /** `seen` has the headers that reached the backend, and its body as `body`; it is empty if Envoy answered. */
-export type Ask = (
+type Ask = (
   options?: SendOptions & { readonly path?: string },
 ) => Promise<Answer & { readonly seen: Readonly<Record<string, string>> }>;
 

@@ -7,7 +7,7 @@ import { httpRoute } from "./manifests.ts";
 /** A guard refuses the requests that have one of these headers. */
 export const marks = ["x-red", "x-blue", "x-green"] as const;
 
-export type Mark = (typeof marks)[number];
+type Mark = (typeof marks)[number];
 
 export const extensionForms = ["lua", "wasm", "module"] as const;
 /** These guard only the path `/a`. The last two override a module that refuses nothing. */

@@ -6,7 +6,7 @@ import { issuer } from "./features.ts";
 import { anyFilter, type Drawer, ofListener, ofRoute, ofRule } from "./law-filters.ts";
 import { type Attached, as, type Filter, type Place, places, type Site } from "./law-sites.ts";
 
-export type Probe = {
+type Probe = {
   readonly path?: string;
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;

@@ -12,7 +12,7 @@ import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "./
 import { startStandalone } from "./standalone.ts";
 
 /** What the backend has got. `lines` are the header lines, as `name: value`. */
-export type Received = {
+type Received = {
   readonly headers: IncomingMessage["headers"];
   readonly lines: string[];
   readonly body: string;

@@ -3,7 +3,7 @@ import { type Expectation, type Probe, testLogin } from "../../../operator/src/c
 import type { TestIngress } from "./ingresses.ts";
 
 /** A path on the example's first host, or a URL. */
-export type Request = readonly [url: string, expected: Expectation, probe?: Partial<Probe>];
+type Request = readonly [url: string, expected: Expectation, probe?: Partial<Probe>];
 
 export type Example = {
   readonly title: string;

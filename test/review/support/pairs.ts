@@ -8,7 +8,7 @@ const maybe = <T>(...values: readonly T[]) => fc.option(fc.constantFrom(...value
 const seldom = <T>(...values: readonly T[]) =>
   fc.oneof({ weight: 3, arbitrary: fc.constant(undefined) }, fc.constantFrom(...values));
 
-export const guards = {
+const guards = {
   password: { basicAuth: { usersFrom: { name: "users" } } },
   "but-b": {
     basicAuth: { usersFrom: { name: "users" } },

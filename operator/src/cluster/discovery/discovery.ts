@@ -53,7 +53,7 @@ export type Discovery = ServedKinds & {
   readonly close: () => void;
 };
 
-export type DiscoveryState = {
+type DiscoveryState = {
   /** When the last successful probe ended, in milliseconds since 1970. */
   readonly lastProbe?: number;
   /** Why the probes since `lastProbe` have failed. */

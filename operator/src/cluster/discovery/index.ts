@@ -1,4 +1,4 @@
-export { createDiscovery, type Discovery, type DiscoveryOptions, type DiscoveryState } from "./discovery.ts";
+export { createDiscovery, type Discovery } from "./discovery.ts";
 export {
   isMeshProxy,
   meshCertificateKind,

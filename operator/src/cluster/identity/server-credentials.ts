@@ -1,7 +1,7 @@
 // Holds the xDS server's TLS certificate and client CAs, which are replaced at a rotation without a restart.
 import type { KeyPair } from "./authority.ts";
 
-export type ServerMaterial = KeyPair & {
+type ServerMaterial = KeyPair & {
   /** CAs in PEM: clients must present a certificate of one of these. */
   readonly authorities: string;
 };

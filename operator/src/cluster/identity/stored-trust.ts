@@ -55,7 +55,7 @@ export type ObservedSecret = {
   readonly data?: SecretData;
 };
 
-export type CaSecretProblem = {
+type CaSecretProblem = {
   readonly message: string;
   /** Whether we may restore the Secret; one that an admin created is not ours. */
   readonly isOurs: boolean;

@@ -2,7 +2,6 @@ export { withServableHttp3Ports } from "./http3-ports.ts";
 export { agentSocket } from "./agent.ts";
 export { matchesDeployedPodSpec } from "./as-deployed.ts";
 export {
-  type BootstrapRequirements,
   bootstrapRequirementsOf,
   containerMemory,
   managementPort,
@@ -10,7 +9,6 @@ export {
   reservedPorts,
 } from "./bootstrap-needs.ts";
 export type { DesiredObject } from "../../core/lib/index.ts";
-export type { InfraSettings } from "./infra-settings.ts";
 export { preserveInternalAddresses } from "./keep-internal.ts";
 export { infraKinds } from "./kinds.ts";
 export { infraName, toLabelValue } from "./names.ts";

@@ -2,7 +2,6 @@ export { apiFailure, isNamespaceTerminating, isSuccess } from "./api-failure.ts"
 export { type ApiRequest, type ApiResponse, type ApiServer, ApiUnreachableError } from "./api-server.ts";
 export { resourcePath, type ResourcePath } from "./resource-path.ts";
 export {
-  type ApiServerCheck,
   checkApiServer,
   type ClusterConnection,
   type ConnectOptions,
@@ -26,9 +25,9 @@ export {
   type WatchedNamespaces,
 } from "./namespaces.ts";
 export { isRawObject, type RawObject } from "./raw-object.ts";
-export { type ReadError, type ReadFailure } from "./read-failure.ts";
+export { type ReadFailure } from "./read-failure.ts";
 export { type ServedKind, type ServedKinds } from "./served-kind.ts";
-export { createBackoff, type Backoff, type BackoffOptions } from "../../core/lib/index.ts";
+export { createBackoff } from "../../core/lib/index.ts";
 export { serviceAccountFolder } from "./service-account.ts";
 export { isOlderVersion, newestVersionOf } from "./versions.ts";
 export { keepProcessAlive } from "./stay.ts";

@@ -8,7 +8,7 @@ import type { ReadError } from "./read-failure.ts";
 import { namespacedPath } from "./resource-path.ts";
 import { newestVersionOf } from "./versions.ts";
 
-export type NamespacedWatchOptions = ListWatchOptions & {
+type NamespacedWatchOptions = ListWatchOptions & {
   /** Set if a namespace counts as watched even if this kind may not be read there. */
   readonly isDispensable?: boolean;
   /** The watch goes on for a minute in a namespace that is no longer watched, so that its reader can clean up. */

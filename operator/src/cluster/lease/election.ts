@@ -64,7 +64,7 @@ export type LeaderElection = {
   readonly stop: () => Promise<void>;
 };
 
-export type LeaderElectionStats = {
+type LeaderElectionStats = {
   readonly leads: boolean;
   /** The last known holder of the Lease; empty if there is none. */
   readonly holder: string;

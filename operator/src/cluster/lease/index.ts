@@ -2,8 +2,6 @@ export { createUnheldLease } from "./announce.ts";
 export {
   createLeaderElection,
   type LeaderElection,
-  type LeaderElectionOptions,
-  type LeaderElectionStats,
 } from "./election.ts";
 export { leaseIdentity } from "./lease-spec.ts";
 export { createOtherOperators, type OtherOperators } from "./other-operators.ts";

@@ -9,7 +9,6 @@ export {
   type DocumentText,
   type FilePosition,
   type FileSource,
-  type FileSourceOptions,
   type ForeignPolicy,
   guessObject,
   hintFor,
@@ -23,13 +22,11 @@ export {
   type LoadedFiles,
   loadFiles,
   loadText,
-  type LocatedField,
   maxFileBytes,
   mayPatchGuard,
   memoryProblem,
   objectCountProblem,
   type ObjectProblem,
-  type ObjectRule,
   parseDocument,
   parseText,
   pathsProblem,
@@ -46,6 +43,5 @@ export {
   createKubernetesSource,
   type KindState,
   type KubernetesSource,
-  type KubernetesSourceOptions,
 } from "./kubernetes/index.ts";
 export { overlaidFieldsOf, overlayAdvice } from "./checks/index.ts";

@@ -1,3 +1,2 @@
-export { createStatusFiles, type StatusFiles, type StatusFilesOptions } from "./files/status-files.ts";
-export { mergeStatus, sameStatus, type StoredStatus } from "./merge.ts";
+export { createStatusFiles, type StatusFiles } from "./files/status-files.ts";
 export * from "./kubernetes/index.ts";

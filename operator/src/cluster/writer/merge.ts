@@ -14,7 +14,7 @@ export type StoredCondition = {
   readonly lastTransitionTime?: string;
   readonly observedGeneration?: number;
 };
-export type StatusEntry = Readonly<Record<string, unknown>> & { readonly controllerName?: string };
+type StatusEntry = Readonly<Record<string, unknown>> & { readonly controllerName?: string };
 
 /** Lists that several controllers share, with the field that identifies an entry and the API's limit. */
 const sharedLists: ReadonlyMap<string, { readonly key: string; readonly max: number }> = new Map([
@@ -183,7 +183,7 @@ function conditionsOf(value: unknown): readonly StoredCondition[] {
   );
 }
 
-export function statusEntriesOf(value: unknown): readonly StatusEntry[] {
+function statusEntriesOf(value: unknown): readonly StatusEntry[] {
   return Array.isArray(value)
     ? value.filter((entry): entry is StatusEntry => typeof entry === "object" && entry !== null)
     : [];

@@ -17,7 +17,7 @@ export type CaptureChain = {
   readonly identifiesPods?: true;
 };
 
-export type KnownPod = {
+type KnownPod = {
   readonly address: string;
   /** Distinguishes the pods that have had this address: it changes when another pod gets the address. */
   readonly id: string;

@@ -1,1 +1,1 @@
-export { runNode, type NodeEnd, type RunNodeOptions } from "./run-node.ts";
+export { runNode, type NodeEnd } from "./run-node.ts";

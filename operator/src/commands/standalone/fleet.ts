@@ -222,7 +222,7 @@ const socketsOf = (addressPlan: AddressPlan): string[] =>
   addressesOf(addressPlan).map(([address, port]) => socketKey(address, port));
 
 /** Problems of a Gateway's address and ports. */
-export const addressProblems = (addressPlan: AddressPlan): readonly string[] =>
+const addressProblems = (addressPlan: AddressPlan): readonly string[] =>
   addressPlan.kind === "unplaced"
     ? [addressPlan.reason]
     : [...addressPlan.ports.values()].flatMap((portPlan) => (portPlan.kind === "unavailable" ? [portPlan.reason] : []));

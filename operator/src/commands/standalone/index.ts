@@ -1,5 +1,5 @@
-export { type EnvoyResolution, envoyVersion, resolveEnvoy, type ResolveEnvoyOptions } from "../../serve/envoy/index.ts";
-export { runStandalone, type StandaloneEnd, type StandaloneOptions } from "./run.ts";
+export { envoyVersion, resolveEnvoy } from "../../serve/envoy/index.ts";
+export { runStandalone, type StandaloneEnd } from "./run.ts";
 export type { Terminal } from "./terminal-display.ts";
 export { createLogDisplay } from "./display.ts";
 export { createRunFolder, removeRunFolder } from "./run-folder.ts";

@@ -31,7 +31,7 @@ export type AddressPlan =
 /** Requested addresses that are not available, by `requestedAddressKey`, with the reason. */
 type UnusableAddresses = ReadonlyMap<string, string>;
 
-export type PortPlan =
+type PortPlan =
   | {
       readonly kind: "bound";
       readonly port: number;

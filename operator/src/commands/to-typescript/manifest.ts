@@ -12,7 +12,7 @@ import { schemas } from "@gatewright/crd-types/schemas";
 import { type Fields, fieldsOf, isFields, textOf } from "../../core/lib/index.ts";
 import { mapFields } from "./code.ts";
 
-export type JsonPatchValue = { readonly pointer: string; readonly value: unknown };
+type JsonPatchValue = { readonly pointer: string; readonly value: unknown };
 
 export type PreparedManifest = {
   /** The object that the app must synthesize. */

@@ -31,9 +31,7 @@ export {
 export {
   configurationKey,
   type ConfigurationKey,
-  type ConfigurationKey as ProxyKey,
   configurationOf,
-  type ConfigurationOwner,
   type GatewayKey,
   gatewayOf,
   nodesConfiguration,
@@ -166,7 +164,7 @@ export {
 } from "./request-filter.ts";
 export { ed25519NameSuffix, secretOfCertificate, type TlsCertificate } from "./secret.ts";
 export type { Ir } from "./tables.ts";
-export { tlsCiphers, type TlsParameters, type TlsVersion, tlsVersions } from "./tls-parameters.ts";
+export { tlsCiphers, type TlsParameters, tlsVersions } from "./tls-parameters.ts";
 export {
   formatHashSources,
   type HashSource,
@@ -292,4 +290,4 @@ export {
   partKeys,
   routeTablePartName,
 } from "./table-parts.ts";
-export { isWarningRule, type WarningRule, warningRules } from "./warning-rules.ts";
+export { isWarningRule, type WarningRule } from "./warning-rules.ts";

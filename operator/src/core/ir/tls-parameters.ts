@@ -1,6 +1,6 @@
 /** The versions of TLS in ascending order, which is also their order as strings. */
 export const tlsVersions = ["1.0", "1.1", "1.2", "1.3"] as const;
-export type TlsVersion = (typeof tlsVersions)[number];
+type TlsVersion = (typeof tlsVersions)[number];
 
 export type TlsParameters = {
   readonly minVersion?: TlsVersion;

@@ -30,7 +30,7 @@ export const lacksModuleFunction = (error: string): boolean => error.includes("s
  * Describes the library that a module needs and the dynamic linker has not found, if the error says so. None of the
  * module's code has run by then.
  */
-export function missingLibrary(error: string): string | undefined {
+function missingLibrary(error: string): string | undefined {
   const [, library] = /\s([^\s/]+): cannot open shared object file/.exec(error) ?? [];
   const [, outdated, version] = /([^\s/]+): version `([^']+)' not found/.exec(error) ?? [];
   return library ?? (version && `${version} of ${outdated}`);
@@ -42,9 +42,6 @@ export function missingLibraryMessage(error: string): string | undefined {
   const remedy = "build the module without it, or set spec.proxy.image in the MeshConfig to an image that has it";
   return library && `the module needs ${library}, which Envoy's image lacks: ${remedy}`;
 }
-
-/** Whether an error says that Envoy has loaded a module, which then rejected its settings. */
-export const isConfigRejection = (error: string): boolean => error.includes("Failed to create filter config");
 
 /**
  * Whether an error says that another process uses the port. The listener itself is then valid, and may be accepted

@@ -48,11 +48,11 @@ export type Table<V, K extends string = string> = {
   readonly watch: () => ChangedKeys;
 };
 
-export type ChangedKeys = { readonly take: () => ReadonlySet<string> };
+type ChangedKeys = { readonly take: () => ReadonlySet<string> };
 
 export type SourceTable<V> = Table<V> & { readonly set: (key: string, value: V | undefined) => void };
 
-export type SourceOptions<V> = {
+type SourceOptions<V> = {
   /**
    * Whether a difference is irrelevant to derived functions. Then the new value is stored and reported to watchers, but
    * nothing is computed again.
@@ -79,7 +79,7 @@ export type MapOptions<V, From> = ValueOptions<V> & {
   readonly compute: (value: From, key: string) => V | undefined;
 };
 
-export type DerivedOptions<V> = ValueOptions<V> & {
+type DerivedOptions<V> = ValueOptions<V> & {
   /** The derived table has an entry for each key of these tables. It does not depend on their values unless it reads them. */
   readonly keysOf: readonly Table<unknown>[];
   /** Computes the value; undefined means that there is none. Must be pure, and read only from tables. */

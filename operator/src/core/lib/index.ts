@@ -22,7 +22,6 @@ export {
   createLogger,
   type LogFormat,
   logFormats,
-  type LoggerOptions,
   type LogLevel,
   logLevels,
 } from "./create-logger.ts";
@@ -55,7 +54,7 @@ export {
   isToken,
   literalGroupWarning,
 } from "./header-syntax.ts";
-export { type Backoff, backoffDelay, type BackoffOptions, createBackoff, retry, sleep } from "./retry.ts";
+export { backoffDelay, createBackoff, retry, sleep } from "./retry.ts";
 export { createFileCache } from "./file-cache.ts";
 export {
   chooseProxy,
@@ -70,9 +69,7 @@ export { findOutbound, type Outbound } from "./outbound.ts";
 export { splitInHalves, sumOf } from "./lists.ts";
 export { GrowingBuffer } from "./growing-buffer.ts";
 export {
-  type ChangedKeys,
   createGraph,
-  type DerivedOptions,
   type Graph,
   type GraphOptions,
   type InspectedTable,
@@ -94,10 +91,10 @@ export { formatMebibytes, parseQuantity } from "./quantity.ts";
 export { editDistance, nearestName } from "./nearest-name.ts";
 export { bytesOf, compileRegex, parseRegex, type Regex, regexProblem } from "./regex.ts";
 export { expressionsProblem, maxStepsOfObject, regexSteps, withoutCountedRepeats } from "./regex-size.ts";
-export { embedRegex, escapeRegex, literalPrefix, mapPercentEscapes, regexTokens } from "./regex-text.ts";
+export { embedRegex, escapeRegex, literalPrefix, regexTokens } from "./regex-text.ts";
 export { Sensitive } from "./sensitive.ts";
-export { type FormatContext, formatProblem, type FormatProblem } from "./substitution.ts";
-export { maxTrustBundleBytes, type ParsedTrustBundle, readTrustBundle } from "./trust-bundle.ts";
+export { type FormatContext, formatProblem } from "./substitution.ts";
+export { maxTrustBundleBytes, readTrustBundle } from "./trust-bundle.ts";
 export {
   type Adaptation,
   appendAdaptation,
@@ -118,12 +115,10 @@ export {
   errorOfListener,
   failedScriptOf,
   isBindFailure,
-  isConfigRejection,
   isFileOpenError,
   isModuleNotFoundError,
   isScriptOverLimit,
   lacksModuleFunction,
-  missingLibrary,
   missingLibraryMessage,
   moduleDownloadPendingError,
   pendingModuleHashes,

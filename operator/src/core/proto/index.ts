@@ -1,4 +1,4 @@
-export { encode, packAny, typeNameOf, typeUrl, type Unpacked, unpackAny } from "./any.ts";
+export { encode, packAny, typeNameOf, typeUrl, unpackAny } from "./any.ts";
 export { adsConfigSource } from "./config-source.ts";
 export type { Init } from "./init.ts";
 export { messageToJson } from "./json.ts";

@@ -2,7 +2,5 @@ export {
   limitAliases,
   type OffsetMessage,
   readYaml,
-  type YamlDocument,
-  type YamlOptions,
   type YamlPosition,
 } from "./yaml-read.ts";

@@ -18,7 +18,7 @@ const integer = /^([-+]?)(?:0x([0-9a-f_]+)|0b([01_]+)|0o([0-7_]+)|0([0-7]+)|([1-
 const real = /^[-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)(e[-+]?[0-9]+)?$/i;
 
 /** The number that an unquoted word stands for; undefined if it is text. */
-export function parseYamlNumber(source: string): number | undefined {
+function parseYamlNumber(source: string): number | undefined {
   const word = nonFiniteNumbers.get(source);
   if (word !== undefined) return word;
   // In a word that begins with a point, underscores make it text.
@@ -36,7 +36,7 @@ export function parseYamlNumber(source: string): number | undefined {
   return Number.isFinite(value) ? value : undefined;
 }
 
-export const yamlKeywordValueOf = (source: string): null | boolean | undefined => keywordValues.get(source);
+const yamlKeywordValueOf = (source: string): null | boolean | undefined => keywordValues.get(source);
 
 export type Scalar = null | boolean | number | string;
 

@@ -3,7 +3,7 @@ import type { BackendCredential, ClientCredentials } from "@gatewright/crd-types
 import { Sensitive } from "../../core/lib/index.ts";
 import { type FormProblem, headerNameProblems, typedForm, type ValueReader } from "../kit/index.ts";
 
-export type TokenSource = Pick<ClientCredentials, "tokenEndpoint" | "clientID"> &
+type TokenSource = Pick<ClientCredentials, "tokenEndpoint" | "clientID"> &
   Required<Pick<ClientCredentials, "scopes" | "parameters">> & {
     /** Set if Envoy reaches the token endpoint by its URL, not by a Service. */
     readonly direct?: { readonly authorities?: string | undefined };

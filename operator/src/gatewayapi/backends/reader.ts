@@ -92,7 +92,7 @@ export const createBackendReader = (...sources: Parameters<typeof translateBacke
   translateBackendKinds(...sources).read;
 
 /** Adds a policy's retry budget and sessions to a backend. The backend's own sessions take precedence. */
-export function withTrafficPolicy(view: BackendView, { retryBudget, session }: BackendTraffic = {}): BackendView {
+function withTrafficPolicy(view: BackendView, { retryBudget, session }: BackendTraffic = {}): BackendView {
   if (view.kind === "invalid") return view;
   const { cluster } = view;
   return {

@@ -18,7 +18,7 @@ export type UnresolvedBackendRef = Problem & {
   readonly skipsGuard?: true;
 };
 
-export type ResolvedBackend = {
+type ResolvedBackend = {
   readonly kind: "cluster";
   readonly backend: BackendId;
   readonly cluster: Cluster;
@@ -83,7 +83,7 @@ export const backendResolverFor =
   };
 
 /** The backend that an object in the namespace `referrerNamespace` refers to, permitted or not. */
-export function backendIdOf(ref: BackendObjectReference, referrerNamespace: string): BackendId | undefined {
+function backendIdOf(ref: BackendObjectReference, referrerNamespace: string): BackendId | undefined {
   const target = targetOf(ref, referrerNamespace);
   const port = target && backendDefinitionOf(target.kind).portOf(ref.port);
   return target === undefined || port === undefined

@@ -14,7 +14,7 @@ import { targetedServices } from "../refs/index.ts";
 import type { ClassView } from "../views.ts";
 import { hasGuardPhase } from "./phase.ts";
 
-export type ServiceExtension = {
+type ServiceExtension = {
   /** The key of the TrafficExtension. */
   readonly key: string;
   readonly isGuard: boolean;

@@ -18,12 +18,12 @@ import { filterNameOf } from "./form.ts";
 const knownFields = Object.keys(schemas.HTTPFilter.properties?.["spec"]?.properties ?? {});
 
 /** Envoy's guards that we do not support. An HTTPFilter that names one is invalid, and must still fail closed. */
-export const unsupportedGuards = ["oauth2", "rate_limit_quota"].map((name) => `envoy.filters.http.${name}`);
+const unsupportedGuards = ["oauth2", "rate_limit_quota"].map((name) => `envoy.filters.http.${name}`);
 
 const packageOfType = /envoy\.extensions\.filters\.http\.(\w+)\./i;
 
 /** The filters that an HTTPFilter's author may have meant. The `@type` counts too, as the name may be misspelled. */
-export function intendedFilterNames(spec: HTTPFilterSpec): readonly string[] {
+function intendedFilterNames(spec: HTTPFilterSpec): readonly string[] {
   const type: unknown = unwrapTypedStruct(spec.typedConfig)?.["@type"];
   const filter = filterNameOf(spec) ?? "";
   const configured = packageOfType.exec(typeof type === "string" ? type : "")?.[1] ?? "";

@@ -50,7 +50,7 @@ export {
   ignoredRateLimitService,
   type RateLimitService,
 } from "./rate-limit-service.ts";
-export { createFilterServers, serverAt, serverKeysOf } from "./servers.ts";
+export { createFilterServers, serverAt } from "./servers.ts";
 export { requestFilterOf, withRateLimitCounter } from "./request-filter.ts";
 export { createDesiredProviders, describeJwksFailure, providersOf } from "./providers.ts";
 export { withJwksServers } from "./key-servers.ts";

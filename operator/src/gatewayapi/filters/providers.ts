@@ -138,11 +138,11 @@ export const providersOf = (view: FilterView | undefined): readonly ProviderUse[
   view?.kind === "built-in" ? [] : (view?.providers ?? []);
 
 /** Indexes the HTTPFilters that fetch keys by their namespace. */
-export const namespaceIfFetching = (view: FilterView, key: string): readonly string[] =>
+const namespaceIfFetching = (view: FilterView, key: string): readonly string[] =>
   providersOf(view).length > 0 ? [namespaceOf(key)] : [];
 
 /** The delay between fetches with which a namespace's providers together make at most four a second. */
-export const minDelayMsOf = (providers: number): number => providers * 250;
+const minDelayMsOf = (providers: number): number => providers * 250;
 
 /**
  * Lists the providers to fetch for each namespace. For one behind a Service, the entry includes the Service's current

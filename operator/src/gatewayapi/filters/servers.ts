@@ -19,7 +19,7 @@ function serverRefsOf({ spec }: HTTPFilter): readonly ServerRef[] {
 }
 
 /** The keys of the backends of an HTTPFilter's servers, whether or not it may refer to them. */
-export const serverKeysOf = (filter: HTTPFilter, rateLimitService?: RateLimitService): readonly string[] =>
+const serverKeysOf = (filter: HTTPFilter, rateLimitService?: RateLimitService): readonly string[] =>
   serverRefsOf(filter).flatMap(({ ref, transport }) => {
     const target = ref === "rateLimitService" ? rateLimitService?.() : ref;
     return (target && backendKeyOf(target, filter.metadata.namespace ?? "", transport)) ?? [];

@@ -29,7 +29,7 @@ import type { DesiredCondition } from "../views.ts";
 import { type AddressRequest, addressRequest } from "./address-requests.ts";
 
 /** An entry of `status.addresses`. */
-export type StatusAddress = { readonly type: string; readonly value: string; readonly routability: string };
+type StatusAddress = { readonly type: string; readonly value: string; readonly routability: string };
 
 export type AddressOutcome = {
   readonly addresses: readonly StatusAddress[];

@@ -4,7 +4,6 @@ import { type Cluster, formatOrigin, type GatewayKey, gatewayOf, parseResourceUs
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { type BackendView, isUnverifiedCluster } from "../backends/index.ts";
 import type { Problem } from "../problem.ts";
-import { withUnresolvedRef } from "../conditions.ts";
 import { describeClass } from "../messages.ts";
 import type { ClassView, RulesView } from "../views.ts";
 
@@ -67,10 +66,6 @@ export const backendDenialsOf = (
     const problem = limits && clusterDenialOf(limits, cluster);
     return problem ? { ...problem, isByDefault: !limits.deniesNames || cluster.endpoints.kind !== "dns" } : [];
   });
-
-/** The rules of a route, with a `resolvedRefs` problem added if the Gateway's class forbids one of their backends. */
-export const withBackendDenial = (rules: RulesView, limits: BackendLimits | undefined): RulesView =>
-  withUnresolvedRef(rules, () => backendDenialsOf(rules, limits)[0]);
 
 /** The backends that listeners may use under these limits. */
 export const restrictBackends = (

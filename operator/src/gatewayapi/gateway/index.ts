@@ -22,7 +22,6 @@ export {
   externalNameDenialReason,
   isDeniedCluster,
   restrictBackends,
-  withBackendDenial,
 } from "./backend-limits.ts";
 export { createListenerClaims } from "./claims.ts";
 export { createGatewayPorts, createPortsWithHttp3 } from "./listener-ports.ts";

@@ -8,7 +8,7 @@ import type { EnrolledPort } from "../enrolment.ts";
 import { filtersAtPort, type ServiceFilters } from "../filters/index.ts";
 import type { Enrolments } from "./enrolments.ts";
 
-export type EnrolledPod = {
+type EnrolledPod = {
   readonly node: string;
   /** Whether the pod uses the host's network, where packet rules cannot tell its traffic from the node's. */
   readonly isOnHost: boolean;

@@ -18,7 +18,7 @@ import {
   policyTargetsOf,
 } from "./targets.ts";
 
-export type BackendTrafficView = {
+type BackendTrafficView = {
   readonly accepted: DesiredCondition;
   /** The names of the backends that the policy targets. */
   readonly services: readonly string[];

@@ -11,11 +11,10 @@ export {
 export {
   type BackendTraffic,
   type BackendTrafficPolicies,
-  type BackendTrafficView,
   createBackendTraffic,
 } from "./backend-traffic.ts";
 export { parseSession } from "./session.ts";
-export { createServicePolicies, type ServicePolicies, type ServicePolicyView } from "./service-policy.ts";
+export { createServicePolicies, type ServicePolicies } from "./service-policy.ts";
 export { clusterSettingsOfPolicy } from "./traffic-policy.ts";
 export type { BackendPolicyKind, PolicyTargets } from "./targets.ts";
 export { allowedCallerMatches, createMtlsPolicies, trustDomainMatch } from "./mtls.ts";

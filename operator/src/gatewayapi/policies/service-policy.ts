@@ -20,7 +20,7 @@ import {
 import { unreadProblem } from "../unread.ts";
 import { describeBackend } from "../backend-objects.ts";
 
-export type ServicePolicyView = {
+type ServicePolicyView = {
   /** Independent of any Gateway. */
   readonly accepted: DesiredCondition;
   /** The names of the backends that the policy targets. */

@@ -29,7 +29,7 @@ export type RuleReport = RuleProblems & {
   readonly list: (list: WrittenList) => void;
 };
 
-export type RejectionReason = "UnsupportedValue" | "IncompatibleFilters";
+type RejectionReason = "UnsupportedValue" | "IncompatibleFilters";
 
 /** Collects the problems of one rule. A rule with `unread` fields is invalid. */
 export function createRuleReport(index: number, unread: readonly UnreadField[] = []): RuleReport {

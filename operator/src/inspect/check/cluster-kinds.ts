@@ -13,7 +13,7 @@ export const channels = ["standard", "experimental"] as const;
 export type Channel = (typeof channels)[number];
 
 /** The range of Kubernetes releases that `check` knows, as minor versions: 30 stands for 1.30. */
-export const kubernetesMinors = { oldest: 30, newest: 38 } as const;
+const kubernetesMinors = { oldest: 30, newest: 38 } as const;
 
 /** The kinds that a cluster serves, given its release and the channel of its CRDs. */
 export type ClusterKinds = KindSchemas & {

@@ -10,7 +10,7 @@ export type ManifestDocument = {
   readonly locate: (path: Path) => FieldPosition;
 };
 
-export type FieldPosition = {
+type FieldPosition = {
   readonly line: number;
   readonly column: number;
   readonly lineText: string;

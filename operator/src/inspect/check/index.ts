@@ -6,7 +6,7 @@ export { collectInputs } from "./inputs.ts";
 export { checkRunning, type ServedFiles } from "./running.ts";
 export { createDocument } from "./documents.ts";
 export { type Input, objectsInDocument } from "./read.ts";
-export { type Channel, channels, kubernetesMinors } from "./cluster-kinds.ts";
+export { type Channel, channels } from "./cluster-kinds.ts";
 export { assumeMissingParents } from "./assumed.ts";
 export { type Manifests, readManifests } from "./manifests.ts";
 export { translateOnce } from "./translate.ts";

@@ -16,7 +16,7 @@ export class UnreadableError extends Error {
 export type Right = Pick<ResourcePath, "group" | "plural" | "subresource" | "namespace" | "name"> & {
   readonly verb: string;
 };
-export type RbacSubject = { readonly user: string; readonly groups: readonly string[] };
+type RbacSubject = { readonly user: string; readonly groups: readonly string[] };
 
 /** The read-only client by which the checks of `doctor` reach a cluster. It does not validate what it reads. */
 export type ClusterReader = {

@@ -1,6 +1,5 @@
 export type * from "./explanation.ts";
 export {
-  type ObjectQuestion,
   parseQuestion,
   type Question,
   type QuestionOptions,
@@ -13,7 +12,7 @@ export { appliedFilters, backendShares } from "./destinations.ts";
 export { explain } from "./explain.ts";
 export { formatExplanation, formatLine } from "./text.ts";
 export { caseOfLog, type CaseOptions, type ExplainCase, parseCases } from "./cases.ts";
-export { agreesWithLog, expectationProblem, isSameOutcome } from "./outcome.ts";
+export { agreesWithLog, expectationProblem } from "./outcome.ts";
 export { reachableHostsFilter } from "./request.ts";
 export { type LoggedRequest, readAccessLogFields } from "./access-log.ts";
 export { explainLogged } from "./logged.ts";

@@ -10,7 +10,7 @@ export {
   type RowContext,
   statusToRow,
 } from "./rows.ts";
-export { createDanglingReferences, type DanglingReferences } from "./dangling-references.ts";
+export { createDanglingReferences } from "./dangling-references.ts";
 export { createFileLocator, invalidObjects, problemsOfFiles } from "./manifests.ts";
 export {
   appendUnprotectedRoutes,

@@ -20,7 +20,7 @@ export type GatewayRow = {
   readonly problems: readonly DisplayedProblem[];
 };
 
-export type ListenerRow = {
+type ListenerRow = {
   readonly name: string;
   readonly protocol: string;
   /** For example `http://127.0.0.1:8080`; undefined where nothing is bound. */
@@ -44,7 +44,7 @@ export type RouteRow = {
   readonly problems: readonly DisplayedProblem[];
 };
 
-export type OtherRow = {
+type OtherRow = {
   readonly kind: "other";
   readonly name: string;
   readonly problems: readonly DisplayedProblem[];
@@ -97,7 +97,7 @@ export type RowContext = {
 type ListenerParentKind = "Gateway" | "ListenerSet";
 
 /** The displayed part of a Gateway's or ListenerSet's spec. */
-export type ListenersSpec = {
+type ListenersSpec = {
   /** The key of the Gateway that serves the listeners. */
   readonly gateway: string;
   readonly listeners: readonly {

@@ -10,7 +10,6 @@ export {
   operandsOf,
   type PartTest,
   type RequestCondition,
-  type RequestPart,
   type RequestSpace,
   type SampleRequest,
   test,

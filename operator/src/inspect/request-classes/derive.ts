@@ -62,7 +62,7 @@ export type Derivation = {
 };
 
 /** The maximum number of sets of requests that are searched for one host. */
-export const maxSearches = 100_000;
+const maxSearches = 100_000;
 
 /** The classes of requests that the two configurations handle differently. `renamed` is as for `pairListeners`. */
 export function deriveChangedClasses(

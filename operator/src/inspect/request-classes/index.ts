@@ -10,7 +10,7 @@
 // member of the IR until rule-outcomes.ts or remainder.ts does. test/review/differential.long.property.test.ts checks
 // both directions on a real Envoy.
 export { splitClusterWeight } from "./backends.ts";
-export { always, holdsForSample, type RequestCondition, type SampleRequest, testsIn } from "./condition.ts";
+export { holdsForSample, testsIn } from "./condition.ts";
 export type { Configuration } from "./configuration.ts";
 export { deriveChangedClasses, deriveServedClasses, type RequestClass, type UndecidedClass } from "./derive.ts";
 export { describeRequests, hasOnlyUnusualPaths } from "./describe.ts";
@@ -21,7 +21,6 @@ export { guardInputWarnings, reorderedNote } from "./guard-inputs.ts";
 export {
   type AppliedFilter,
   type Aspect,
-  aspects,
   describeDestinations,
   guardAssumptions,
   guardsOf,

@@ -8,16 +8,7 @@ import type { ObjectFieldRef } from "../overview/index.ts";
 import type { ComparedBackend } from "./backends.ts";
 import type { ComparedFilter, GuardEffect } from "./filters.ts";
 
-export const aspects = [
-  "status",
-  "backends",
-  "guards",
-  "rewrites",
-  "timeouts",
-  "filters",
-  "order",
-  "remainder",
-] as const;
+const aspects = ["status", "backends", "guards", "rewrites", "timeouts", "filters", "order", "remainder"] as const;
 export type Aspect = (typeof aspects)[number];
 
 /** A setting for people (`text`), and for comparison (`id`). */

@@ -105,7 +105,7 @@ export type Diff = {
 };
 
 /** The classes beyond the limit. */
-export type LeftOut = { readonly count: number; readonly hosts: readonly string[] };
+type LeftOut = { readonly count: number; readonly hosts: readonly string[] };
 
 export type ExposureLine = ReportedRequests &
   ReportedOutcome & {

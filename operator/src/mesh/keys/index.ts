@@ -1,2 +1,2 @@
-export { createRootsPublisher, type RootsBundleOptions } from "./roots-bundle.ts";
+export { createRootsPublisher } from "./roots-bundle.ts";
 export { createMeshKeyIssuer, type MeshKeyIssuer } from "./issued-keys.ts";

@@ -19,7 +19,7 @@ export type CachedModule = {
 };
 
 /** A module to add to the cache. Its file is in a work folder (see `inWorkFolder`), and `keep` moves it from there. */
-export type NewModule = CachedModule & {
+type NewModule = CachedModule & {
   readonly kind: FileKind;
   /** Lookup keys in addition to its hash and digests. */
   readonly aliases: readonly string[];

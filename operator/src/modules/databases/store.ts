@@ -53,7 +53,7 @@ export type DatabaseStore = {
 };
 
 /** A verified database on disk. The file at `offerPath` holds its `DatabaseOffer` as JSON. */
-export type StoredDatabase = DatabaseOffer & { readonly path: string; readonly offerPath: string };
+type StoredDatabase = DatabaseOffer & { readonly path: string; readonly offerPath: string };
 
 export type RunningDatabaseStore = DatabaseStore & {
   readonly cache: ModuleCache;

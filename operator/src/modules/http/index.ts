@@ -3,7 +3,6 @@
 // by its tag. A total ban would lock out registries in a cluster or on a laptop. As in containerd, the name decides
 // what is loopback, and not DNS. The exception is content that is verified by a hash, if somebody has allowed plain
 // HTTP for its first URL. Credentials never follow a redirect.
-export { type AddressRules, createAddressGuard } from "../../core/lib/index.ts";
 export {
   createHttpClient,
   type FixedUpstream,
@@ -14,4 +13,4 @@ export {
 } from "./client.ts";
 export { expectOk, interruptedDownloadFault, readLimitedBody } from "./response.ts";
 export { type RetryContext, withRetries } from "./retry.ts";
-export type { HttpRequest, HttpResponse, Transport } from "./transport.ts";
+export type { HttpResponse } from "./transport.ts";

@@ -2,7 +2,7 @@ import { fieldOf, type Fields, fieldsOf, isFields, listOf, parseJson, textOf } f
 import { ModuleFault } from "../fault.ts";
 import type { Descriptor } from "./registry.ts";
 
-export type OciPlatform = { readonly os: string; readonly architecture: string; readonly variant: string };
+type OciPlatform = { readonly os: string; readonly architecture: string; readonly variant: string };
 
 export type IndexEntry = Descriptor & { readonly platform: OciPlatform | undefined; readonly artifactType?: string };
 

@@ -20,7 +20,7 @@ export type Descriptor = {
   readonly annotations: Readonly<Record<string, string>>;
 };
 
-export type FetchedManifest = { readonly bytes: Buffer; readonly mediaType: string; readonly digest: string };
+type FetchedManifest = { readonly bytes: Buffer; readonly mediaType: string; readonly digest: string };
 
 /** One repository of a registry, read only. */
 export type Repository = {

@@ -8,4 +8,4 @@ export {
   type VersionClaim,
   versionClaimProblem,
 } from "./claim.ts";
-export { compareEnvoyVersions, type EnvoyVersion, formatEnvoyVersion, parseEnvoyVersion } from "./envoy-version.ts";
+export { formatEnvoyVersion, parseEnvoyVersion } from "./envoy-version.ts";

@@ -1,15 +1,13 @@
 export { type AdminAddress, callAdmin } from "./admin.ts";
-export { type EnvoyResolution, resolveEnvoy, type ResolveEnvoyOptions, resolveSupportedEnvoy } from "./envoy-binary.ts";
+export { resolveEnvoy, resolveSupportedEnvoy } from "./envoy-binary.ts";
 export { envoyVersion } from "./envoy-pin.ts";
-export { type EnvoyProcess, type EnvoyProcessOptions, type EnvoyState, startEnvoyProcess } from "./envoy-process.ts";
+export { type EnvoyProcess, type EnvoyProcessOptions, startEnvoyProcess } from "./envoy-process.ts";
 export { byLine, type OnLines, outputPaths, type Outputs } from "./outputs.ts";
 export { describeCrash, godebugSetting, isCgoCheckPanic } from "./crash.ts";
 export {
-  type ModuleUnderTest,
   parseTrialFailure,
   trialArguments,
   trialBootstrap,
-  type TrialFailure,
   trialTimeoutFailure,
   trialTimeoutFor,
   tryModule,

@@ -44,9 +44,9 @@ type StepWait = {
 
 const pollIntervalMs = 250;
 /** The least time that a step takes. It lets the Envoys of other replicas catch up, and running requests finish. */
-export const minStepMs = 4_000;
+const minStepMs = 4_000;
 /** The longest wait for the nodes. It exceeds the minute that a node may need to end a busy connection. */
-export const maxStepMs = 90_000;
+const maxStepMs = 90_000;
 
 const stepIndexOf = (step: EnrolmentStep | undefined): number =>
   step === undefined ? -1 : enrolmentSteps.indexOf(step);

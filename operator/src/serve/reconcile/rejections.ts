@@ -8,7 +8,7 @@ import { deepEqual, type Graph, type SourceTable, type Table } from "../../core/
 export type SharedRejection = RejectedConfig & { readonly of: "listener" | "object" | "cluster"; readonly key: string };
 
 /** A cluster that an Envoy with this configuration rejected, or only its endpoints. */
-export type ClusterRejection = RejectedConfig & {
+type ClusterRejection = RejectedConfig & {
   readonly proxy: ConfigurationKey;
   readonly type?: "cluster" | "endpoint";
 };

@@ -16,7 +16,7 @@ import { type DryRunRequest, type DryRunSearch, findFailingParts } from "./dry-r
 import type { ReconcilerTables } from "./tables.ts";
 
 /** Returns a function that quarantines the object with this key, unless it has changed since this call. */
-export type QuarantinerOf = (suspect: string) => (error: string) => void;
+type QuarantinerOf = (suspect: string) => (error: string) => void;
 
 export type SearchContext = Pick<ReconcilerTables, "ir" | "xds" | "translation"> & {
   readonly store: Store;

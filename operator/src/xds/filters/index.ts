@@ -15,7 +15,7 @@ export {
   tableLimitConfigs,
   withSmallClientTable,
 } from "./limits.ts";
-export { corsFilter, routerFilter, skippableCorsName } from "./names.ts";
+export { corsFilter, skippableCorsName } from "./names.ts";
 export { buildHttpFilters } from "./order.ts";
 export { backstopFilterName } from "./backstop.ts";
 export { createFilterLayout } from "./current-layout.ts";
@@ -36,10 +36,10 @@ export {
 export { routeFlagsOf } from "./route-flags.ts";
 export { hoistCommonFilters } from "./sharing.ts";
 export { canShareLists, listsOfListener, movableLists, sharedListConfigs } from "./table-lists.ts";
-export { backendFiltersOf, buildRequestFilter, filtersOfBackends } from "./steps.ts";
+export { buildRequestFilter } from "./steps.ts";
 export { finalScriptsEntryName, stageName } from "./stages.ts";
 export { upgradeTypes } from "./upgrades.ts";
-export { filtersOfRoute, filtersOfRule } from "../../core/ir/index.ts";
+export { filtersOfRoute } from "../../core/ir/index.ts";
 export { countingRouteFlag } from "./counting-route.ts";
 export * from "./predicates.ts";
 export { packFilterList } from "./lists.ts";

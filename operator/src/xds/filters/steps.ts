@@ -1,11 +1,5 @@
 // Turns the IR's request filters into steps: groups of Envoy HTTP filters that run together.
-import {
-  type BackendFilters,
-  filtersOfBackend,
-  type RequestFilter,
-  type Route,
-  routeBackendsOf,
-} from "../../core/ir/index.ts";
+import { type BackendFilters, type RequestFilter, type Route, routeBackendsOf } from "../../core/ir/index.ts";
 import { corsStep } from "./cors.ts";
 import { withExceptions } from "./exceptions.ts";
 import { withoutRepeatedLogins } from "./logins.ts";
@@ -85,7 +79,3 @@ export const isCorsFilter = (filter: RequestFilter): boolean => traitsOf(filter)
 
 export const backendFiltersOf = (route: Route): readonly (BackendFilters | undefined)[] =>
   routeBackendsOf(route).map(({ filters }) => filters);
-
-/** The filters of each backend of the route, as one list each. */
-export const filtersOfBackends = (route: Route): readonly (readonly RequestFilter[])[] =>
-  backendFiltersOf(route).map(filtersOfBackend);

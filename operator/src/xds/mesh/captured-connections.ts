@@ -43,7 +43,7 @@ export function captureSettings({ captures, bind, extensions }: Listener): Init<
  * namespace), and returns other listeners unchanged. It lists the pods of all namespaces, because the node holds back
  * connections from addresses that are not listed.
  */
-export function withPodChainMatcher(listener: XdsResource, pods: readonly PodAddress[]): XdsResource {
+function withPodChainMatcher(listener: XdsResource, pods: readonly PodAddress[]): XdsResource {
   const chains = chainNamesOf(listener);
   if (pods.length === 0 || !chains.some((chain) => namespaceOfConsumerChain(chain) !== undefined)) return listener;
   const defaultChain = chains.find((chain) => namespaceOfConsumerChain(chain) === undefined) ?? passthroughChainName;

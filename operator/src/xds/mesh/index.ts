@@ -4,7 +4,7 @@ export {
   originalDestinationCluster,
   portCollisionBindConfig,
 } from "./capture-listener.ts";
-export { captureSettings, podMatcherAdaptation, withPodChainMatcher } from "./captured-connections.ts";
+export { captureSettings, podMatcherAdaptation } from "./captured-connections.ts";
 export {
   callerEntry,
   clientAddressFilter,

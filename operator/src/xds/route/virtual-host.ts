@@ -54,12 +54,7 @@ export function buildVirtualHost(
 }
 
 /** Envoy's message for a host, in which each route still has its own copy of its filters. */
-export function layOutHost(
-  host: VirtualHost,
-  tableName: string,
-  layout: FilterLayout,
-  routeAttributes: readonly string[],
-) {
+function layOutHost(host: VirtualHost, tableName: string, layout: FilterLayout, routeAttributes: readonly string[]) {
   // VHDS identifies and removes hosts by their resource names.
   const name = virtualHostName(tableName, host.host);
   const problemFields = { type: "virtualHost", resource: name, proxy: host.proxy } as const;

@@ -1,2 +1,2 @@
-export { type MessageValidation, validateMessage } from "./validate.ts";
-export { formatPath, type Segment, type Violation } from "./violation.ts";
+export { validateMessage } from "./validate.ts";
+export { formatPath, type Segment } from "./violation.ts";

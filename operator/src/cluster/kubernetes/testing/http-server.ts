@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from "node:ht
 import type { Socket } from "node:net";
 import { isRecord, type JsonObject } from "./merge-patch.ts";
 
-export type ServedResource = {
+type ServedResource = {
   readonly group: string;
   readonly versions: readonly string[];
   readonly kind: string;
@@ -12,7 +12,7 @@ export type ServedResource = {
   readonly namespaced: boolean;
 };
 
-export type SeenRequest = {
+type SeenRequest = {
   readonly method: string;
   readonly path: string;
   readonly query: URLSearchParams;
@@ -20,15 +20,15 @@ export type SeenRequest = {
 };
 
 /** Replaces the response to a request. `hang`: never respond. `raw`: the test writes the response. */
-export type ScriptedReply =
+type ScriptedReply =
   | { readonly status: number; readonly body?: unknown; readonly headers?: Readonly<Record<string, string>> }
   | { readonly hang: true }
   | { readonly raw: (response: ServerResponse) => void };
 
-export type GivenObject = JsonObject & {
+type GivenObject = JsonObject & {
   readonly metadata: JsonObject & { readonly name: string; readonly namespace?: string };
 };
-export type StoredObject = GivenObject & { readonly metadata: { readonly resourceVersion: string } };
+type StoredObject = GivenObject & { readonly metadata: { readonly resourceVersion: string } };
 
 /** An API server on a real socket, with paged lists and watches, that tests can make fail. */
 export type HttpServer = {

@@ -11,12 +11,8 @@ export { applyMergePatch, isRecord, type JsonObject } from "./merge-patch.ts";
 export { createManualTime, type ManualTime } from "./manual-time.ts";
 export {
   type HttpServer,
-  type ScriptedReply,
-  type SeenRequest,
-  type ServedResource,
   startHttpServer,
   statusOf,
-  type StoredObject,
 } from "./http-server.ts";
-export { createRecorder, type LogRecorder } from "../../../core/lib/testing/index.ts";
+export { createRecorder } from "../../../core/lib/testing/index.ts";
 export { connectPlainly } from "./connect.ts";

@@ -24,7 +24,7 @@ export type FileContent = {
   readonly problems: readonly SourceProblem[];
 };
 
-export type ParsedFileDocument = {
+type ParsedFileDocument = {
   readonly linesBefore: number;
   readonly hash: string;
   readonly content: DocumentContent;

@@ -1,8 +1,6 @@
 export {
   createStatusWriter,
-  type StatusWrite,
   type StatusWriter,
-  type StatusWriterOptions,
   type StatusWriterStats,
 } from "./status/status-writer.ts";
 export { type ClassFinalizers, createClassFinalizers } from "./apply/class-finalizers.ts";
@@ -11,15 +9,11 @@ export type { ObservedEnvoys, RolloutObstacle } from "./observed/obstacles.ts";
 export { classifyResponse } from "./status/outcome.ts";
 export {
   type Applier,
-  type ApplierOptions,
-  type ApplierStats,
   createApplier,
   type DesiredProxyObjects,
 } from "./apply/applier.ts";
 export {
   createEventRecorder,
   type EventRecorder,
-  type EventRecorderOptions,
-  type EventRecorderStats,
   type EventRegarding,
 } from "./events/event-recorder.ts";

@@ -198,7 +198,7 @@ function httpsRedirectAction({ notes, controller }: LocationScope): RuleAction {
   };
 }
 
-export const coveringWildcards = (host: string): readonly string[] =>
+const coveringWildcards = (host: string): readonly string[] =>
   host
     .split(".")
     .map((_, index, labels) => [anyHost, ...labels.slice(index + 1)].join("."))

@@ -28,7 +28,7 @@ export function findLocation(server: NginxServer, path: string): NginxLocation |
   return locations.find((each) => locationMatches(server, each, path));
 }
 
-export function locationMatches(server: NginxServer, location: NginxLocation, path: string): boolean {
+function locationMatches(server: NginxServer, location: NginxLocation, path: string): boolean {
   if (server.isRegex) return searchPattern(locationRegex(server, location), path) !== undefined;
   if (location.type === "ImplementationSpecific") return path.startsWith(location.path);
   return path === location.path || (location.type === "Prefix" && path.startsWith(location.path.replace(/\/?$/, "/")));

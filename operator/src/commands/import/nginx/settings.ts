@@ -14,7 +14,7 @@ import {
 import { normalizeCidr, parseBytes, parseCount, parseFlag, parseList, parseNamespacedRef } from "./values.ts";
 
 /** Returns an annotation, or its default from the ConfigMap. */
-export type SettingReader = (name: string) => string | undefined;
+type SettingReader = (name: string) => string | undefined;
 
 export type RateLimit = {
   readonly topic: string;

@@ -17,7 +17,7 @@ export type NginxHeaderEdit = {
   readonly isAdded?: boolean;
 };
 export type AddressRule = { readonly kind: "address"; readonly allows: boolean; readonly range: string };
-export type NginxDenial = { readonly kind: "denial"; readonly status: number; readonly when?: NginxCondition };
+type NginxDenial = { readonly kind: "denial"; readonly status: number; readonly when?: NginxCondition };
 /** A redirect if it has a status, else a rewrite. `pattern` selects paths, and has the groups for `target`. */
 export type NginxRewrite = {
   readonly kind: "rewrite";

@@ -15,7 +15,7 @@ export const verdictsByUrgency = [
   "decided",
   "same",
 ] as const;
-export type NoteVerdict = (typeof verdictsByUrgency)[number];
+type NoteVerdict = (typeof verdictsByUrgency)[number];
 
 /** A difference from nginx that `--prove` can observe. It accepts one only where a note names it. */
 export type KnownDifference =

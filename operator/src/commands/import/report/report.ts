@@ -9,7 +9,7 @@ export type HostState = "ready" | "decide" | "blocked";
  * `differs` is set if no question is open, but a field behaves differently or an answer has left something out. The
  * report does not count such an object as ready.
  */
-export type ObjectState = { readonly object: string; readonly state: HostState; readonly differs?: true };
+type ObjectState = { readonly object: string; readonly state: HostState; readonly differs?: true };
 
 export type ReportEntry = Omit<Note, "source" | "hosts" | "path"> &
   Partial<FileLocation> & { readonly object?: string; readonly hosts: readonly string[] };

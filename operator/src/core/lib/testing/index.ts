@@ -1,1 +1,1 @@
-export { createRecorder, type LogRecorder } from "./recorder.ts";
+export { createRecorder } from "./recorder.ts";

@@ -57,7 +57,7 @@ type Methods<Stored> = {
   serversOf(object: Stored): readonly { readonly ref: BackendObjectReference; readonly transport: BackendTransport }[];
 };
 
-export type BackendUse = {
+type BackendUse = {
   readonly purpose: BackendPurpose;
   readonly from: GrantFrom;
   /** The namespace of the backend. */
@@ -71,7 +71,7 @@ export type TlsRefs = {
 
 export const noTlsRefs: TlsRefs = { authorities: [], certificates: [] };
 
-export type PlaceholderPorts = {
+type PlaceholderPorts = {
   /** All ports that references need, in the form of a Service's ports. */
   readonly all: readonly Fields[];
   /** The first port number that a reference states. */
@@ -104,9 +104,9 @@ export type BackendKindContext = Pick<BackendSources, "policyFor" | "settingsFor
   readonly readPort: (backend: UsedBackend, service: Service | undefined, bypassAt?: GuardBypassAtPort) => BackendView;
 };
 
-export type GuardBypassAtPort = NonNullable<BackendSources["bypassAt"]>;
+type GuardBypassAtPort = NonNullable<BackendSources["bypassAt"]>;
 
-export type BackendKindTables = {
+type BackendKindTables = {
   readonly read: (backend: UsedBackend) => BackendView;
   /** Set for a kind that has a `statusList`. */
   readonly report?: BackendStatusSource;

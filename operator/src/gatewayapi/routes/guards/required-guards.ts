@@ -21,7 +21,7 @@ import {
 import { failClosedRoute, failClosedStatus } from "../close.ts";
 
 /** A rule that fails closed at the listeners with these route tables. */
-export type UnguardedRuleProblem = Problem & { readonly rule: number; readonly routeTables: readonly string[] };
+type UnguardedRuleProblem = Problem & { readonly rule: number; readonly routeTables: readonly string[] };
 
 export type RequiredGuards = {
   /** Keyed by Gateway key. */

@@ -86,7 +86,7 @@ export const blockedHeaderCopyWarning = (filter: RequestFilter): string =>
   `${describeFilter(filter)} cannot copy to the response a request header that a filter of the Service may write`;
 
 /** Why a filter of `namespace` cannot run for this backend: it could read a header that the Service's filters add. */
-export function privateHeaderReadError(
+function privateHeaderReadError(
   filter: RequestFilter,
   backend: WeightedBackend,
   namespace: string,

@@ -1,3 +1,3 @@
 export { serveOnLoopback } from "../loopback.ts";
-export { connectToDashboard, type DashboardClient } from "./client.ts";
+export { connectToDashboard } from "./client.ts";
 export { createDashboardServer, type DashboardServer } from "./server.ts";

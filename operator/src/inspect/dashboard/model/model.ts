@@ -29,7 +29,7 @@ export type ModelOptions = {
   readonly logger: Logger;
 };
 
-export type DashboardSnapshot = {
+type DashboardSnapshot = {
   /** The items, in sections. A section stays the same array until it is computed again. */
   readonly sections: readonly (readonly DashboardItem[])[];
   readonly gaps: readonly string[];

@@ -1,3 +1,3 @@
-export { type ClusterSnapshot, readSnapshot } from "./snapshot.ts";
+export { readSnapshot } from "./snapshot.ts";
 export { stubsForUnreadObjects } from "./stand-ins.ts";
 export { unreadCompetingKinds } from "./unread-routes.ts";

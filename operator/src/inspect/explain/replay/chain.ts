@@ -50,7 +50,7 @@ import { readFilter, type SentResources } from "./sent.ts";
 import type { JsonObject } from "@bufbuild/protobuf";
 
 /** A weighted cluster, route, virtual host or route table. */
-export type FilterConfigLevel = { readonly typedPerFilterConfig: Readonly<Record<string, Any>> };
+type FilterConfigLevel = { readonly typedPerFilterConfig: Readonly<Record<string, Any>> };
 
 export type ChainRun = {
   readonly sent: SentResources;

@@ -6,7 +6,6 @@ export { filterTypeName } from "./chain.ts";
 export {
   acceptConnection,
   type AcceptedConnection,
-  type ClientConnection,
   terminalFilterOf,
   type WeightedClusterName,
 } from "./connection.ts";

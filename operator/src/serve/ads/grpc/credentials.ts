@@ -1,5 +1,5 @@
 /** A server's certificate and the CAs that it trusts, all PEM. */
-export type TlsMaterial = {
+type TlsMaterial = {
   readonly certificate: string;
   readonly privateKey: { readonly reveal: () => string };
   /** Every client needs a certificate signed by one of these. */

@@ -137,7 +137,7 @@ export type Applier = {
   readonly close: () => Promise<void>;
 };
 
-export type ApplierStats = {
+type ApplierStats = {
   /** Write requests by their result. */
   readonly writes: Readonly<Record<string, number>>;
   /** Objects restored after an external change or deletion. */

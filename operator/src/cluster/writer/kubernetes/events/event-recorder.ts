@@ -44,7 +44,7 @@ export type EventRegarding = Pick<StatusWrite, "apiVersion" | "key" | "uid" | "r
   readonly kind: string;
 };
 
-export type EventRecorderStats = {
+type EventRecorderStats = {
   readonly written: number;
   /** Events dropped because of the rate limit. */
   readonly dropped: number;

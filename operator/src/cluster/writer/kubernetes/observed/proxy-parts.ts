@@ -39,7 +39,7 @@ export type ObservedProxies = {
   readonly takePods: (events: readonly ObjectEvent[]) => void;
 };
 
-export type ProxyParts = {
+type ProxyParts = {
   /** Sorted by name. */
   readonly services: readonly Service[];
   /** The Gateway's Deployments and DaemonSets, oldest first. There are two while one replaces the other. */

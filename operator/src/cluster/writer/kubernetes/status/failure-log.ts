@@ -1,7 +1,7 @@
 import type { Logger } from "../../../../core/lib/index.ts";
 import type { RequestResult } from "./outcome.ts";
 
-export type StatusResource = {
+type StatusResource = {
   readonly kind: string;
   readonly key: string;
   readonly group: string;

@@ -23,7 +23,7 @@ export const theirs = "example.com/other";
 
 type StatusKind = DesiredStatus["kind"];
 /** Computes the status of an object, or undefined for none. */
-export type Translate = (object: FakeObject) => StoredStatus | undefined;
+type Translate = (object: FakeObject) => StoredStatus | undefined;
 
 export type LogLine = { readonly level: string; readonly fields: object; readonly message: string };
 

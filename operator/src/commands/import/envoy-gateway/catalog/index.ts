@@ -3,7 +3,7 @@ import type { FieldCatalog } from "./rows.ts";
 import { extensionPolicyCatalog, securityPolicyCatalog } from "./security.ts";
 import { backendTrafficCatalog, clientTrafficCatalog } from "./traffic.ts";
 
-export { type CatalogRow, convertPlainSettings, type FieldCatalog, fieldsOfRow } from "./rows.ts";
+export { type CatalogRow, convertPlainSettings, fieldsOfRow } from "./rows.ts";
 
 /** The kinds of Envoy Gateway 1.10 that are converted. */
 export const fieldCatalogsByKind: ReadonlyMap<string, FieldCatalog> = new Map([

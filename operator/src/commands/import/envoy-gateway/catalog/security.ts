@@ -16,7 +16,7 @@ import {
 export const objectRefFields = "{group,kind,name,namespace}";
 
 /** The rows for the fields below `parent` that name a server. */
-export const serverRows = (parent: string): readonly CatalogRow[] => [
+const serverRows = (parent: string): readonly CatalogRow[] => [
   same(`${parent}.{backendRef,backendRefs[]}.{group,kind,name,namespace,port}`, "backendRef"),
   noEffect(`${parent}.backendRefs[].{weight,fallback}`, "a filter can call only one server"),
   dropField(`${parent}.backendSettings.*`, "give the server's Service a ServicePolicy"),

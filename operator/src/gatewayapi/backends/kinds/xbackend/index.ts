@@ -44,7 +44,7 @@ export const xbackend: BackendDefinition<XBackend> = {
   },
 };
 
-export const xbackendStatusSource = (views: Table<XBackendView>): BackendStatusSource => ({
+const xbackendStatusSource = (views: Table<XBackendView>): BackendStatusSource => ({
   keys: views,
   conditionsOf: (key, externalNameDenialReason) => {
     const view = views.get(key);
