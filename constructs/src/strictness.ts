@@ -31,7 +31,7 @@ const formerlyNoEffect = /: on the listener, |the rules that the patch matches/;
  * Whether a rule is the reason of a condition. Such a finding is a warning only if it would be an error, but the app
  * does not show the whole cluster.
  */
-export const isReason = (rule: string): boolean => /^[A-Z]/.test(rule);
+const isReason = (rule: string): boolean => /^[A-Z]/.test(rule);
 
 export function failsWith({ strict }: ClusterSettings, { severity, rule, message }: Problem): boolean {
   if (strict !== true) return strict === "all";
