@@ -16,7 +16,7 @@ export type AdsCounters = {
   readonly failedHandshakes?: ReadonlyMap<string, number>;
 };
 
-type TypeCounters = {
+export type TypeCounters = {
   responses: number;
   /** Size of encoded responses with their gRPC frames. */
   bytes: number;
