@@ -29,9 +29,9 @@ const route = (name: string, filters: readonly string[] = []) =>
   });
 
 /** A Gateway with the routes `app` and `other`. `app` lists the filters that have no target. */
-const manifestsOf = (filters: Readonly<Record<string, object>>, ordering = "AsWritten") =>
+const manifestsOf = (filters: Readonly<Record<string, object>>) =>
   joinDocuments(
-    classWith("own", { extensionFilters: { ordering } }),
+    classWith("own", {}),
     manifest("Gateway", "team-a/gw", {
       gatewayClassName: "own",
       listeners: [{ name: "web", port: 80, protocol: "HTTP" }],
@@ -61,15 +61,8 @@ describe("the status of a filter", function () {
   this.timeout(60_000);
   const twoLogins = /both read the one header authorization.*add \{routes: \[\{name: app, namespace: team-a\}\]\}/;
   const looser = /no effect for HTTPRoute team-a\/app: limits add up/;
-  const behind = /runs after HTTPFilter team-a\/outer.*ordering: AsWritten/;
   const perClient = { perClient: {} };
-  const cases: readonly (readonly [
-    title: string,
-    outer: object,
-    own: object,
-    warning: RegExp | undefined,
-    ordering?: string,
-  ])[] = [
+  const cases: readonly (readonly [title: string, outer: object, own: object, warning: RegExp | undefined])[] = [
     ["a second password", { ...login, ...onGateway }, { ...login, ...onRoute }, twoLogins],
     [
       "a second password beside an exception for another path",
@@ -83,16 +76,8 @@ describe("the status of a filter", function () {
     ["a larger total beside a limit for each client", { ...limit(10, perClient), ...onGateway }, limit(100), undefined],
     ["a stricter limit", { ...limit(10), ...onGateway }, limit(5), undefined],
     ["a limit in place of the Gateway's", { ...limit(10), ...onGateway, ...leaving }, limit(100), undefined],
-    ["an address list behind a login", { ...login, ...onGateway }, { ...office, ...onGateway }, behind, "Fixed"],
-    [
-      "a limit for each address behind a login",
-      { ...login, ...onRoute },
-      { ...limit(3, perClient), ...onRoute },
-      behind,
-      "Fixed",
-    ],
     ["an address list in its phase", { ...login, ...onGateway }, { ...office, ...onGateway }, undefined],
-    ["a guard that waits for the rule's login", login, { ...onlyRoot, ...onRoute }, undefined, "Fixed"],
+    ["a guard that waits for the rule's login", login, { ...onlyRoot, ...onRoute }, undefined],
     [
       "a guard that cannot wait for it",
       login,
@@ -112,10 +97,10 @@ describe("the status of a filter", function () {
       /spec.except\[0\].routes\[0\].*team-a\/ap does not exist/,
     ],
   ];
-  for (const [title, outer, own, warning, ordering] of cases)
+  for (const [title, outer, own, warning] of cases)
     it(`${warning ? "warns" : "does not warn"} of ${title}`, async () => {
       const filters = { ...(Object.keys(outer).length > 0 && { outer }), own };
-      const status = await statusOf("HTTPFilter own", filters, ordering);
+      const status = await statusOf("HTTPFilter own", filters);
       if (warning) assert.match(status, warning);
       else assert.doesNotMatch(status, /"message":"[^"]/);
     });

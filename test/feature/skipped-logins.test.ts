@@ -16,7 +16,6 @@ const everyNamespace = { namespaces: { from: "All" } };
 
 const common = joinDocuments(
   classWith("own", {
-    extensionFilters: { ordering: "AsWritten" },
     clients: { forwardClientCertificate: { enabled: true } },
   }),
   manifest("Gateway", "edge/gw", {

@@ -1,7 +1,6 @@
-// The order of filters in a class without `extensionFilters.ordering: AsWritten`. Stored objects rely on it, so a
+// The order in which targeting filters run, and the lists that are refused. Stored objects rely on both, so a
 // change of these outputs may only add a filter, or serve a list that was refused.
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
 import { filterKinds } from "../support/filter-kinds.ts";
 import { filterPlaces, type Place } from "../support/filter-places.ts";
 import { checkGolden } from "../support/golden.ts";
@@ -47,30 +46,7 @@ function markOf(place: Place, written: readonly string[]): string {
   return String(index);
 }
 
-/** The kinds that are only another configuration of a filter. */
-const variants = /By[A-Z]|With[A-Z]/;
-const titles: Readonly<Record<string, string>> = { globalLimit: "globalRateLimit" };
-
-/** The table for the docs. It lists the limits last, since one that is written before a login stays there. */
-function tableOf(all: readonly string[], places: ReadonlyMap<string, Place>): string {
-  const isLimit = (name: string) => /ratelimit|globalLimit/.test(name);
-  const kinds = all.filter((name) => !variants.test(name) && name !== "cache");
-  const names = [...kinds.filter((name) => !isLimit(name)), ...kinds.filter(isLimit)];
-  const orderAt = (place: string, ...unfit: readonly string[]) =>
-    places.get(place)?.(names.filter((name) => !unfit.includes(name))) ?? assert.fail(place);
-  const columns = [
-    orderAt("rule"),
-    orderAt("Service, oldest first", "ExternalAuth", "errorPages", "ip_tagging", "json_to_metadata"),
-    orderAt("Gateway, by the names of the HTTPFilters", "ExternalAuth", "ip_tagging", "json_to_metadata"),
-  ];
-  const headings = ["a rule", "a Service", "a Gateway or ListenerSet"];
-  const rows = columns.map(
-    (column, index) => `| ${headings[index]} | ${column.map((name) => `\`${titles[name] ?? name}\``).join(", ")} |`,
-  );
-  return ["| place | filters, from first to last |", "|---|---|", ...rows].join("\n");
-}
-
-describe("golden: the fixed order of filters", function () {
+describe("golden: the order of filters", function () {
   this.timeout(60_000);
   let names: readonly string[];
   let places: readonly (readonly [string, Place])[];
@@ -88,15 +64,6 @@ describe("golden: the fixed order of filters", function () {
       "pairs",
       inEachPlace((place) => pairsOf(place, names)),
     ));
-
-  it("is what the docs show", () => {
-    const page = new URL("../../docs/reference/filter-laws.md", import.meta.url);
-    const text = readFileSync(page, "utf8");
-    const table = `\n\n${tableOf(names, new Map(places))}\n\n`;
-    const wanted = text.replace(/(?<=writes this table\. -->)[^]*(?=<!-- end of the table)/, () => table);
-    if (process.env["UPDATE_GOLDEN"] === "1") writeFileSync(page, wanted);
-    else assert.equal(text, wanted);
-  });
 
   it("stays the same for each triple", () => checkGolden("filter-order", "triples", inEachPlace(triplesOf)));
 });

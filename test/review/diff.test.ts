@@ -75,7 +75,6 @@ const edgeLogin = manifest("HTTPFilter", "edge/login", basicAuth);
 const ofClass = (spec: object) =>
   classWith("own", spec) + gatewayWith([listener("HTTP", 80)], { gatewayClassName: "own" });
 const inOrder = (...filters: readonly (string | object)[]) =>
-  ofClass({ extensionFilters: { ordering: "AsWritten" } }) +
   filter("ops", { rbac: { policies: [{ name: "ops", permissions: [{ header: { name: "x-a", value: "1" } }] }] } }) +
   route("shop/shop", [rule("/", "app", filters)]);
 const inMesh = (backend: string) =>

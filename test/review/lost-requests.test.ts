@@ -39,7 +39,6 @@ const anyHost = { hostnames: undefined };
 const wild = at("wild", "*.shop.io");
 const first = route("shop/app", [rule("=/x")]);
 const misordered =
-  classWith("gatewright", { extensionFilters: { ordering: "AsWritten" } }) +
   filter("gone", { directResponse: { status: 410 } }) +
   filter("login", basicAuth) +
   route("shop/copy", [rule("=/x", "", ["gone", "login"])]);

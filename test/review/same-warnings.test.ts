@@ -64,7 +64,7 @@ describe("check and statuses have the same warnings", () => {
       (id) => !isWarningRule(id) && !rulesOfFiles.some((each) => each === id),
     );
     // Statuses have these under the reasons of their conditions.
-    assert.deepEqual(others, ["no-effect", "filter-order", "overlap"]);
+    assert.deepEqual(others, ["no-effect", "overlap"]);
   });
 
   it("since check finds no warning of statuses by itself", () => {

@@ -5,10 +5,10 @@ import { traitsOf } from "../../operator/src/filters/index.ts";
 import { withEarlyAuthentication } from "../../operator/src/gatewayapi/extensions/authentication.ts";
 import { classFiltersOf, requestFilterOf } from "../../operator/src/gatewayapi/filters/index.ts";
 import { checkListenerFilters } from "../../operator/src/gatewayapi/gateway/listener-filters.ts";
-import { withLimitsAfterRouting } from "../../operator/src/gatewayapi/order/index.ts";
 import { withGuardedHeaders } from "../../operator/src/gatewayapi/routes/guards/guarded-headers.ts";
 import { type References, routeForClass, withFiltersInRunOrder } from "../../operator/src/gatewayapi/routes/index.ts";
 import { translateRule } from "../../operator/src/gatewayapi/routes/rules/rule.ts";
+import { failClosedIfReordered } from "../../operator/src/gatewayapi/routes/written-order.ts";
 import type { ClassFilters, FilterView } from "../../operator/src/gatewayapi/views.ts";
 
 /** The names of the filters in the order in which they run; undefined if the place refuses the list. */
@@ -57,7 +57,7 @@ export function filterPlaces(kinds: ReadonlyMap<string, FilterView>): Readonly<R
   classFilters.set("a/gw", allowing);
   graph.settle();
 
-  function ofListener(written: readonly string[], targeting: readonly string[], reroutes: boolean) {
+  function ofListener(written: readonly string[], targeting: readonly string[]) {
     const { requests, blocked } = checkListenerFilters(
       { name: "a", protocol: "HTTP", filters: { requests: refsTo(written) } },
       { kind: "Gateway", namespace: "a", gateway: "a/gw" },
@@ -69,22 +69,20 @@ export function filterPlaces(kinds: ReadonlyMap<string, FilterView>): Readonly<R
         attachedFilters: () => [[], targeting.map((name) => ({ key: `a/${name}`, isGuard: false, target: "a" }))],
       },
     );
-    const served = withLimitsAfterRouting(
-      { ...host, filters: requests, ...(reroutes && { rerouting: "early" }) },
-      () => allowing,
-    );
-    return blocked ? undefined : namesOf(served.filters ?? []);
+    return blocked ? undefined : namesOf(requests);
   }
 
   return {
     rule: (names) => passedOn(routeOf(names, [], [])),
-    "rule, in a class whose order is rbac, local_ratelimit": (names) => passedOn(routeOf(names, [], [], reordering)),
-    "rule, with an extension of phase AUTHZ": (names) => passedOn(withEarlyAuthentication(routeOf(names, [], []))),
+    "rule, with an extension of phase AUTHZ": (names) => {
+      const routes = [withEarlyAuthentication(routeOf(names, [], []))];
+      return passedOn(failClosedIfReordered({ ...host, rerouting: "early", routes }).routes[0] ?? unknown("route"));
+    },
     backendRef: (names) => passedOn(routeOf([], names, [])),
     "Service, oldest first": (names) => passedOn(routeOf([], [], names)),
-    listener: (names) => ofListener(names, [], false),
-    "listener, whose routes match headers": (names) => ofListener(names, [], true),
-    "Gateway, by the names of the HTTPFilters": (names) => ofListener([], names, false),
+    "Service, in a class whose order is rbac, local_ratelimit": (names) => passedOn(routeOf([], [], names, reordering)),
+    listener: (names) => ofListener(names, []),
+    "Gateway, by the names of the HTTPFilters": (names) => ofListener([], names),
   };
 }
 

@@ -19,7 +19,7 @@ export const needsUpgradeVariant = (filter: RequestFilter): boolean =>
   (traitsOf(filter).limitsBody ?? traitsOf(filter).readsBody) === true;
 
 /** A listener's global limits that precede its authentication. They must count requests without a backend too. */
-export function rateLimitsBeforeAuth(filters: readonly RequestFilter[]): readonly RequestFilter[] {
+function rateLimitsBeforeAuth(filters: readonly RequestFilter[]): readonly RequestFilter[] {
   const lastAuthIndex = filters.findLastIndex((filter) => traitsOf(filter).authenticates);
   return filters
     .slice(0, Math.max(lastAuthIndex, 0))

@@ -8,7 +8,6 @@ import { type Problem, warningOf } from "./problem.ts";
 const rulesOfReasons: Readonly<Record<string, RuleId>> = {
   ClaimsUnknown: "ClaimsUnknown",
   OverlappingHostnames: "overlap",
-  "filter-order": "filter-order",
 };
 
 /** The rule under which `check` reports a warning, and by which it is acknowledged. */
@@ -23,6 +22,7 @@ const knownNames: ReadonlySet<string> = new Set([
   ...`already-written bypassed-guard class-defaults generated-name guard-order missing-weight network-policy no-https
   no-namespace several-ports shared-route unused-prefix`.split(/\s+/),
   // When a released rule is removed, its name moves here, since stored objects may still acknowledge it.
+  "filter-order",
 ]);
 
 /** Warns about the names in an object's annotation that acknowledge nothing. */

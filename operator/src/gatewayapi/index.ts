@@ -105,7 +105,6 @@ export {
   type ExtensionPlans,
   extensionVersionId,
   isDeclaredGuard,
-  missingRequirementsOf,
   parseWorkloadAndPort,
   unsupportedPatches,
   validateExtension,
@@ -121,11 +120,9 @@ export {
   comparePrecedence,
   decidingCriterion,
   disallowedFilterProblems,
-  filterOrderErrorsOf,
   misdirectedRoute,
   type PrecedenceKey,
   publicLabel,
-  reorderingWarningsOf,
   routeForClass,
   type RuleAccess,
   ruleAffectingFiltersOf,
@@ -166,3 +163,4 @@ export { translateBuffers } from "./buffers.ts";
 export { budgetBytesOf } from "./namespace-budget.ts";
 export { ruleLabelOf } from "./route-prefixes.ts";
 export { type Bug, createBugContainment, describeBug, locateBug } from "./status/index.ts";
+export { sortByFilterRank, sortListenerFilters, swapEffectOf, toWrittenFilter } from "./order/index.ts";

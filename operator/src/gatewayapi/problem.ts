@@ -26,7 +26,7 @@ export type Problem = {
 export type FieldNote = { readonly field: string; readonly message: string };
 
 /** A warning for the status of a route. Without a `rule`, `check` reports it as `no-effect`. */
-export type RouteWarning = FieldNote & { readonly rule?: WarningRule | "filter-order" };
+export type RouteWarning = FieldNote & { readonly rule?: WarningRule };
 
 /** A warning for a condition that is true. `check` reports it under the name `rule`. */
 export const warningOf = (rule: WarningRule, message: string, field?: string): Problem => ({

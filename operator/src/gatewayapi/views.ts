@@ -307,7 +307,7 @@ export type RuleView = {
     readonly lists: readonly WrittenList[];
     /** Why the lists cannot run as they are written. */
     readonly obstacles: readonly { readonly field: string; readonly message: string }[];
-    /** The index among the rule's filters at which its RequestHeaderModifier must run, if it is to run as written. */
+    /** The index among the rule's filters at which its RequestHeaderModifier must run, if a later filter depends on it. */
     readonly modifierAt?: number;
   };
 };
@@ -374,10 +374,8 @@ export type ClassFilters = {
   readonly className: string;
   /** The Envoy filters that HTTPFilters may use. */
   readonly allowed: readonly string[];
-  /** The filters that the fixed order puts before those that it sorts by name. */
+  /** The targeting filters that run before those that are sorted by name. */
   readonly order: readonly string[];
-  /** Set if lists of filters run as they are written. */
-  readonly isAsWritten?: true;
   /** The namespaces that may have scripts, or `*`. Default: none. */
   readonly luaNamespaces?: readonly string[];
   /** The class's settings for filters, by the name of the filter. If undefined, the defaults apply. */

@@ -197,8 +197,7 @@ export const guardCases = {
     "a copy before its writer": {
       warned: onRule(tenant()) + onGateway("copy", copy),
       followed: {
-        "list both at the same place, with that filter first, in a class with ordering: AsWritten":
-          settings({ extensionFilters: { ordering: "AsWritten" } }) + listing(tenant(), copy),
+        "list both at the same place, with that filter first": listing(tenant(), copy),
       },
     },
     "no writer": {
@@ -341,16 +340,6 @@ export const guardCases = {
           gateway +
           onGateway("login", { ...basicAuth, except: [{ routes: [{ name: "shop", namespace: "shop" }] }] }) +
           ownToken,
-      },
-    },
-  },
-  "filter-order": {
-    "a list of addresses before a password": {
-      warned: settings() + listing(byAddress, basicAuth),
-      followed: {
-        "write the filters in the order in which they run": settings() + listing(basicAuth, byAddress),
-        "set extensionFilters.ordering: AsWritten in the MeshConfig of the GatewayClass, and add both to the files":
-          settings({ extensionFilters: { ordering: "AsWritten" } }) + listing(byAddress, basicAuth),
       },
     },
   },

@@ -22,7 +22,6 @@ export const checkRules = {
   "not-among-files": "A referenced object is not in the files; the cluster may have it.",
   "no-effect": "The object is valid but has no effect.",
   "lost-guard": "Another implementation's guard has no effect here, and nothing in the files replaces it.",
-  "filter-order": "Two filters do not run in the written order, and that can change a response.",
   "plain-http": "A module or a key set seems to come over plain HTTP from a server that is not in insecureHosts.",
   overlap: "Several listeners match the same hosts.",
   ...warningRules,

@@ -21,11 +21,8 @@ export type RequestFilter<Config = unknown> = {
   readonly counter?: string;
   /** Set by `xds` for a rate limit that spans the parts of a split route table: see `sharedCounters`. */
   readonly spansParts?: true;
-  /**
-   * Set for a rate limit: the names of the authenticating filters that the rule lists after it. The limit must run
-   * before them.
-   */
-  readonly precedes?: readonly string[];
+  /** Set for a rate limit that runs before an authentication filter of its list, and so must count failed attempts. */
+  readonly countsFailedLogins?: true;
   /**
    * Set for a filter that may change any header: the headers that it must leave alone, because guards of the same
    * requests set them and backends trust them. Never empty.

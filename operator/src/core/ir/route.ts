@@ -85,10 +85,6 @@ export type Route = {
   readonly extensionNamespaces?: readonly string[];
   /** Set in a route's copy for requests that skip some settings: the filters that mark those requests. */
   readonly skips?: readonly RequestFilter[];
-  /** @deprecated Never set: `action.causes` says why a route fails closed. */
-  readonly misorder?: string;
-  /** @deprecated Never set. Programs of 0.6.0 may read it. */
-  readonly detours?: readonly { readonly past: Origin; readonly refused?: RouteMatch; readonly isSettled?: true }[];
 };
 
 /** The filter of an HTTPFilter. */

@@ -19,16 +19,15 @@ export function filtersAllowedBy(mesh: ClassView["mesh"]): readonly string[] {
   return [...allowed, ...alsoAllowed];
 }
 
-/** Which filters a class allows, and in which order they run. `root` is the operator's namespace. */
+/** Which filters a class allows, and in which order the targeting ones run. `root` is the operator's namespace. */
 export function classFiltersOf(className: string, mesh: ClassView["mesh"], root?: string): ClassFilters {
-  const { extensionFilters: { order, ordering } = {}, rootNamespace = root, trafficExtensions } = mesh?.spec ?? {};
+  const { extensionFilters: { order } = {}, rootNamespace = root, trafficExtensions } = mesh?.spec ?? {};
   const luaNamespaces = [rootNamespace ?? [], trafficExtensions?.luaNamespaces ?? []].flat();
   const databases = geoIpDatabasesOf(mesh).map(([kind]) => kind);
   return {
     className,
     allowed: filtersAllowedBy(mesh),
     order: order ?? [],
-    ...(ordering === "AsWritten" && { isAsWritten: true }),
     luaNamespaces,
     settings: filterSettingsIn(mesh?.spec).settings,
     ...(databases.length > 0 && { databases }),

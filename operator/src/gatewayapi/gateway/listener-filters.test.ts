@@ -62,7 +62,7 @@ describe("checkListenerFilters()", () => {
   it("keeps the order, and does not merge what is named twice", () => {
     const { requests, ...rest } = check(extension("good"), extension("good"));
     assert.equal(requests.length, 2);
-    assert.deepEqual(rest, { swaps: [] });
+    assert.deepEqual(rest, {});
   });
 
   const refused: readonly [what: string, filter: ListenerFilter, reason: string, message: RegExp][] = [

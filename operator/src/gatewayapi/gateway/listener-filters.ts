@@ -21,14 +21,7 @@ import type { BackendView } from "../backends/index.ts";
 import { flattenProblem, joinProblems, type Problem, unusableFilterProblem } from "../problem.ts";
 import { classDenialProblem, type ClassFilters, connectionGuardOf, withRateLimitCounter } from "../filters/index.ts";
 import { type ListenerParentKind, parentKey } from "../listener-parents.ts";
-import {
-  filterSwapWarnings,
-  isMissingClaimsStub,
-  moveGlobalLimitsLast,
-  orderFilters,
-  orderProblemsIn,
-  toWrittenFilter,
-} from "../order/index.ts";
+import { isMissingClaimsStub, orderFilters, orderProblemsIn, toWrittenFilter } from "../order/index.ts";
 import type { Grants } from "../refs/index.ts";
 import {
   createReferences,
@@ -56,8 +49,6 @@ export type CheckedFilters = {
   readonly refusal?: Problem;
   /** Why the listener's references are not resolved. */
   readonly unresolved?: Problem;
-  /** The filters that run out of their written order, where that can change a response. */
-  readonly swaps?: readonly Problem[];
 };
 
 export type FilterTables = {
@@ -121,10 +112,12 @@ export function checkListenerFilters(
   });
   const outcomes = attached.flat().map(({ key, problem }) => ({ key, ...(problem && { problem }) }));
 
-  const settings = context.allowed();
   const written = listed.flatMap((each) => (each.kind === "filter" ? each.filter : []));
-  const requests = orderFilters({ inherited, targeting, written }, { place: "listener", settings });
-  const { obstacles, swaps } = problemsOfOrder(entries, requests, settings);
+  const requests = orderFilters(
+    { inherited, targeting, written },
+    { place: "listener", order: context.allowed()?.order },
+  );
+  const obstacles = orderProblemsIn(entries, requests, true).map((note) => ({ reason: invalidOrderReason, ...note }));
   const problemsOf = (kind: "refused" | "unresolved") =>
     listed.flatMap((each) => (each.kind === kind ? each.problem : []));
   const refusal = joinProblems([...problemsOf("refused"), ...obstacles]);
@@ -138,7 +131,6 @@ export function checkListenerFilters(
     ...(refusal && { refusal }),
     ...(unresolved && { unresolved }),
     ...(!isBlocked && blockIfNoClaims(requests)),
-    swaps,
   };
 }
 
@@ -168,24 +160,6 @@ function checkConnectionGuards(
     ...(hasOwnGuard(attached, owner) && { hasOwnGuard: true }),
     ...(unresolved && { unresolved, blocked: true }),
   };
-}
-
-/** What keeps a listener's filters from running as written or, with the fixed order, how they run instead. */
-function problemsOfOrder(
-  entries: readonly WrittenFilter[],
-  running: readonly RequestFilter[],
-  settings: ClassFilters | undefined,
-) {
-  if (settings?.isAsWritten)
-    return {
-      obstacles: orderProblemsIn(entries, running, true).map((note) => ({ reason: invalidOrderReason, ...note })),
-      swaps: [],
-    };
-  const always = filterSwapWarnings(entries, running);
-  const onSomeHosts = filterSwapWarnings(entries, moveGlobalLimitsLast(running))
-    .filter(({ message }) => !always.some((swap) => swap.message === message))
-    .map((swap) => ({ ...swap, message: `where a filter can change the route, ${swap.message}` }));
-  return { obstacles: [], swaps: [...always, ...onSomeHosts].map((swap) => ({ reason: "filter-order", ...swap })) };
 }
 
 /**

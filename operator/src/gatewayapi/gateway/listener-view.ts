@@ -95,12 +95,12 @@ function routeTableOf({ proxy, id }: ListenerContext, { port, protocol }: Checke
 }
 
 function conditionsOf(
-  { unresolved, warnings, filters }: CheckedListener,
+  { unresolved, warnings }: CheckedListener,
   { conflict }: ListenerContext,
   refusal: Problem | undefined,
 ): readonly DesiredCondition[] {
   return [
-    conditionFor(ListenerConditionAccepted, refusal, filters.swaps),
+    conditionFor(ListenerConditionAccepted, refusal),
     conflict === undefined
       ? summaryCondition(ListenerConditionConflicted, ListenerReasonNoConflicts, "")
       : trueCondition(ListenerConditionConflicted, conflict.reason, conflict.message),

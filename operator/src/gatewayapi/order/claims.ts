@@ -8,7 +8,7 @@ import { claimKeysOf, refuseAll, traitsOf } from "../../filters/index.ts";
 import { unusableFilterProblem } from "../problem.ts";
 
 /** The replacement for a guard that gets no claims. */
-export function missingClaimsStubFor<F extends RequestFilter>(guard: F): F {
+export function missingClaimsStubFor(guard: RequestFilter): RequestFilter {
   const key = keyOfOrigin(guard.origin);
   const cause = unusableFilterProblem(key, `HTTPFilter ${key} needs JWT claims, but no jwt or oidc runs before it`);
   return { ...guard, ...refuseAll, causes: [cause] };

@@ -22,7 +22,7 @@ export function flagEarlyFilters(filters: readonly RequestFilter[]): readonly Re
   const last = filters.findLastIndex(authenticates);
   const reader = firstDependentIndex(filters);
   return filters.map((filter, at) => {
-    const isPrecedingLimit = filter.precedes !== undefined && traitsOf(filter).limit === "local";
+    const isPrecedingLimit = filter.countsFailedLogins === true && traitsOf(filter).limit === "local";
     const followsReader = at >= reader && !authenticates(filter);
     const isEarly = at <= last && (isPrecedingLimit || (canShareSlot(filter) && !followsReader));
     return isEarly ? { ...filter, isEarly } : filter;

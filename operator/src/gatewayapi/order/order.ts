@@ -1,8 +1,7 @@
 // Sorts the HTTP filters of a listener, rule or backend into running order. A guard is any filter that fails closed.
-// The fixed order is the default for classes without named defaults, because an upgrade to `AsWritten` would change
-// what their guards see. With `AsWritten`, a list that cannot run is refused instead of reordered: the Gateway API
-// forbids moving a listener's filters, and a reordered list would no longer say what happens.
-import type { FilterList, RequestFilter, VirtualHost } from "../../core/ir/index.ts";
+// A list that cannot run as written is refused instead of reordered: the Gateway API forbids moving a listener's
+// filters, and a reordered list would no longer say what happens.
+import type { FilterList, RequestFilter } from "../../core/ir/index.ts";
 import {
   authenticates,
   countsByIdentity,
@@ -10,14 +9,11 @@ import {
   hasOrderNeed,
   isRateLimit,
   mayPauseStream,
-  mayReroute,
   metadataReadBy,
-  rateLimitsBeforeAuth,
   traitsOf,
 } from "../../filters/index.ts";
-import type { ClassFilters } from "../views.ts";
 import { givesClaims, missingClaimsStubFor, providesClaimsFor } from "./claims.ts";
-import { sortByFilterPhase, sortByFilterRank, sortListenerFilters, sortRuleFilters } from "./ranks.ts";
+import { sortByFilterPhase, sortByFilterRank, sortListenerFilters } from "./ranks.ts";
 import { pausesRequests } from "./swaps.ts";
 import { forgeableHeader } from "./identity.ts";
 import { metadataDependencyOn } from "./metadata.ts";
@@ -34,59 +30,44 @@ export type FilterLists = {
   readonly written?: FilterList;
 };
 
-export type OrderContext = {
+type OrderContext = {
   /** A `backend` is a backendRef or a Service. */
   readonly place: "listener" | "rule" | "backend";
-  readonly settings: Pick<ClassFilters, "order" | "isAsWritten"> | undefined;
+  /** The class's `extensionFilters.order`. */
+  readonly order?: readonly string[] | undefined;
   /** The filters that each request has passed before it gets here. */
   readonly before?: FilterList;
 };
 
 /**
- * Returns the filters in the order in which they run. It ranks them, and then moves each to where it gets what it
- * needs. With `ordering: AsWritten`, the written filters keep their order wherever Envoy can run them that way. The
- * caller rejects a list for which `orderProblemsIn` finds that this is not enough.
+ * Returns the filters in the order in which they run. It ranks the targeting filters, and then moves each to where it
+ * gets what it needs. The written filters keep their order wherever Envoy can run them that way. The caller rejects a
+ * list for which `orderProblemsIn` finds that this is not enough.
  */
-export function orderFilters(lists: FilterLists, { place: level, settings, before = [] }: OrderContext): FilterList {
+export function orderFilters(lists: FilterLists, { place, order = [], before = [] }: OrderContext): FilterList {
   const { inherited = [], targeting = [] } = lists;
-  const { order = [], isAsWritten = false } = settings ?? {};
-  const written = level === "listener" ? (lists.written ?? []) : recordLaterAuthFilters(lists.written ?? []);
-  const inPhases = (filters: FilterList) => (isAsWritten ? sortByFilterPhase(filters) : filters);
-  const rankedTargeting = inPhases((level === "backend" ? sortByFilterRank : sortListenerFilters)(targeting, order));
-  const unlisted = isAsWritten && level !== "listener" ? recordLaterAuthFilters(rankedTargeting) : rankedTargeting;
-  const ranked = [
-    ...unlisted,
-    ...(isAsWritten || level === "listener"
-      ? written
-      : (level === "rule" ? sortRuleFilters : sortByFilterRank)(written, order)),
-  ];
-  const isPinned: FilterTest = (filter) => isAsWritten && written.includes(filter);
+  const flagged = (filters: FilterList) => (place === "listener" ? filters : flagLimitsBeforeAuth(filters));
+  const rank = place === "backend" ? sortByFilterRank : sortListenerFilters;
+  const unlisted = flagged(sortByFilterPhase(rank(targeting, order)));
+  const written = flagged(lists.written ?? []);
+  const isPinned: FilterTest = (filter) => written.includes(filter);
   const orderedInherited = moveGuardsAfterInputs(
-    inPhases(sortListenerFilters(inherited, order)),
+    sortByFilterPhase(sortListenerFilters(inherited, order)),
     before,
-    () => true,
     () => false,
   );
-  const orderedOwn = moveGuardsAfterInputs(
-    ranked,
-    [...before, ...orderedInherited],
-    (filter) => unlisted.includes(filter),
-    isPinned,
-  );
-  const all = orderByNeeds([...orderedInherited, ...orderedOwn], isPinned);
+  const orderedOwn = moveGuardsAfterInputs([...unlisted, ...written], [...before, ...orderedInherited], isPinned);
+  const all = moveBodyReadersFirst(moveLimitsAfterAuth([...orderedInherited, ...orderedOwn], isPinned), isPinned);
   // CORS has its own entry at the start of Envoy's chain, directly after the listener's filters.
-  return level === "listener" ? all : movedToEnd(all, (filter) => !traitsOf(filter).isCors);
+  return place === "listener" ? all : movedToEnd(all, (filter) => !traitsOf(filter).isCors);
 }
 
-/**
- * Records in each rate limit the authentication filters that are written after it, since it must count their failed
- * attempts.
- */
-const recordLaterAuthFilters = (filters: FilterList): FilterList =>
-  filters.map((filter, index) => {
-    const authFilters = isRateLimit(traitsOf(filter)) ? filters.slice(index + 1).filter(authenticates) : [];
-    return authFilters.length === 0 ? filter : { ...filter, precedes: authFilters.map((login) => login.filter) };
-  });
+const flagLimitsBeforeAuth = (filters: FilterList): FilterList =>
+  filters.map((filter, index) =>
+    isRateLimit(traitsOf(filter)) && filters.slice(index + 1).some(authenticates)
+      ? { ...filter, countsFailedLogins: true }
+      : filter,
+  );
 
 /** Moves some of the first `count` filters to the end of that group. */
 function movedToEnd<F>(filters: readonly F[], moves: (filter: F) => boolean, count = filters.length): readonly F[] {
@@ -94,13 +75,8 @@ function movedToEnd<F>(filters: readonly F[], moves: (filter: F) => boolean, cou
   return [...head.filter((filter) => !moves(filter)), ...head.filter(moves), ...filters.slice(count)];
 }
 
-/** Moves guards after the filters of their list that provide the metadata, headers or claims that they check. */
-function moveGuardsAfterInputs(
-  filters: FilterList,
-  before: FilterList,
-  isUnlisted: FilterTest,
-  isPinned: FilterTest,
-): FilterList {
+/** Moves targeting guards after the filters that provide the metadata, headers or claims that they check. */
+function moveGuardsAfterInputs(filters: FilterList, before: FilterList, isPinned: FilterTest): FilterList {
   const withMetadata = moveGuardsAfterWriters(
     filters,
     before,
@@ -109,7 +85,7 @@ function moveGuardsAfterInputs(
     (guard, writer, earlier) => metadataDependencyOn(guard, writer, earlier.slice(0, earlier.lastIndexOf(guard))),
   );
   return moveGuardsAfterClaims(
-    moveGuardsAfterWriters(withMetadata, before, isUnlisted, forgeableHeader),
+    moveGuardsAfterWriters(withMetadata, before, (each) => !isPinned(each), forgeableHeader),
     before,
     isPinned,
   );
@@ -136,16 +112,12 @@ function moveGuardsAfterWriters(
  * owner's authentication filter, because that owner could then choose the claims. A guard that gets no claims, and
  * would then admit everybody, is replaced by a filter that refuses all requests.
  */
-export function moveGuardsAfterClaims<F extends RequestFilter>(
-  filters: readonly F[],
-  before: FilterList,
-  isPinned: FilterTest = () => false,
-): readonly F[] {
+function moveGuardsAfterClaims(filters: FilterList, before: FilterList, isPinned: FilterTest): FilterList {
   const isGuard = (filter: RequestFilter) => decidesByClaims(traitsOf(filter));
   const guardsLackingClaims = filters.filter((filter) => isGuard(filter) && !providesClaimsFor(before, filter));
   if (guardsLackingClaims.length === 0) return filters;
   const claimProviderIndex = (guard: RequestFilter) => filters.findIndex((filter) => givesClaims(filter, guard));
-  const failsOpen = (guard: F) =>
+  const failsOpen = (guard: RequestFilter) =>
     guardsLackingClaims.includes(guard) && claimProviderIndex(guard) < 0 && traitsOf(guard).opensWithoutClaims;
   const closed = filters.map((each) => (failsOpen(each) ? missingClaimsStubFor(each) : each));
   return movedToEnd(
@@ -154,10 +126,6 @@ export function moveGuardsAfterClaims<F extends RequestFilter>(
     Math.max(...guardsLackingClaims.map(claimProviderIndex)) + 1,
   );
 }
-
-/** Moves the filters that need authentication or the whole body to a position where they get it. */
-export const orderByNeeds = (filters: FilterList, isPinned: FilterTest = () => false): FilterList =>
-  moveBodyReadersFirst(moveLimitsAfterAuth(filters, isPinned), isPinned);
 
 /** Moves the limits that count by client identity after all authentication filters. */
 const moveLimitsAfterAuth = (filters: FilterList, isPinned: FilterTest): FilterList =>
@@ -175,23 +143,4 @@ function moveBodyReadersFirst(filters: FilterList, isPinned: FilterTest): Filter
   );
   if (start === -1) return filters;
   return [...filters.slice(0, start), ...movedToEnd(filters.slice(start), (filter) => !needsBody(filter))];
-}
-
-/**
- * Moves a listener's global limits after its other filters, if these may change a request's route. Such a limit counts
- * only requests whose route has a backend. A limit before an authentication filter stays, because it must count failed
- * attempts. With `ordering: AsWritten` all stay, and `xds` gives them a temporary route.
- */
-export function withLimitsAfterRouting(host: VirtualHost, settingsOf: () => OrderContext["settings"]): VirtualHost {
-  const { filters = [] } = host;
-  if (!filters.some(isGlobalLimit) || !mayReroute(host) || settingsOf()?.isAsWritten) return host;
-  return { ...host, filters: moveGlobalLimitsLast(filters) };
-}
-
-const isGlobalLimit: FilterTest = (filter) => traitsOf(filter).limit === "global";
-
-/** The fixed order of a listener's filters on the hosts where a request can change its route. */
-export function moveGlobalLimitsLast(filters: FilterList): FilterList {
-  const limitsBeforeAuth = rateLimitsBeforeAuth(filters);
-  return movedToEnd(filters, (filter) => isGlobalLimit(filter) && !limitsBeforeAuth.includes(filter));
 }

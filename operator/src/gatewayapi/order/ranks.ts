@@ -1,20 +1,16 @@
-// Sorts filters into the fixed order, which applies to those without a written order, and to all filters of rules with
-// `ordering: Fixed`. Stored objects rely on each detail, so test/golden/filter-order records it.
+// Sorts the filters that have no written order, because they are attached to their targets. Stored objects rely on each
+// detail, so test/golden/filter-order records it.
 import type { FilterList, RequestFilter } from "../../core/ir/index.ts";
 import { compareText } from "../../core/lib/index.ts";
-import { callsAuthServer, hasOrderNeed, isRateLimit, reroutesByRequestData, traitsOf } from "../../filters/index.ts";
+import { callsAuthServer, hasOrderNeed, reroutesByRequestData, traitsOf } from "../../filters/index.ts";
 
-/**
- * Sorts filters by `rankOf`, then by the class's `order`, with those that it does not list last, and then by name. A
- * rate limit stays before the authentication filters that are written after it.
- */
+/** Sorts filters by `rankOf`, then by the class's `order`, with those that it does not list last, and then by name. */
 export function sortByFilterRank(filters: FilterList, order: readonly string[]): FilterList {
   const positionOf = ({ filter }: RequestFilter) => (order.includes(filter) ? order.indexOf(filter) : order.length);
-  const sorted = filters.toSorted(
+  return filters.toSorted(
     (left, right) =>
       rankOf(left) - rankOf(right) || positionOf(left) - positionOf(right) || compareText(left.filter, right.filter),
   );
-  return sorted.filter(({ precedes }) => precedes !== undefined).reduce(moveLimitBeforeAuth, sorted);
 }
 
 function rankOf(filter: RequestFilter): number {
@@ -24,11 +20,6 @@ function rankOf(filter: RequestFilter): number {
   if (traits.provides === "country") return 1;
   if (hasOrderNeed(traits, "finalRequest")) return 4;
   return callsAuthServer(filter) ? 2 : 3;
-}
-
-function moveLimitBeforeAuth(filters: FilterList, limit: RequestFilter): FilterList {
-  const position = filters.findIndex((filter) => filter === limit || limit.precedes?.includes(filter.filter));
-  return filters.filter((filter) => filter !== limit).toSpliced(position, 0, limit);
 }
 
 /**
@@ -57,21 +48,4 @@ function phaseOf(filter: RequestFilter): number {
   if (traits.isByAddress || traits.provides === "country") return 1;
   if (traits.authenticates) return 2;
   return traits.changesMessages ? 4 : 3;
-}
-
-/**
- * Sorts the filters of a rule. Error pages come first, the last one outermost. The authentication filters that call a
- * server follow in their written order, with the rate limits that are written before them, but after the GeoIP lookup.
- */
-export function sortRuleFilters(filters: FilterList, order: readonly string[]): FilterList {
-  const lastAuthServerIndex = filters.findLastIndex(callsAuthServer);
-  const errorPages = filters.filter((filter) => traitsOf(filter).replacesResponses).toReversed();
-  const geoIpLookups =
-    lastAuthServerIndex === -1 ? [] : filters.filter((filter) => traitsOf(filter).provides === "country");
-  const authAndLimits = filters
-    .slice(0, lastAuthServerIndex + 1)
-    .filter((filter) => callsAuthServer(filter) || isRateLimit(traitsOf(filter)));
-  const first = [...errorPages, ...geoIpLookups, ...authAndLimits];
-  const rest = filters.filter((filter) => !first.includes(filter));
-  return [...first, ...sortByFilterRank(rest, order)];
 }

@@ -1,5 +1,5 @@
 // Compares the order in which a user has listed filters with the order in which Envoy runs them, and reports the
-// differences as warnings (`filterSwapWarnings`) or, for `ordering: AsWritten`, as errors.
+// differences that matter.
 import type { FilterList, RequestFilter } from "../../core/ir/index.ts";
 import { traitsOf } from "../../filters/index.ts";
 import type { FieldNote } from "../problem.ts";
@@ -43,15 +43,6 @@ function filterPairsOf(written: readonly WrittenFilter[], running: FilterList) {
     })),
   );
 }
-
-/** Describes each swap that can change a response, at the later of its two filters. */
-export const filterSwapWarnings = (written: readonly WrittenFilter[], running: FilterList): readonly FieldNote[] =>
-  filterPairsOf(written, running).flatMap(({ first, second, isSwapped, need }) => {
-    const effect = isSwapped ? swapEffectOf(first, second) : undefined;
-    const why = isSwapped && need !== undefined ? `because ${need}` : effect && `so ${effect}`;
-    const message = `${second.title} runs before ${first.title}, which is written first, ${why}`;
-    return why === undefined ? [] : { field: second.field, message };
-  });
 
 /**
  * Says which filters must move before a list can run as it is written. A swap without observable effect is allowed,

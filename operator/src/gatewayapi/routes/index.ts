@@ -26,12 +26,7 @@ export { readerWithCredentials, readerWithFailover, withBackendCredentials } fro
 export { buildInboundRule, type ReceivedRule } from "./hosts/received-rule.ts";
 export { withFiltersInRunOrder, withRuleFilters } from "./running-order.ts";
 export { restoreUserForExtensions } from "./guards/service-logins.ts";
-export {
-  filterOrderErrorsOf,
-  filtersMovedEarlyIn,
-  reorderingWarningsOf,
-  withFilterOrderErrors,
-} from "./written-order.ts";
+export { withFilterOrderErrors } from "./written-order.ts";
 export { delaysFailover, missedFailoverWarning } from "./forwarding/slow-failover.ts";
 export { createRouteDefaults, translateRouteDefaults } from "./forwarding/defaults.ts";
 export { createSmallBucketTables, type LimitUse, limitUsesOf } from "./hosts/small-tables.ts";

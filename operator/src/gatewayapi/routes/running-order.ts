@@ -50,7 +50,7 @@ export function withFiltersInRunOrder(
 ): Route {
   if (filtersOfRoute(route).length === 0) return route;
   const inOrder = (place: "rule" | "backend", lists: FilterLists, before: FilterList) =>
-    orderFilters(lists, { place, settings: Object.values(lists).flat().length > 1 ? settingsOf() : undefined, before });
+    orderFilters(lists, { place, order: (lists.targeting?.length ?? 0) > 1 ? settingsOf()?.order : [], before });
   const {
     session = [],
     targeting = [],

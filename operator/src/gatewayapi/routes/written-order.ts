@@ -1,5 +1,4 @@
-// Checks whether a rule's filters can run in the order in which they are listed. If not, a class with `ordering:
-// AsWritten` rejects the rule, and one with the fixed order reorders the filters and warns:
+// Checks whether a rule's filters can run in the order in which they are listed, and rejects the rule if not:
 // docs/reference/filter-laws.md
 import {
   filtersOfRule,
@@ -11,19 +10,14 @@ import {
 import { headerModifier, isFilterOf, keptHeaders } from "../../filters/index.ts";
 import { withRuleProblems } from "../conditions.ts";
 import { formatList } from "../messages.ts";
-import { filterSwapWarnings, orderFilters, orderProblemsIn, swapEffectOf, toWrittenFilter } from "../order/index.ts";
+import { orderFilters, orderProblemsIn, swapEffectOf, toWrittenFilter } from "../order/index.ts";
 import { describeProblems, type FieldNote, type Problem } from "../problem.ts";
-import type { ClassFilters, RulesView, RuleView, WrittenFilter, WrittenList } from "../views.ts";
+import type { RulesView, RuleView, WrittenFilter, WrittenList } from "../views.ts";
 import { isSessionFilter, withRuleFilters } from "./running-order.ts";
 import { failClosedRoute } from "./close.ts";
 
 const filtersIn = (entries: readonly WrittenFilter[]): readonly RequestFilter[] =>
   entries.flatMap(({ filter }) => filter ?? []);
-
-const runningOrderOf = (
-  { place: level, targeting, entries }: WrittenList,
-  settings: Parameters<typeof orderFilters>[1]["settings"],
-) => orderFilters({ targeting, written: filtersIn(entries) }, { place: level, settings });
 
 /** The entry of a rule's RequestHeaderModifier, if a later filter depends on it. It then becomes a filter itself. */
 const earlyModifierIn = ({ place: level, entries }: WrittenList): WrittenFilter | undefined =>
@@ -32,13 +26,14 @@ const earlyModifierIn = ({ place: level, entries }: WrittenList): WrittenFilter 
       level === "rule" && entry.isModifier && entries.slice(index + 1).some((later) => swapEffectOf(entry, later)),
   );
 
-/** How a class with `ordering: AsWritten` runs the lists of a rule and its backendRefs. */
+/** What it takes to run the lists of a rule and its backendRefs as they are written. */
 export function writtenOrderOf(lists: readonly WrittenList[]): RuleView["order"] {
   if (lists.length === 0) return undefined;
   const obstacles = lists.flatMap((list) => {
     const early = earlyModifierIn(list);
     const entries = list.entries.filter((entry) => entry !== early);
-    return orderProblemsIn(entries, runningOrderOf(list, { order: [], isAsWritten: true }));
+    const running = orderFilters({ targeting: list.targeting, written: filtersIn(list.entries) }, list);
+    return orderProblemsIn(entries, running);
   });
   const [modifierAt] = lists.flatMap((list) => {
     const modifier = earlyModifierIn(list);
@@ -48,7 +43,7 @@ export function writtenOrderOf(lists: readonly WrittenList[]): RuleView["order"]
 }
 
 /** Makes the RequestHeaderModifier of a route a filter at this index of its list, since Envoy would apply it after all filters. */
-export function withHeaderModifierAt(index: number, { requestHeaders, ...route }: Route): Route {
+function withHeaderModifierAt(index: number, { requestHeaders, ...route }: Route): Route {
   if (requestHeaders === undefined) return route;
   const all = filtersOfRule(route);
   const modifier = { filter: headerModifier.name, config: requestHeaders };
@@ -59,21 +54,12 @@ export function withHeaderModifierAt(index: number, { requestHeaders, ...route }
 
 const asProblem = (note: FieldNote): Problem => ({ reason: "IncompatibleFilters", ...note });
 
-/** Why a class with these settings rejects the order of some rules. */
-export const filterOrderErrorsOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly Problem[] =>
-  rules.flatMap((rule) => ruleOrderErrors(rule, settings));
+/** Why the lists of a rule cannot run as they are written. */
+export const ruleOrderErrors = ({ order }: RuleView): readonly Problem[] => order?.obstacles.map(asProblem) ?? [];
 
-export const ruleOrderErrors = ({ order }: RuleView, settings: ClassFilters | undefined): readonly Problem[] =>
-  (settings?.isAsWritten && order?.obstacles.map(asProblem)) ?? [];
-
-/** The reorderings by which a class with the fixed order can change the responses of these rules. */
-export const reorderingWarningsOf = ({ rules }: RulesView, settings: ClassFilters | undefined): readonly FieldNote[] =>
-  settings?.isAsWritten
-    ? []
-    : rules.flatMap(
-        ({ order }) =>
-          order?.lists.flatMap((list) => filterSwapWarnings(list.entries, runningOrderOf(list, settings))) ?? [],
-      );
+/** A route of a rule without such errors, with its RequestHeaderModifier at the written place. */
+export const withModifierAsWritten = ({ order }: RuleView, route: Route): Route =>
+  order?.modifierAt === undefined ? route : withHeaderModifierAt(order.modifierAt, route);
 
 /** Drops the rules that these problems are about. */
 export function withFilterOrderErrors(view: RulesView, problems: readonly Problem[]): RulesView {
@@ -103,7 +89,7 @@ export function withFilterOrderErrors(view: RulesView, problems: readonly Proble
  * response. Each is listed once for each filter that it overtakes. Filters that target the rule have no written
  * position to preserve.
  */
-export function filtersMovedEarlyIn(route: Route) {
+function filtersMovedEarlyIn(route: Route) {
   const filters = filtersOfRule(route);
   if (!filters.some(({ isEarly }) => isEarly)) return [];
   const written = filters
@@ -118,11 +104,11 @@ export function filtersMovedEarlyIn(route: Route) {
 }
 
 /** Makes a host's routes fail closed if the host's extensions keep their filters from running as written. */
-export function failClosedIfReordered(host: VirtualHost, settingsOf: () => ClassFilters | undefined): VirtualHost {
+export function failClosedIfReordered(host: VirtualHost): VirtualHost {
   if (host.rerouting !== "early") return host;
   const routes = host.routes.map((route): Route => {
     const [found] = filtersMovedEarlyIn(route);
-    if (found === undefined || !settingsOf()?.isAsWritten) return route;
+    if (found === undefined) return route;
     const { first, second, effect } = found;
     const message = `move ${second.title} before ${first.title}: a TrafficExtension of phase AUTHZ makes it run first, so ${effect}`;
     return failClosedRoute(route, [asProblem({ field: `${route.origin.field}.filters`, message })]);

@@ -1,5 +1,5 @@
 // Indexes the problems that show only on a virtual host by the object whose status must report them.
-import { gatewayOf, type VirtualHost } from "../../core/ir/index.ts";
+import type { VirtualHost } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 
 /** `about` is the key of the object whose status reports the finding. */
@@ -16,10 +16,10 @@ export function indexHostFindings<F extends HostFinding>(
   find: (host: VirtualHost) => readonly F[],
 ) {
   const hostsByObject = graph.index(name, hosts, (host) => find(host).map(({ about }) => about));
-  return function* (about: string): Generator<{ readonly gateway: string; readonly found: readonly F[] }> {
+  return function* (about: string): Generator<readonly F[]> {
     for (const key of [...(hostsByObject.get(about) ?? [])].toSorted()) {
       const host = hosts.get(key);
-      if (host) yield { gateway: gatewayOf(host.proxy), found: find(host).filter((each) => each.about === about) };
+      if (host) yield find(host).filter((each) => each.about === about);
     }
   };
 }

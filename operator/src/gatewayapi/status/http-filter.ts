@@ -107,7 +107,7 @@ export function createFilterStatuses(
 
   const unreachedPathsAt = createUnreachedPaths(graph, virtualHosts);
   const assumptionWarningsOf = createAssumptionWarnings(graph, sources);
-  const orderGapsAt = createOrderProblemFinder(graph, virtualHosts, classFilters);
+  const orderGapsAt = createOrderProblemFinder(graph, virtualHosts);
 
   /** Reports a filter that no class allows. While there is no GatewayClass at all, it reports nothing. */
   function notAllowedAnywhere(key: string, view: FilterView & { kind: "valid" }): Problem | undefined {
@@ -409,7 +409,7 @@ function createUnreachedPaths(
     unreachedPathsOf(host).map(({ filter, isVital, ...problem }) => ({ about: `${filter} ${isVital}`, problem })),
   );
   return (key, isVital = false) => {
-    const [first] = unreachedPathFindings(`${key} ${isVital}`);
-    return (first?.found ?? []).map(({ problem }) => ({ reason: HTTPFilterReasonConflicted, ...problem }));
+    const [first = []] = unreachedPathFindings(`${key} ${isVital}`);
+    return first.map(({ problem }) => ({ reason: HTTPFilterReasonConflicted, ...problem }));
   };
 }

@@ -1,20 +1,6 @@
-//  ("logins") =>
-import {
-  describeRoute,
-  type FilterList,
-  isAlwaysSkipped,
-  keyOfOrigin,
-  type RequestFilter,
-  type Route,
-} from "../../core/ir/index.ts";
-import {
-  type FilterWarning,
-  headerUseOf,
-  isRateLimit,
-  rateOf,
-  restrictsAccess,
-  traitsOf,
-} from "../../filters/index.ts";
+// Warns about a guard that an earlier one makes useless: a second login by the same header, or a looser limit.
+import { describeRoute, type FilterList, keyOfOrigin, type RequestFilter, type Route } from "../../core/ir/index.ts";
+import { type FilterWarning, headerUseOf, rateOf, traitsOf } from "../../filters/index.ts";
 import { coversPaths } from "../../access/index.ts";
 
 const titleOf = ({ origin }: RequestFilter): string => `HTTPFilter ${keyOfOrigin(origin)}`;
@@ -66,26 +52,4 @@ function isLooserLimit(limit: RequestFilter, other: RequestFilter): boolean {
   const [own, outer] = [limit, other].map(rateOf);
   if (own === undefined || outer === undefined || traitsOf(limit).limit !== traitsOf(other).limit) return false;
   return [own.keys, ""].includes(outer.keys) && own.perSecond > outer.perSecond && own.burst >= outer.burst;
-}
-
-/**
- * Warns about a filter that checks the client's address, if the fixed order puts it after an authentication filter with
- * the same target.
- */
-export function* warnOfEarlierAuth(
-  filter: RequestFilter,
-  earlierInList: FilterList,
-  route: Route,
-): Generator<FilterWarning> {
-  const traits = traitsOf(filter);
-  if (!traits.isByAddress || !(isRateLimit(traits) || restrictsAccess(traits)) || isAlwaysSkipped(filter)) return;
-  const authFilter = earlierInList.find((each) => traitsOf(each).authenticates && !isAlwaysSkipped(each));
-  if (authFilter === undefined) return;
-  const effect = traits.limit
-    ? "it does not count failed authentication attempts"
-    : "the clients that it refuses can still try passwords";
-  yield [
-    "behind-login",
-    `this filter runs after ${titleOf(authFilter)} for ${describeOrigin(route)}, so ${effect}; with extensionFilters.ordering: AsWritten in the MeshConfig of the class, it runs first`,
-  ];
 }

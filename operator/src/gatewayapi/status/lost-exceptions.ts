@@ -17,7 +17,7 @@ export function createIgnoredExceptions(graph: Graph, store: Store, hosts: Table
   const ignoredAt = indexHostFindings(graph, "hostsWithLostExceptions", hosts, ignoredExceptionsOn);
   return (object) => {
     const ignored = ignoredAt(`${object.kind} ${storeKeyOf(object)}`);
-    const found = [...new Set(ignored.flatMap((each) => each.found.map(({ rule }) => rule)))].toSorted();
+    const found = [...new Set(ignored.flatMap((each) => each.map(({ rule }) => rule)))].toSorted();
     if (found.length === 0) return missingRouteProblems(object, store);
     const message = `an exception is ignored for ${formatList(found)}, because a rewrite, or a header such as X-Original-URL that another namespace sets, could lead to a guarded path; remove that header, or move the exempt requests to a route that rewrites only to exempt paths, and list that route in except.routes`;
     return [{ reason: "no-effect", message, isWarning: true }, ...missingRouteProblems(object, store)];

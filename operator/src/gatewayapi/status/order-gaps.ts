@@ -1,4 +1,4 @@
-//  ("login") =>
+// Finds the problems that an HTTPFilter has because of the filters that run before and after it.
 import { HTTPFilterReasonClaimsUnknown } from "@gatewright/crd-types/config/v1";
 import { warnOfRewrittenPath } from "../../access/index.ts";
 import {
@@ -46,10 +46,9 @@ import {
   toWrittenFilter,
 } from "../order/index.ts";
 import type { Problem } from "../problem.ts";
-import { delaysFailover, filtersMovedEarlyIn, missedFailoverWarning } from "../routes/index.ts";
-import type { ClassFilters } from "../views.ts";
+import { delaysFailover, missedFailoverWarning } from "../routes/index.ts";
 import { indexHostFindings } from "./findings.ts";
-import { warnOfEarlierAuth, warnOfEarlierGuards } from "./ineffective-guards.ts";
+import { warnOfEarlierGuards } from "./ineffective-guards.ts";
 
 /**
  * A problem that an HTTPFilter has because of its position in the order. Its status names only the first of each
@@ -57,10 +56,10 @@ import { warnOfEarlierAuth, warnOfEarlierGuards } from "./ineffective-guards.ts"
  */
 type OrderProblem = { readonly about: string; readonly kind: string; readonly problem: Problem };
 
-const warning = ({ origin }: RequestFilter, [kind, message]: FilterWarning, reason = "no-effect"): OrderProblem => ({
+const warning = ({ origin }: RequestFilter, [kind, message]: FilterWarning): OrderProblem => ({
   about: keyOfOrigin(origin),
   kind,
-  problem: { reason: isWarningRule(kind) ? kind : reason, message, isWarning: true },
+  problem: { reason: isWarningRule(kind) ? kind : "no-effect", message, isWarning: true },
 });
 
 const describeOrigin = (origin: Origin): string => describeRoute(origin.kind, keyOfOrigin(origin));
@@ -68,13 +67,10 @@ const describeOrigin = (origin: Origin): string => describeRoute(origin.kind, ke
 export function createOrderProblemFinder(
   graph: Graph,
   hosts: Table<VirtualHost>,
-  classFilters: Table<ClassFilters>,
 ): (filter: string) => readonly Problem[] {
   const findingsOf = indexHostFindings(graph, "hostsWithOrderGaps", hosts, orderProblemsOfHost);
   return (key) => {
-    const own = findingsOf(key).flatMap(({ gateway, found }) =>
-      found.filter(({ kind }) => kind !== "behind-login" || !classFilters.get(gateway)?.isAsWritten),
-    );
+    const own = [...findingsOf(key)].flat();
     return [...Map.groupBy(own, ({ kind }) => kind).values()].flatMap(([first]) => first?.problem ?? []);
   };
 }
@@ -90,23 +86,11 @@ function orderProblemsOfHost(host: VirtualHost): readonly OrderProblem[] {
         ? []
         : [
             ...filterPathsOf(host, route).flatMap((path) => orderProblemsOnPath(path, route, host)),
-            ...reorderWarnings(route),
             ...failoverWarnings(host, route),
           ],
     ),
   ];
 }
-
-/**
- * Warns about the filters that an extension makes run ahead of others. A global limit has a warning of its own for
- * that.
- */
-const reorderWarnings = (route: Route): readonly OrderProblem[] =>
-  filtersMovedEarlyIn(route).flatMap(({ first, second: { filter }, effect }) => {
-    if (filter?.origin === undefined || (first.filter && traitsOf(first.filter).limit === "global")) return [];
-    const message = `this filter runs before ${first.title} for ${describeOrigin(route.origin)}, ${earlyAuthReason}, so ${effect}`;
-    return warning(filter, ["overtakes", message], "filter-order");
-  });
 
 /**
  * Warns about the HTTPFilters that can make an upload miss a standby. A route's status warns of its own ExternalAuth.
@@ -144,7 +128,6 @@ function orderProblemsOnPath(path: FilterPath, route: Route, host: VirtualHost):
             );
       const earlier = filtersBefore(path, owner);
       const later = filtersAfter(path, owner);
-      const isTargeting = (each: RequestFilter) => owner === "serviceChecks" || each.isTargeting === true;
       const position = { earlier, list, index, later, isOfListener: owner === "listener" };
       const passage = { host, route, lists: listOwners.map((each) => path[each]) };
       const own = filterWarningOf(filter, passage) ?? warnOfRewrittenPath(filter, passage);
@@ -154,7 +137,6 @@ function orderProblemsOnPath(path: FilterPath, route: Route, host: VirtualHost):
         ...warnOfEarlyCopy(filter, position, route),
         ...warnOfUncountedRequests(filter, position, route),
         ...warnOfEarlierGuards(filter, [...earlier, ...list.slice(0, index)], route),
-        ...(isTargeting(filter) ? warnOfEarlierAuth(filter, list.slice(0, index).filter(isTargeting), route) : []),
         ...(own ? [own] : []),
       ].map((each) => warning(filter, each));
     }),
@@ -269,7 +251,7 @@ function* warnOfEarlyCopy(
     for (const entry of metadataCopiedFrom(writer, filter).filter((each) => !written.includes(each)))
       yield [
         "missing-metadata",
-        `this filter copies ${describeMetadataEntry(entry)}, which is empty when it runs: for ${describeOrigin(origin)}, ${toWrittenFilter(writer, "").title} writes it only later; list both at the same place, with that filter first, in a class with ordering: AsWritten`,
+        `this filter copies ${describeMetadataEntry(entry)}, which is empty when it runs: for ${describeOrigin(origin)}, ${toWrittenFilter(writer, "").title} writes it only later; list both at the same place, with that filter first`,
       ];
 }
 

@@ -78,9 +78,8 @@ export function createServedRules(
         withNackedClusters(withRuleProblems(baseRules, []), refusedClusters),
         denials,
       );
-      const allowed = baseRules.rules.some(dependsOnClass)
-        ? rulesForClass(classFilters.get(gateway), withBackendErrors)
-        : withBackendErrors;
+      const settings = baseRules.rules.some(dependsOnClass) ? classFilters.get(gateway) : undefined;
+      const allowed = rulesForClass(settings, withBackendErrors);
       const unserved = unservedRules?.get(key)?.filter((rule) => rule.gateway === gateway) ?? [];
       const built = withUnservedRules(withHostLevelErrors(allowed, closed), unserved);
       const view = withBudgetProblem(

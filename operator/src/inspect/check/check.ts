@@ -1,12 +1,10 @@
 // The core of `gatewright check`: reads manifests, translates them offline as the operator would, and collects the
 // errors and warnings. A stub is a made-up object that replaces one that the files lack.
-import type { DefaultsName } from "@gatewright/crd-types/internal";
 import { type Change, storedKinds } from "../../core/store/index.ts";
 import { describeBug, unknownAcknowledgements } from "../../gatewayapi/index.ts";
 import type { PlaceholderValues } from "./as-applied.ts";
 import { findEnvoyRejections, type Validate } from "./envoy-validation.ts";
 import { assumeMissingParents } from "./assumed.ts";
-import { reportListenerFilterOrder } from "./filter-order.ts";
 import {
   type Finding,
   formatIdentity,
@@ -17,7 +15,7 @@ import {
 } from "./finding.ts";
 import type { WrittenObject } from "./documents.ts";
 import { reportAndStubReferences } from "./missing-references.ts";
-import { reportDanglingReferences } from "./report-translation.ts";
+import { reportDanglingReferences } from "./dangling-references.ts";
 import { checkForeignPolicies } from "./foreign-policies.ts";
 import { type Input, readInputs } from "./read.ts";
 import { createFindingReporter } from "./reporter.ts";
@@ -37,8 +35,6 @@ export type CheckOptions = {
   readonly controllerName: string;
   /** The GatewayClass that is assumed to exist. */
   readonly gatewayClass: string;
-  /** The defaults of a class that names none. */
-  readonly defaults?: DefaultsName | undefined;
   readonly rootNamespace: string;
   /** The current time, for warnings about the validity of certificates. */
   readonly nowMs: number;
@@ -93,7 +89,7 @@ export function translateInputs(inputs: readonly Input[], options: CheckOptions)
 }
 
 function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModules = false) {
-  const { controllerName, gatewayClass, defaults, rootNamespace, nowMs, isComplete } = options;
+  const { controllerName, gatewayClass, rootNamespace, nowMs, isComplete } = options;
   const clusterKinds = {
     ...createClusterKinds(options.channel, options.kubernetesMinor),
     hasOverlay: options.hasOverlay === true,
@@ -154,7 +150,6 @@ function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModul
     translateOnce(some, {
       controllerName,
       rootNamespace,
-      defaults,
       nowMs,
       absent: clusterKinds.absent,
       assumesModules,
@@ -166,11 +161,9 @@ function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModul
       },
     });
   const translated = translate(allObjects);
-  const mayBeAsWritten = defaults === undefined && !changes.some(({ kind }) => kind === "GatewayClass");
-  const conditions = { reporter, assumed: assumed.names, isWritten, isComplete, mayBeAsWritten };
+  const conditions = { reporter, assumed: assumed.names, isWritten, isComplete };
   const stubs = reportAndStubReferences(translated, conditions, controllerName);
   const translationRun = { changes: [...allObjects, ...stubs], translated, translate, reporter };
-  if (mayBeAsWritten) reportListenerFilterOrder(translationRun);
   for (const finding of checkForeignPolicies({ foreign, objects }, translated, assumed.names)) collector.add(finding);
   reportDanglingReferences(presentObjects, { reporter, controllerName, isComplete });
   return { result, written, rendered: translationRun };

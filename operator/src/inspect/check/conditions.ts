@@ -36,11 +36,10 @@ export type ConditionOptions = {
   readonly assumed: ReadonlySet<string>;
   readonly isWritten: (kind: StoredKind, key: string) => boolean;
   readonly isComplete: boolean;
-  /** Set if the files lack the GatewayClass, so that the cluster may order filters in either way. */
-  readonly mayBeAsWritten?: boolean;
 };
 
-export function reportObjectProblems(translated: Translated, options: ConditionOptions): void {
+/** Reports all problems that a translation shows. A warning that needs no files belongs in `gatewayapi/warnings`. */
+export function reportTranslation(translated: Translated, options: ConditionOptions): void {
   reportRoutes(translated, options);
   reportFilters(translated, options);
   reportTlsPolicies(translated, options);
@@ -71,11 +70,7 @@ function reportRoutes(translated: Translated, options: ConditionOptions): void {
       const listenerWarnings = group
         ? warningsAtParent(view, parent, ruleAffectingFiltersOf(group), translated.clientSettings)
         : [];
-      // `reportRuleFilterOrder` reports the order of filters.
-      for (const warning of [
-        ...(view.remarks ?? []).filter(({ rule }) => rule !== "filter-order"),
-        ...listenerWarnings,
-      ])
+      for (const warning of [...(view.remarks ?? []), ...listenerWarnings])
         reporter.report({ kind, key, rule: "no-effect", severity: "warning", ...warning });
     }
   }
@@ -222,8 +217,6 @@ function reportStatuses({ statuses, filters, store, attachments }: Translated, o
     if (kind === "TrafficExtension" || kind === "EnvoyFilter") continue;
     if (kind === "HTTPFilter" && filters.get(key)?.kind === "invalid") continue;
     for (const problem of problems.filter(isCertain)) {
-      // `reportListenerFilterOrder` reports these.
-      if (options.mayBeAsWritten && problem.reason === "filter-order") continue;
       if (problem.reason === "open-credential" && mayBeGuarded(desired)) continue;
       const dependsOnLabels =
         kind === "ListenerSet" && problem.reason === "NotAllowed" && selectsListenerSetsByLabel(store, key);

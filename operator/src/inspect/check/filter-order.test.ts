@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { filterRef, opaque } from "../../../../test/support/manifest.ts";
 import { loadText } from "../../cluster/source/index.ts";
 import { filtersOfRule } from "../../core/ir/index.ts";
+import { routeKey, swapEffectOf } from "../../gatewayapi/index.ts";
 import { check } from "./check.ts";
 import { translateOnce } from "./translate.ts";
 
@@ -66,7 +67,6 @@ const builtIn = {
 
 type Name = keyof typeof specs | keyof typeof builtIn;
 type Setup = {
-  readonly ordering?: "AsWritten";
   readonly isListener?: true;
   readonly hasExtension?: true;
   readonly targeting?: keyof typeof specs;
@@ -76,7 +76,7 @@ const [api, config, root] = ["gateway.networking.k8s.io/v1", "config.aether.io/v
 const controllerName = "gatewright.dev/gateway-controller";
 const settings = { controllerName, rootNamespace: root, nowMs: 0 };
 
-function textOf(written: readonly Name[], { ordering, isListener, hasExtension, targeting }: Setup): Buffer {
+function textOf(written: readonly Name[], { isListener, hasExtension, targeting }: Setup): Buffer {
   const entries = new Map<string, object>(Object.entries(builtIn));
   const filters = written.map((name) => entries.get(name) ?? filterRef(name));
   const listener = { name: "a", port: 80, protocol: "HTTP", ...(isListener && { filters: { requests: filters } }) };
@@ -87,7 +87,7 @@ function textOf(written: readonly Name[], { ordering, isListener, hasExtension, 
     JSON.stringify({ apiVersion, kind, metadata: { name, ...(kind !== "GatewayClass" && { namespace }) }, spec });
   const objects = [
     object(api, "GatewayClass", "a", { controllerName, parametersRef }),
-    object(config, "MeshConfig", "a", { extensionFilters: { ordering, allowed } }, root),
+    object(config, "MeshConfig", "a", { extensionFilters: { allowed } }, root),
     object(api, "Gateway", "gw", { gatewayClassName: "a", listeners: [listener] }),
     object("v1", "Service", "app", { ports: [{ port: 80 }] }),
     object(api, "HTTPRoute", "app", {
@@ -110,20 +110,12 @@ function textOf(written: readonly Name[], { ordering, isListener, hasExtension, 
   return Buffer.from(objects.join("\n---\n"));
 }
 
-/** The errors, and the warnings about order. */
 function findings(setup: Setup, ...written: readonly Name[]): string {
   const options = { ...settings, channel: "experimental", isComplete: false, gatewayClass: "gatewright" } as const;
   return check([{ name: "a.yaml", bytes: textOf(written, setup) }], options)
-    .findings.filter(({ severity, rule }) => severity === "error" || rule === "filter-order")
+    .findings.filter(({ severity }) => severity === "error")
     .map(({ severity, rule, field, message }) => `${severity} ${rule} ${field}: ${message}`)
     .join("\n");
-}
-
-function withoutClass(setup: Setup, ...written: readonly Name[]) {
-  const [, , ...others] = textOf(written, setup).toString().split("\n---\n");
-  const options = { ...settings, channel: "experimental", isComplete: false, gatewayClass: "a" } as const;
-  const { findings: all } = check([{ name: "a.yaml", bytes: Buffer.from(others.join("\n---\n")) }], options);
-  return all.filter(({ rule }) => rule === "filter-order");
 }
 
 function translated(setup: Setup, ...written: readonly Name[]) {
@@ -136,74 +128,36 @@ const statusOf = (object: string, ...stated: Parameters<typeof translated>): str
 
 type Case = readonly [readonly Name[], RegExp];
 
-describe("check: filters in the fixed order", () => {
-  it("says that a new installation refuses a list, if the files lack the class", () => {
-    const found = withoutClass({}, "rewrite", "office");
-    assert.match(found.map(({ message }) => message).join(), /^a new installation.* answers 500 for this rule: move /);
-    assert.doesNotMatch(findings({}, "rewrite", "office"), /new installation/);
-  });
-
-  it("says so of a listener's list too, and does not recommend the setting that refuses it", () => {
-    const found = withoutClass({ isListener: true }, "quota", "token");
-    assert.deepEqual(
-      found.map(({ severity, field }) => `${severity} ${field}`),
-      ["warning spec.listeners[0].filters.requests[1]"],
-    );
-    assert.match(
-      found[0]?.message ?? "",
-      /^a new installation.* does not accept this listener: move HTTPFilter token /,
-    );
-    assert.deepEqual(withoutClass({ isListener: true }, "token", "quota"), []);
-  });
-
+describe("swapEffectOf()", () => {
   const cases: readonly Case[] = [
-    [
-      ["office", "limit"],
-      /^warning filter-order spec.rules\[0\].filters\[1\]: HTTPFilter limit runs before HTTPFilter office, which is written first, so the limit also counts the requests that HTTPFilter office refuses$/,
-    ],
-    [
-      ["office", "login"],
-      /login runs before HTTPFilter office.* its server also gets the requests that HTTPFilter office refuses/,
-    ],
-    [["office", "token"], /token runs before HTTPFilter office.* a request that both refuse gets its response/],
-    [["role", "login"], /login runs before HTTPFilter role.* sees x-role as the client sent it$/],
-    [["modifier", "admins"], /admins runs before RequestHeaderModifier.* sees x-role as the client sent it$/],
-    [["admins", "role"], /so HTTPFilter admins sees x-role as HTTPFilter role leaves it$/],
-    [["staff", "token"], /because HTTPFilter staff needs the claims that HTTPFilter token verifies$/],
-    [["office", "pages"], /it also replaces the errors of HTTPFilter office$/],
-    [["login", "cors"], /CORS runs before HTTPFilter login.* preflight requests skip HTTPFilter login$/],
-    [["rewrite", "office"], /office runs before URLRewrite.* sees the path as the client sent it$/],
-    [["capture", "copy"], /copy runs before HTTPFilter capture.* it does not see what HTTPFilter capture sets$/],
-    [["constant", "copy"], /it does not see what HTTPFilter constant sets$/],
-    [["constant", "keep"], /it does not see what HTTPFilter constant sets$/],
-    [["token", "subject"], /it does not see what HTTPFilter token sets$/],
-    [["keep", "capture"], /so HTTPFilter keep sees what HTTPFilter capture sets$/],
-    [["capture", "stranger", "echo"], /^$/],
-    [["limit", "login", "role", "admins"], /^$/],
-    [["login", "limit"], /^$/],
-    [["modifier", "office", "gzip"], /^$/],
-    [["rewrite", "role", "gzip", "cors"], /^$/],
+    [["office", "limit"], /^the limit also counts the requests that HTTPFilter office refuses$/],
+    [["office", "login"], /^its server also gets the requests that HTTPFilter office refuses/],
+    [["office", "token"], /^a request that both refuse gets its response/],
+    [["role", "login"], /^it sees x-role as the client sent it$/],
+    [["modifier", "admins"], /^it sees x-role as the client sent it$/],
+    [["admins", "role"], /^HTTPFilter admins sees x-role as HTTPFilter role leaves it$/],
+    [["office", "pages"], /^it also replaces the errors of HTTPFilter office$/],
+    [["capture", "copy"], /^it does not see what HTTPFilter capture sets$/],
+    [["constant", "copy"], /^it does not see what HTTPFilter constant sets$/],
+    [["constant", "keep"], /^it does not see what HTTPFilter constant sets$/],
+    [["token", "subject"], /^it does not see what HTTPFilter token sets$/],
+    [["keep", "capture"], /^HTTPFilter keep sees what HTTPFilter capture sets$/],
+    [["capture", "stranger"], /^$/],
+    [["capture", "echo"], /^$/],
+    [["modifier", "office"], /^$/],
+    [["rewrite", "role"], /^$/],
+    [["gzip", "cors"], /^$/],
   ];
   for (const [written, expected] of cases)
-    it(`judges ${written.join(", ")}`, () => assert.match(findings({}, ...written), expected));
-
-  it("warns in the status of a route, of a listener, and of a login that an extension moves", () => {
-    assert.match(statusOf("HTTPRoute a/app", {}, "office", "login"), /"Accepted","message":"[^"]*login runs before/);
-    const listener = { isListener: true } as const;
-    assert.match(statusOf("Gateway a/gw", listener, "quota", "token"), /"Accepted","message":"[^"]*token runs before/);
-    assert.match(
-      findings(listener, "quota", "token"),
-      /^warning filter-order spec.listeners\[0\].filters.requests\[1\]/,
-    );
-    assert.match(
-      findings({ hasExtension: true }, "pages", "token"),
-      /^warning .* runs before HTTPFilter pages .*AUTHZ/,
-    );
-  });
+    it(`judges ${written.join(", ")}`, () => {
+      const [rule] = translated({}, ...written).rules.get(routeKey("HTTPRoute", "a/app"))?.rules ?? [];
+      const [first, second] = rule?.order?.lists[0]?.entries ?? [];
+      assert.ok(first && second);
+      assert.match(swapEffectOf(first, second) ?? "", expected);
+    });
 });
 
-describe("check: filters that are to run as written", () => {
-  const ordering = "AsWritten";
+describe("check: the order of filters", () => {
   const refused: readonly Case[] = [
     [["staff", "token"], /staff needs the claims that HTTPFilter token verifies/],
     [["quota", "token"], /quota needs the claims/],
@@ -216,29 +170,27 @@ describe("check: filters that are to run as written", () => {
   ];
   for (const [written, expected] of refused)
     it(`refuses ${written.join(", ")}, and serves the opposite order`, () => {
-      const found = findings({ ordering }, ...written);
+      const found = findings({}, ...written);
       assert.match(found, /^error IncompatibleFilters spec.rules\[0\].filters\[1\]: move [\w ]+ before [\w ]+: .*$/);
       assert.match(found, expected);
-      assert.equal(findings({ ordering }, ...written.toReversed()), "");
-      // So whoever has no warnings can switch a class.
-      assert.match(findings({}, ...written), /^warning filter-order/);
+      assert.equal(findings({}, ...written.toReversed()), "");
     });
 
-  it("says nothing about lists that the fixed order would change", () => {
-    assert.equal(findings({ ordering }, "office", "limit", "whole", "modifier", "admins", "login", "pages"), "");
-    assert.equal(findings({ ordering, isListener: true }, "limit", "whole", "office", "token", "staff"), "");
+  it("accepts any order that Envoy can run", () => {
+    assert.equal(findings({}, "office", "limit", "whole", "modifier", "admins", "login", "pages"), "");
+    assert.equal(findings({ isListener: true }, "limit", "whole", "office", "token", "staff"), "");
   });
 
   it("drops only the rule, and refuses a listener with the reason of the Gateway API", () => {
-    assert.match(statusOf("HTTPRoute a/app", { ordering }, "staff", "token"), /"PartiallyInvalid".*"Dropped Rule 0: /);
+    assert.match(statusOf("HTTPRoute a/app", {}, "staff", "token"), /"PartiallyInvalid".*"Dropped Rule 0: /);
     assert.match(
-      findings({ ordering, isListener: true }, "quota", "token"),
+      findings({ isListener: true }, "quota", "token"),
       /^error InvalidListenerFilterOrder spec.listeners\[0\].filters.requests\[1\]: move HTTPFilter token before HTTPFilter quota/,
     );
   });
 
   it("takes the filters that target a rule into account", () => {
-    const { virtualHosts } = translated({ ordering, targeting: "limit" }, "office", "modifier", "admins").ir;
+    const { virtualHosts } = translated({ targeting: "limit" }, "office", "modifier", "admins").ir;
     const filters = [...virtualHosts.keys()]
       .flatMap((key) => virtualHosts.get(key)?.routes.at(-1) ?? [])
       .flatMap(filtersOfRule);
@@ -246,18 +198,15 @@ describe("check: filters that are to run as written", () => {
       filters.map(({ origin, filter }) => origin?.name ?? filter),
       ["limit", "office", "RequestHeaderModifier", "admins"],
     );
-    assert.match(
-      findings({ ordering, targeting: "login" }, "office", "whole"),
-      /move HTTPFilter whole before HTTPFilter office/,
-    );
-    assert.equal(findings({ ordering, targeting: "login" }, "whole", "office"), "");
-    // The guard waits for the rule's login, so there is nothing to warn of.
-    assert.equal(findings({ ordering, targeting: "users" }, "token"), "");
-    assert.equal(findings({ ordering, targeting: "pages", hasExtension: true }, "token"), "");
+    assert.match(findings({ targeting: "login" }, "office", "whole"), /move HTTPFilter whole before HTTPFilter office/);
+    assert.equal(findings({ targeting: "login" }, "whole", "office"), "");
+    // The guard waits for the rule's login.
+    assert.equal(findings({ targeting: "users" }, "token"), "");
+    assert.equal(findings({ targeting: "pages", hasExtension: true }, "token"), "");
   });
 
   it("refuses a rule whose login an extension would move", () => {
-    const setup = { ordering, hasExtension: true } as const;
+    const setup = { hasExtension: true } as const;
     assert.match(
       findings(setup, "pages", "token"),
       /^error IncompatibleFilters .* move HTTPFilter token before .*AUTHZ/,

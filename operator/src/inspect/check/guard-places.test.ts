@@ -33,9 +33,9 @@ describe("check: rbac by claims", () => {
     }),
   ];
 
-  it("only warns of the swap if it is written before the login of its rule", () =>
+  it("refuses one that is written before the login of its rule", () =>
     assert.deepEqual(findings([gateway(), token, noGuests(), ...routed("deny", "token")]), [
-      "warning filter-order app",
+      "error IncompatibleFilters app",
     ]));
 
   it("finds one before which no login runs; that is certain only if the files are complete", () => {

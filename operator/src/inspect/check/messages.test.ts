@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import type { Table } from "../../core/lib/index.ts";
 import { assumeMissingParents } from "./assumed.ts";
-import { reportObjectProblems } from "./conditions.ts";
+import { reportTranslation } from "./conditions.ts";
 import { readInputs } from "./read.ts";
 import { createFindingReporter } from "./reporter.ts";
 import { createClusterKinds } from "./cluster-kinds.ts";
@@ -32,7 +32,7 @@ const mute = <T>(table: Table<T>): Table<T> =>
     },
   });
 
-describe("reportObjectProblems()", () => {
+describe("reportTranslation()", () => {
   it("reads no message", () => {
     const files = readdirSync(folder).filter((name) => name.endsWith(".in.yaml"));
     const inputs = files.map((name) => ({ name, bytes: readFileSync(path.join(folder, name)) }));
@@ -49,7 +49,7 @@ describe("reportObjectProblems()", () => {
         onBug: ({ error }) => assert.fail(String(error)),
       });
       const reporter = createFindingReporter({ collector, written, isComplete: false, mayAllowMore: true });
-      reportObjectProblems(change(translated), { reporter, assumed: assumed.names, isWritten, isComplete: false });
+      reportTranslation(change(translated), { reporter, assumed: assumed.names, isWritten, isComplete: false });
       return collector.findings().map(({ file, line, column, rule, severity, hint }) => {
         return [file, line, column, rule, severity, hint].join(" ");
       });

@@ -14,9 +14,8 @@ import {
   type ObjectReference,
   referenceGrantFor,
 } from "../overview/index.ts";
-import type { ConditionOptions } from "./conditions.ts";
+import { type ConditionOptions, reportTranslation } from "./conditions.ts";
 import type { FindingReporter } from "./reporter.ts";
-import { reportTranslation } from "./report-translation.ts";
 import type { ExtendableTranslation } from "./translate.ts";
 
 type MissingReference = { readonly from: ObjectFieldRef; readonly subject: CauseSubject };

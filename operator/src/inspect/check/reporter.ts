@@ -44,8 +44,6 @@ export type ReporterOptions = {
   readonly existing?: ReadonlySet<string> | undefined;
 };
 
-export const orderHint =
-  "write the filters in the order in which they run, or set extensionFilters.ordering: AsWritten in the MeshConfig of the GatewayClass, and add both to the files";
 const meshConfigHint = "the MeshConfig of the GatewayClass may allow it, but that MeshConfig is not in the files";
 const loginHint =
   "in the cluster, an authentication filter that is not in the files may run before it; with --complete this is an error";
@@ -77,7 +75,6 @@ export function createFindingReporter({
   function reportProblem(kind: string, key: string, problem: Problem): void {
     const { reason, field = "spec", message, subject, hint } = problem;
     const finding = { kind, key, field, message, ...(hint !== undefined && { hint }) };
-    if (reason === "filter-order") return report({ ...finding, rule: reason, severity: "warning", hint: orderHint });
     if (problem.isWarning === true) return report({ ...finding, rule: ruleOfWarning(problem), severity: "warning" });
     if (reason === "ClaimsUnknown" && !isComplete)
       return report({ ...finding, rule: reason, severity: "warning", hint: loginHint });

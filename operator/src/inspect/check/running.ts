@@ -4,7 +4,8 @@ import { createFieldLocator, type FileSource } from "../../cluster/source/index.
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
 import { inMemoryDocument, type ManifestDocument } from "./documents.ts";
 import { type Finding, isUnacknowledged, type ObjectIdentity, sortAndDeduplicate } from "./finding.ts";
-import { reportDanglingProblems, reportTranslation } from "./report-translation.ts";
+import { reportTranslation } from "./conditions.ts";
+import { reportDanglingProblems } from "./dangling-references.ts";
 import { stripFieldPrefix } from "./read.ts";
 import { createFindingReporter } from "./reporter.ts";
 import { createFindingCollector } from "./collector.ts";

@@ -1,5 +1,4 @@
 // Runs the operator's translation offline, from objects to xDS, for commands that have no cluster and no Envoy.
-import type { DefaultsName } from "@gatewright/crd-types/internal";
 import {
   assumedAddresses,
   type Bug,
@@ -29,7 +28,6 @@ export type ExtendableTranslation = Translated & { readonly add: (changes: reado
 export type TranslateOnceOptions = {
   readonly controllerName: string;
   readonly rootNamespace: string;
-  readonly defaults?: DefaultsName | undefined;
   readonly nowMs: number;
   /** Kinds that the cluster does not have. */
   readonly absent: readonly StoredKind[];
@@ -41,7 +39,7 @@ export type TranslateOnceOptions = {
 
 /** Translates objects once, assuming that all addresses are assigned and that Envoy accepts everything. */
 export function translateOnce(changes: readonly Change[], options: TranslateOnceOptions): ExtendableTranslation {
-  const { controllerName, rootNamespace, defaults, nowMs, absent, onBug } = options;
+  const { controllerName, rootNamespace, nowMs, absent, onBug } = options;
   const graph = createGraph({ onError: () => undefined });
   const store = createStore(graph);
   const placements = graph.source<Placement>("placements");
@@ -49,7 +47,7 @@ export function translateOnce(changes: readonly Change[], options: TranslateOnce
   const clock = graph.source<number>("clock");
   const unavailable = graph.source<Unavailability>("unavailable");
   const modules = graph.source<ReadonlyMap<string, ModuleState>>("modules");
-  const settings: TranslationSettings = { controllerName, rootNamespace, defaults, isOnlyController: true };
+  const settings: TranslationSettings = { controllerName, rootNamespace, isOnlyController: true };
   const translation = createTranslation(graph, {
     store,
     placements,

@@ -150,7 +150,7 @@ function addPassthrough(conversion: NginxConversion, server: NginxServer, { http
 }
 
 /**
- * The purposes of HTTPFilters, in the order in which the imported class runs them. The filter for `access` is an
+ * The purposes of HTTPFilters, in the order in which they must run. The filter for `access` is an
  * `rbac`.
  */
 const filterOrder = ["errors", "geoip", "auth", "rate", "access", "blocked", "login", "body", "not-found", "headers"];
@@ -161,10 +161,7 @@ function filterRank(filter: ConvertedFilter): number {
   return "type" in filter && filter.type === "CORS" ? -1 : filterOrder.length;
 }
 
-/**
- * Sorts the filters of a rule into the order in which they run, so that they behave the same in a class with `ordering:
- * AsWritten`.
- */
+/** A rule runs its filters as they are written, so this decides their order. */
 const sortInExecutionOrder = (filters: readonly ConvertedFilter[]): readonly ConvertedFilter[] =>
   filters.toSorted((left, right) => filterRank(left) - filterRank(right));
 

@@ -1,4 +1,4 @@
-// Applies a GatewayClass's allow-list and order of filters to a route's rules, which may then fail closed.
+// Applies a GatewayClass's allow-list, and the written order of filters, to a route's rules, which may then fail closed.
 import { mapRuleFilters, type Route } from "../../../core/ir/index.ts";
 import { withRuleProblems } from "../../conditions.ts";
 import { describeProblem, type Problem } from "../../problem.ts";
@@ -7,13 +7,7 @@ import { formatList } from "../../messages.ts";
 import type { RuleNeed, RuleView, RulesView } from "../../views.ts";
 import { allowedVariantOf, withoutDisallowedFilters } from "../rule-filters/backend-filters.ts";
 import { failClosedAction, failClosedRoute, type HttpRouteKind } from "../close.ts";
-import {
-  filterOrderErrorsOf,
-  reorderingWarningsOf,
-  ruleOrderErrors,
-  withFilterOrderErrors,
-  withHeaderModifierAt,
-} from "../written-order.ts";
+import { ruleOrderErrors, withFilterOrderErrors, withModifierAsWritten } from "../written-order.ts";
 
 /**
  * The problems of a route's rules at a Gateway whose class has the settings `filters`: one for each HTTPFilter that the
@@ -30,11 +24,9 @@ const disallowedNeedProblems = (needs: readonly RuleNeed[], filters: ClassFilter
     return problem === undefined ? [] : [{ ...problem, field: need.at }];
   });
 
-/** The rules with the errors and warnings that the settings of one class add. */
+/** The rules with the errors of their order, and those that the settings of one class add. */
 export function rulesForClass(filters: ClassFilters | undefined, original: RulesView): RulesView {
-  const swaps = reorderingWarningsOf(original, filters).map((swap) => ({ ...swap, rule: "filter-order" as const }));
-  const warned = swaps.length === 0 ? original : { ...original, remarks: [...(original.remarks ?? []), ...swaps] };
-  const rules = withFilterOrderErrors(warned, filterOrderErrorsOf(original, filters));
+  const rules = withFilterOrderErrors(original, original.rules.flatMap(ruleOrderErrors));
   const problems = disallowedFilterProblems(rules, filters);
   const [first] = problems;
   if (first === undefined) return rules;
@@ -48,7 +40,7 @@ export function rulesForClass(filters: ClassFilters | undefined, original: Rules
 }
 
 /** Whether a rule's translation depends on the filter settings of a class. */
-export const dependsOnClass = ({ needs, order }: RuleView): boolean => (needs ?? order) !== undefined;
+export const dependsOnClass = ({ needs }: RuleView): boolean => needs !== undefined;
 
 /** A route of the rule as a Gateway of this class serves it: without the parts that the class does not allow. */
 export function routeForClass(
@@ -57,11 +49,10 @@ export function routeForClass(
   original: Route,
   kind: HttpRouteKind,
 ): Route {
-  const { needs = [], order } = rule;
-  const misorders = ruleOrderErrors(rule, filters);
+  const { needs = [] } = rule;
+  const misorders = ruleOrderErrors(rule);
   if (misorders.length > 0) return failClosedRoute(original, misorders);
-  const modifierAt = filters?.isAsWritten && order?.modifierAt;
-  const route = modifierAt === undefined ? original : withHeaderModifierAt(modifierAt, original);
+  const route = withModifierAsWritten(rule, original);
   const disallowedNeeds = needs.filter((need) => classDenialProblem(need, filters) !== undefined);
   if (disallowedNeeds.length === 0) return route;
   const causes = disallowedNeedProblems(disallowedNeeds, filters);

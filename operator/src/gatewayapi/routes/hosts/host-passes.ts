@@ -3,7 +3,6 @@
 import { withForwardAuthRewrites } from "../../../access/index.ts";
 import type { Route, RouteDefaults, VirtualHost } from "../../../core/ir/index.ts";
 import type { Table } from "../../../core/lib/index.ts";
-import { withLimitsAfterRouting } from "../../order/index.ts";
 import type { ClassFilters } from "../../views.ts";
 import { withoutTenantXfcc, withTenantCaDistrusted } from "../guards/certificate-header.ts";
 import { routeWithCertificate } from "../guards/client-certificate.ts";
@@ -89,14 +88,7 @@ const passes: readonly { readonly apply: HostPass; readonly reason: string }[] =
     apply: (host, { extend }) => extend(host),
     reason: "it marks the authentication filters that run early, and so needs the final lists",
   },
-  {
-    apply: (host, { settings }) => withLimitsAfterRouting(host, settings),
-    reason: "extensions and gates decide whether a request can change its route",
-  },
-  {
-    apply: (host, { settings }) => failClosedIfReordered(host, settings),
-    reason: "it checks the authentication filters that run early",
-  },
+  { apply: failClosedIfReordered, reason: "it checks the authentication filters that run early" },
   {
     apply: forEachRoute((route, { forwardsCertificates, tenantWithAuthority }) =>
       forwardsCertificates ? withoutTenantXfcc(route, tenantWithAuthority()) : route,

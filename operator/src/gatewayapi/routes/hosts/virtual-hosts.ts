@@ -124,9 +124,7 @@ export function createVirtualHosts(
         const causes = gatewaySide.guards?.causesAt?.(routeKey, routeTable, index) ?? [];
         return failClosedRoutesOfRule(stated, causes).map((ranked) => ({ ...ranked, ...location }));
       }
-      // The class is read only if the rule needs it, so that an edit of the class does not recompute all hosts.
-      if (!dependsOnClass(rule)) return rule.routes.map((ranked) => ({ ...ranked, ...location }));
-      return candidatesOfRule(rule, parseRouteTableKey(routeTable).proxy, httpKind, location);
+      return candidatesOfRule(rule, routeTable, httpKind, location);
     });
   }
 
@@ -138,11 +136,14 @@ export function createVirtualHosts(
 
   function candidatesOfRule(
     rule: RuleView,
-    proxy: ConfigurationKey,
+    routeTable: string,
     kind: HttpRouteKind,
     location: Omit<PrecedenceKey, "rank">,
   ): readonly CandidateRoute[] {
-    const filters = classFilters.get(gatewayOf(proxy));
+    // The class is read only if the rule needs it, so that an edit of the class does not recompute all hosts.
+    const filters = dependsOnClass(rule)
+      ? classFilters.get(gatewayOf(parseRouteTableKey(routeTable).proxy))
+      : undefined;
     return rule.routes.map(({ route, rank }) => ({
       route: routeForClass(filters, rule, route, kind),
       rank,

@@ -1,16 +1,7 @@
 import type { Change } from "../../core/store/index.ts";
 import { isBackendKind } from "../../gatewayapi/index.ts";
 import { createDanglingReferences, type DisplayedProblem } from "../overview/index.ts";
-import { type ConditionOptions, reportObjectProblems } from "./conditions.ts";
-import { reportRuleFilterOrder } from "./filter-order.ts";
 import type { FindingReporter } from "./reporter.ts";
-import type { Translated } from "./translate.ts";
-
-/** Reports all problems that a translation shows. A warning that needs no files belongs in `gatewayapi/warnings`. */
-export function reportTranslation(translated: Translated, options: ConditionOptions): void {
-  reportObjectProblems(translated, options);
-  reportRuleFilterOrder(translated, options);
-}
 
 type DanglingOptions = {
   readonly reporter: FindingReporter;
