@@ -4,7 +4,7 @@
 // `operator/src/main.ts` and `api` may import everything.
 const layout = [
   { group: "core", folders: ["lib", "text", "ir", "store", "telemetry", "proto", "replay", "conditions"] },
-  { folders: ["modules", "providers", "filters", "access", "gatewayapi", "xds", "stored"] },
+  { folders: ["modules", "providers", "filters", "access", "stored", "gatewayapi", "xds"] },
   { group: "cluster", folders: ["kubernetes", "source", "discovery", "lease", "identity", "infra", "writer"] },
   { group: "serve", folders: ["reconcile", "ads", "relay", "delivery", "agent", "admission", "envoy"] },
   { group: "mesh", folders: ["node-identity", "keys", "nodes"] },
@@ -87,7 +87,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   text: { folders: [], libraries: ["js-yaml"] },
   kubernetes: { folders: ["lib", "text"], libraries: ["@gatewright/crd-types", "@kubernetes/client-node"] },
   source: {
-    folders: ["kubernetes", "lib", "store", "text"],
+    folders: ["kubernetes", "lib", "store", "stored", "text"],
     libraries: ["@gatewright/crd-types", "@bufbuild/cel", "yaml"],
   },
   discovery: { folders: ["kubernetes", "lib", "store"], libraries: ["@gatewright/crd-types"] },
@@ -117,14 +117,14 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
   },
   gatewayapi: {
-    folders: ["access", "conditions", "filters", "ir", "lib", "modules", "store"],
+    folders: ["access", "conditions", "filters", "ir", "lib", "modules", "store", "stored"],
     libraries: ["@gatewright/crd-types"],
   },
   xds: {
     folders: ["access", "filters", "ir", "lib", "proto"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@bufbuild/protovalidate"],
   },
-  stored: { folders: ["gatewayapi", "ir", "lib", "modules", "store"], libraries: ["@gatewright/crd-types"] },
+  stored: { folders: ["lib"], libraries: ["@gatewright/crd-types"] },
   // Its tests speak to it with the client of grpc-js.
   ads: { folders: ["lib"], libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@grpc/grpc-js"] },
   infra: {
@@ -142,7 +142,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
   },
   delivery: {
-    folders: ["ads", "ir", "lib", "modules", "relay", "stored", "telemetry", "xds"],
+    folders: ["ads", "ir", "lib", "modules", "relay", "telemetry", "xds"],
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf"],
   },
   agent: {
@@ -150,7 +150,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     libraries: ["@gatewright/crd-types", "@bufbuild/protobuf", "@grpc/grpc-js"],
   },
   reconcile: {
-    folders: ["ir", "lib", "modules", "providers", "store", "filters", "gatewayapi", "xds", "stored"],
+    folders: ["ir", "lib", "modules", "providers", "store", "filters", "gatewayapi", "xds"],
     libraries: ["@gatewright/crd-types"],
   },
   writer: { folders: ["gatewayapi", "kubernetes", "lib", "store"], libraries: ["@gatewright/crd-types", "yaml"] },
@@ -223,7 +223,9 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   },
   doctor: {
     folders: [
+      "check",
       "discovery",
+      "explain",
       "filters",
       "gatewayapi",
       "identity",
@@ -231,6 +233,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
       "kubernetes",
       "lib",
       "modules",
+      "overview",
       "providers",
       "store",
       "stored",

@@ -1,38 +1,40 @@
 // The fast path moves filters into other entries of the chain. The commands must still say the same of a request.
 import assert from "node:assert/strict";
-import { cp, readFile, writeFile } from "node:fs/promises";
+import { cp, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runCli } from "../../operator/src/commands/cli/program.ts";
 import { captureIo } from "../support/capture-io.ts";
+import { classWith } from "../e2e/support/manifests.ts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 
 const example = fileURLToPath(new URL("../../examples/production", import.meta.url));
 
-describe("the commands on examples/production under the defaults 0.7 and 0.8", function () {
+describe("the commands on examples/production with and without the fast path", function () {
   this.timeout(300_000);
   const base = temporaryFolder("fast");
-  const folderOf = (defaults: string) => join(base, defaults);
+  const folderOf = (chain: string) => join(base, chain);
   before(async () => {
-    for (const defaults of ["0.7", "0.8"]) {
-      await cp(example, folderOf(defaults), { recursive: true });
-      const file = join(folderOf(defaults), "standalone/class.yaml");
-      await writeFile(file, (await readFile(file, "utf8")).replace(/defaults: "[^"]*"/, `defaults: "${defaults}"`));
+    // Tables that may be split get the plain filter chain.
+    const plain = { proxy: { splitRouteTables: { minHosts: 1_000 } } };
+    for (const [chain, settings] of Object.entries({ plain, fast: {} })) {
+      await cp(example, folderOf(chain), { recursive: true });
+      await writeFile(join(folderOf(chain), "standalone/class.yaml"), classWith(settings));
     }
   });
 
   async function run(...args: readonly string[]): Promise<string> {
     const io = captureIo("");
     const code = await runCli([...args], io);
-    return `${io.written()}${io.complaints()}exit ${code}`.replaceAll(/gatewright-fast-\w+\/0\.\d/g, "");
+    return `${io.written()}${io.complaints()}exit ${code}`.replaceAll(/gatewright-fast-\w+\/(plain|fast)/g, "");
   }
 
   const url = "https://localhost:8443";
   const password = (scheme: string) => ["-H", `authorization: ${scheme} YWRtaW46c2VjcmV0`];
 
-  it("translate gives only 0.8 the entries", async () => {
-    assert.doesNotMatch(await run("translate", folderOf("0.7")), /chain-limit/);
-    assert.match(await run("translate", folderOf("0.8")), /chain-limit/);
+  it("translate gives only the fast path the entries", async () => {
+    assert.doesNotMatch(await run("translate", folderOf("plain")), /chain-limit/);
+    assert.match(await run("translate", folderOf("fast")), /chain-limit/);
   });
 
   for (const [args, expected] of [
@@ -43,11 +45,11 @@ describe("the commands on examples/production under the defaults 0.7 and 0.8", f
     [["exposure"], /exit 0$/],
   ] as const)
     it(`${args.join(" ")} says the same`, async () => {
-      const [before, now] = [await run(...args, folderOf("0.7")), await run(...args, folderOf("0.8"))];
+      const [before, now] = [await run(...args, folderOf("plain")), await run(...args, folderOf("fast"))];
       assert.equal(now, before);
       assert.match(now, expected);
     });
 
   it("diff finds no request that changes", async () =>
-    assert.match(await run("diff", folderOf("0.7"), folderOf("0.8")), /No request changes[^]*exit 0$/i));
+    assert.match(await run("diff", folderOf("plain"), folderOf("fast")), /No request changes[^]*exit 0$/i));
 });

@@ -19,7 +19,7 @@ import {
 } from "../support/costly-objects.ts";
 import { manifest, type Manifest } from "../support/manifest.ts";
 import { conditionsIn, dumpTable } from "../support/translation-dump.ts";
-import { admit } from "../support/translation.ts";
+import { admit, controllerName, rootNamespace } from "../support/translation.ts";
 
 const services = ["team-a", "team-b"].map((namespace) =>
   manifest("Service", "app", { spec: { ports: [{ port: 80 }] } }, { namespace }),
@@ -136,19 +136,34 @@ describe("The budget of a namespace", () => {
     assert.ok(30_000 * bytes < budget.bytes);
   });
 
-  it("only warns in a class without a budget, unless a single route is huge", () => {
+  it("only warns in a class that turns the budget off, unless a single route is huge", () => {
     const large = wide("large", () => ruleOf(String.raw`/[\w.-]{1,1000}`));
-    const { said, routesAt } = open(undefined, large);
+    const { said, routesAt } = open("0", large);
     assert.match(said("large"), /^True Accepted .*budget of 128 MiB.*does not enforce it/);
     assert.match(String(routesAt("large-0.test")?.[0]), /forward$/);
-    assert.partialDeepStrictEqual(findingsOf(textOf(undefined, large)), [{ rule: "over-budget", severity: "warning" }]);
+    assert.partialDeepStrictEqual(findingsOf(textOf("0", large)), [{ rule: "over-budget", severity: "warning" }]);
     const rule = ruleOf(String.raw`/[\w.-]{1,1000}`);
     const huge = open(
-      undefined,
+      "0",
       wide("huge", () => ({ ...rule, matches: range(4, () => rule.matches[0]) })),
     );
     assert.match(huge.said("huge"), /^False OverBudget .*512 MiB that one route may cost/);
     assert.equal(huge.routesAt("huge-0.test")?.[0], String.raw`/[\w.-]+ 500`);
+  });
+
+  it("applies in the mesh of an XMesh", () => {
+    const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "class", namespace: rootNamespace };
+    const xmesh = manifest("XMesh", { name: "ours" }, { spec: { controllerName, parametersRef } });
+    const service = manifest("Service", "cart", {
+      spec: { clusterIP: "192.0.2.1", ports: [{ name: "http", port: 80 }] },
+    });
+    const route = manifest("HTTPRoute", "r", {
+      spec: {
+        parentRefs: [{ group: "", kind: "Service", name: "cart" }],
+        rules: range(16, (at) => ruleOf(`/${at}`, "page")),
+      },
+    });
+    assert.match(open("1Mi", admit(xmesh), service, pageOf(60_000), route).said("r"), /^False OverBudget/);
   });
 
   it("counts the script of a cache in each rule", () => {
@@ -183,19 +198,17 @@ describe("The budget of a namespace", () => {
   });
 });
 
-describe("The costs that release 0.6.0 did not count", () => {
+describe("The costs of retries and of TLS routes", () => {
   const listeners = [
     { name: "web", port: 80, protocol: "HTTP" },
     { name: "tls", port: 443, protocol: "TLS", tls: { mode: "Passthrough" } },
   ];
 
-  /** Opens a Gateway with a budget of 1 MiB, whose class has these defaults and settings. */
-  function openWith(defaults: string, settings: object, ...objects: readonly Manifest[]) {
-    const [gatewayClass = assert.fail(), mesh = assert.fail(), gateway = assert.fail()] = sharedGateway("1Mi");
+  /** Opens a Gateway with a budget of 1 MiB, whose class has these settings. */
+  function openWith(settings: object, ...objects: readonly Manifest[]) {
+    const [, mesh = assert.fail(), gateway = assert.fail()] = sharedGateway("1Mi");
     const world = open("1Mi", ...objects);
-    const metadata = { ...gatewayClass.metadata, annotations: { "gatewright.dev/defaults": defaults } };
     const changed = [
-      { ...gatewayClass, metadata },
       { ...mesh, spec: { namespaceBudget: { configuration: "1Mi" }, ...settings } },
       { ...gateway, spec: { gatewayClassName: "gatewright", listeners } },
     ];
@@ -213,17 +226,14 @@ describe("The costs that release 0.6.0 did not count", () => {
     ["a rule", {}, { retry }],
     ["the Gateway's defaults", { routeDefaults: { http: { retry } } }, {}],
   ] as const)
-    it(`refuse a route for the retry of ${where} only under named defaults`, () => {
+    it(`refuse a route for the retry of ${where}`, () => {
       const route = wide("r", (at) => ({ ...ruleOf(`/${at}`), ...ofRule }));
-      assert.match(openWith("0.7", settings, route).said("r"), /^False OverBudget/);
-      const stored = openWith("none", settings, route);
-      assert.match(stored.said("r"), /^True Accepted .*only a class with named defaults refuses/);
-      assert.ok(stored.routesAt("r-0.test")?.every((each) => each.endsWith("forward")));
+      assert.match(openWith(settings, route).said("r"), /^False OverBudget/);
     });
 
   it("leave room for the same route without a retry", () => {
     const route = wide("r", (at) => ruleOf(`/${at}`));
-    assert.equal(openWith("0.7", {}, route).said("r"), "True Accepted");
+    assert.equal(openWith({}, route).said("r"), "True Accepted");
   });
 
   const tlsRoute = (name: string, hosts: number) =>
@@ -242,16 +252,12 @@ describe("The costs that release 0.6.0 did not count", () => {
     it(`count the address list of a ${target.kind} for each hostname of a TLSRoute`, () => {
       const list = filterOf("list", { targetRefs: [target], rbac: { policies: [{ name: "p", principals }] } });
       const objects = [list, tlsRoute("large", 20), tlsRoute("small", 2)];
-      const named = openWith("0.7", {}, ...objects);
-      assert.match(named.said("TLSRoute team-a/large"), /^False OverBudget .*in 20 hosts.*takes no connections/);
-      assert.deepEqual(named.backendsAt("large-0.test"), ["0 backends, 0 lists"]);
-      assert.equal(named.said("TLSRoute team-a/small"), "True Accepted");
-      named.remove("HTTPFilter team-a/list");
-      assert.deepEqual(named.backendsAt("large-0.test"), ["1 backends, 0 lists"]);
-
-      const stored = openWith("none", {}, ...objects);
-      assert.match(stored.said("TLSRoute team-a/large"), /^True Accepted .*only a class with named defaults/);
-      assert.deepEqual(stored.backendsAt("large-0.test"), ["1 backends, 1 lists"]);
+      const world = openWith({}, ...objects);
+      assert.match(world.said("TLSRoute team-a/large"), /^False OverBudget .*in 20 hosts.*takes no connections/);
+      assert.deepEqual(world.backendsAt("large-0.test"), ["0 backends, 0 lists"]);
+      assert.equal(world.said("TLSRoute team-a/small"), "True Accepted");
+      world.remove("HTTPFilter team-a/list");
+      assert.deepEqual(world.backendsAt("large-0.test"), ["1 backends, 0 lists"]);
     });
 });
 

@@ -1,12 +1,10 @@
 // A Gateway's default retry gives rules another variant of their clusters. The operator builds only those in use.
 import assert from "node:assert/strict";
-import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/internal";
 import { parseResourceUseKey } from "../../operator/src/core/ir/index.ts";
 import { createTranslation } from "../../operator/src/gatewayapi/index.ts";
 import { gatewayClass, joinDocuments, service } from "../e2e/support/manifests.ts";
 import { manifest } from "../explain/support/tables.ts";
-import { manifestText } from "../support/manifest.ts";
-import { controllerName, createWorld } from "../support/translation.ts";
+import { createWorld } from "../support/translation.ts";
 
 const to = (name: string) => ({ name, port: 80 });
 const settings = (spec: object) => manifest("MeshConfig", "team-a/own", spec);
@@ -48,12 +46,6 @@ describe("the clusters of a route at a Gateway with a default retry", () => {
   const [plain, retried] = ["team-a/app|80", "team-a/app|80|rule-retries"];
 
   it("have no unused twin", () => assert.deepEqual(clustersAfter(route({})), [retried]));
-
-  it("have none under the defaults of a new installation, whose budget counts buffers", () => {
-    const annotations = { [defaultsAnnotation]: latestDefaults };
-    const latest = manifestText("GatewayClass", { name: "gatewright", annotations }, { spec: { controllerName } });
-    assert.deepEqual(clustersAfter(route({}), latest), [retried]);
-  });
 
   it("include the plain one while another Gateway needs it", () =>
     assert.deepEqual(clustersAfter(route({}), route({}, ["retrying", "plain"])), [plain, retried]));

@@ -7,7 +7,7 @@ import { controllerName, rootNamespace } from "../support/translation.ts";
 const [api, group] = ["gateway.networking.k8s.io/v1", "config.aether.io"];
 const key = "team-a/web";
 
-function translated(gatewayOverrides: string, ofClass: object, own: object) {
+function translated(ofClass: object, own: object) {
   const ref = { group, kind: "MeshConfig", name: "settings" };
   const listeners = [{ name: "http", port: 80, protocol: "HTTP" }];
   const root = { namespace: rootNamespace };
@@ -18,7 +18,7 @@ function translated(gatewayOverrides: string, ofClass: object, own: object) {
       metadata: { name: "ours" },
       spec: { controllerName, parametersRef: { ...ref, ...root } },
     },
-    manifest("MeshConfig", "settings", { apiVersion: `${group}/v1`, spec: { gatewayOverrides, ...ofClass } }, root),
+    manifest("MeshConfig", "settings", { apiVersion: `${group}/v1`, spec: ofClass }, root),
     manifest("MeshConfig", "settings", { apiVersion: `${group}/v1`, spec: own }),
     manifest("Gateway", "web", {
       apiVersion: api,
@@ -38,7 +38,7 @@ const tls = (fields: object) => ({ clients: { tls: fields } });
 const log = (accessLog: object) => ({ telemetry: { accessLog } });
 const internal = { loadBalancerSourceRanges: ["192.0.2.0/24"], annotations: { internal: "true" } };
 
-/** The settings of the class, those of the Gateway, what the merged proxy has, and what replacing drops. */
+/** The settings of the class, those of the Gateway, what the merged proxy has, and the inherited field. */
 const cases: readonly (readonly [object, object, object, string])[] = [
   [
     service(internal),
@@ -78,31 +78,21 @@ const cases: readonly (readonly [object, object, object, string])[] = [
 ];
 
 describe("a Gateway's own settings", () => {
-  for (const [ofClass, own, proxy, dropped] of cases)
-    it(`keep ${dropped} with Merge, and warn with Replace`, () => {
-      assert.partialDeepStrictEqual(translated("Merge", ofClass, own), { proxy, said: "" });
-      const replaced = translated("Replace", ofClass, own);
-      assert.throws(() => assert.partialDeepStrictEqual(replaced.proxy, proxy));
-      assert.equal(
-        replaced.said.split(";")[0],
-        `dropped-protection: MeshConfig team-a/settings drops the class's spec.${dropped}`,
-      );
-    });
+  for (const [ofClass, own, proxy, inherited] of cases)
+    it(`keep ${inherited}`, () => assert.partialDeepStrictEqual(translated(ofClass, own), { proxy, said: "" }));
 
-  it("get no warning for what they state, or for what protects nothing", () => {
-    const ofClass = service({ ...internal, type: "LoadBalancer", trafficDistribution: "PreferClose" });
-    for (const own of [
-      service({ ...internal, loadBalancerSourceRanges: ["10.0.0.0/8"] }),
-      service({ type: "ClusterIP" }),
-      {},
-    ])
-      assert.equal(translated("Replace", ofClass, own).said, "");
+  it("merge even if the class states Replace", () => {
+    const { proxy } = translated(
+      { gatewayOverrides: "Replace", ...service(internal) },
+      service({ labels: { a: "b" } }),
+    );
+    assert.deepEqual(proxy?.deployment.service, { ...internal, labels: { a: "b" } });
   });
 
   it("get a warning for what no merge can keep", () => {
-    assert.match(translated("Merge", service(internal), service({ type: "NodePort" })).said, /drops.*SourceRanges/);
+    assert.match(translated(service(internal), service({ type: "NodePort" })).said, /drops.*SourceRanges/);
     const storedWithDefaults = tls({ minVersion: "1.2", maxVersion: "1.3" });
-    assert.match(translated("Merge", tls({ minVersion: "1.3" }), storedWithDefaults).said, /drops.*minVersion/);
+    assert.match(translated(tls({ minVersion: "1.3" }), storedWithDefaults).said, /drops.*minVersion/);
   });
 
   const timeouts = (fields: object) => ({ routeDefaults: { http: { timeouts: fields } } });
@@ -125,31 +115,30 @@ describe("a Gateway's own settings", () => {
     ],
   ] as const)
     it(`are refused if they contradict what they inherit: ${rule}`, () => {
-      const { proxy, said } = translated("Merge", ofClass, own);
+      const { proxy, said } = translated(ofClass, own);
       assert.equal(proxy, undefined);
       assert.match(said, new RegExp(`^InvalidParameters: .*${rule}`));
     });
 
   it("do not inherit the fields that their type of Service cannot have", () => {
     const ofClass = service({ ...internal, loadBalancerClass: "example.com/lb", externalTrafficPolicy: "Local" });
-    const { proxy, said } = translated("Merge", ofClass, service({ type: "ClusterIP" }));
+    const { proxy, said } = translated(ofClass, service({ type: "ClusterIP" }));
     assert.deepEqual([proxy?.deployment.service, said], [{ type: "ClusterIP", annotations: internal.annotations }, ""]);
   });
 
   it("do not trust the class's header from other proxies", () => {
     const ofClass = { clients: { trustedProxies: { addresses: ["192.0.2.0/24"], header: "true-client-ip" } } };
-    const { proxy } = translated("Merge", ofClass, { clients: { trustedProxies: { addresses: ["10.0.0.0/8"] } } });
+    const { proxy } = translated(ofClass, { clients: { trustedProxies: { addresses: ["10.0.0.0/8"] } } });
     assert.deepEqual(Object.keys(proxy?.clients?.trustedProxies ?? {}), ["kind", "ranges"]);
   });
 
   it("keep the format and the file of the class's log", () => {
     const [ofClass, own] = [log({ path: "/tmp/log", format: "masked" }), log({ only: { errors: true } })];
-    assert.match(translated("Merge", ofClass, own).listeners, /"path":"\/tmp\/log","format":"masked\\n","only"/);
-    assert.match(translated("Replace", ofClass, own).said, /accessLog.format, spec.telemetry.accessLog.path/);
+    assert.match(translated(ofClass, own).listeners, /"path":"\/tmp\/log","format":"masked\\n","only"/);
   });
 
   it("cannot have patches", () => {
-    const { said } = translated("Merge", {}, { proxy: { patches: [{ kind: "Service", value: {} }] } });
+    const { said } = translated({}, { proxy: { patches: [{ kind: "Service", value: {} }] } });
     assert.match(said, /^InvalidParameters: .*cannot have spec.proxy.patches/);
   });
 });

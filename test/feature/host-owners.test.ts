@@ -263,12 +263,8 @@ describe("hostOwners", () => {
   });
 
   for (const [title, spec, usedLimits] of [
-    ["the fast path", { clients: { fastPath: true } }, ["80", "8444"]],
-    [
-      "tables that can be split",
-      { clients: { fastPath: true }, proxy: { splitRouteTables: { minHosts: 2 } } },
-      ["8444"],
-    ],
+    ["the fast path", {}, ["80", "8444"]],
+    ["tables that can be split", { proxy: { splitRouteTables: { minHosts: 2 } } }, ["8444"]],
   ] as const)
     it(`lets no foreign wildcard move a listener's limit or replace its filter chain, with ${title}`, () => {
       const { apply, ir } = openWorld([shop]);

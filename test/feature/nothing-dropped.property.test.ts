@@ -187,8 +187,6 @@ describe("Each field of the API", () => {
     /^MeshConfig .* spec\.telemetry\.(failureDetails|dropIdleMetrics)$/,
     // The Gateway of this MeshConfig has no tracing.
     /^MeshConfig shop\/own spec\.telemetry\.untracedRoutes\[0\]\.sectionName$/,
-    // This cluster has no built-in error page.
-    /^MeshConfig .* spec\.clients\.errorPageSkipsPrograms$/,
     // No listener has the port, which the status says.
     /perPort\[0\]\.tls\./,
     // Settings for what this cluster lacks: the mesh, modules, code of tenants, and special backends.
@@ -197,8 +195,6 @@ describe("Each field of the API", () => {
     /^MeshConfig .* spec\.hostAccess\./,
     // All routes of this cluster are in the Gateway's namespace, which may use each host.
     /^MeshConfig .* spec\.hostOwners\[0\]\.(hostname|namespaces)$/,
-    // No Gateway of this cluster sets a part of what its class sets.
-    /^MeshConfig .* spec\.gatewayOverrides$/,
     // Its schema has no fields, so all samples are empty.
     /^MeshConfig .* spec\.proxy\.patches\[0\]\.value$/,
     // This cluster has no globalRateLimit.
@@ -209,8 +205,8 @@ describe("Each field of the API", () => {
 
   /** Fields that change the IR, but that Envoy gets only together with something that this cluster lacks. */
   const endingInIr: readonly RegExp[] = [
-    // No listener verifies client certificates, no rule has sessions, and no list has two filters.
-    /^MeshConfig .* spec\.(clients\.(forwardClientCertificate|sessionCookies)\.|extensionFilters\.ordering$)/,
+    // No listener verifies client certificates, and no rule has sessions.
+    /^MeshConfig .* spec\.clients\.(forwardClientCertificate|sessionCookies)\./,
     // The sample of a patch is empty, that of a node port names no listener, and that of `maxReplicas` is 1.
     /^MeshConfig .* spec\.proxy\.(patches\[0\]\.(kind|type)|service\.nodePorts\[0\]\.(nodePort|protocol))$/,
     /^MeshConfig shop\/own spec\.proxy\.autoscaling\.minReplicas$/,

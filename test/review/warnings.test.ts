@@ -108,6 +108,13 @@ describeRule("dropped-protection", {
   "a class that has left settings which protect nothing": [
     classWith("edge") + former({ proxy: { replicas: 3 }, mesh: { enabled: false }, gatewayOverrides: "Replace" }),
   ],
+  "a class that has left settings which are stricter than the defaults": [
+    classWith("edge") + former({ paths: { escapedSlashes: "Reject" }, namespaceBudget: { configuration: "8Mi" } }),
+    /lacks spec.paths.escapedSlashes, spec.namespaceBudget.configuration of/,
+  ],
+  "a class that has left the values of the defaults, or looser ones": [
+    classWith("edge") + former({ paths: { escapedSlashes: "KeepUnchanged" }, defaultGateways: { namespaces: ["*"] } }),
+  ],
 });
 
 describeRule("hidden-rule", {
@@ -608,16 +615,15 @@ const remembering = (maxDynamicDescriptors: number, action: object = { remoteAdd
 };
 const [byAddress, byHeader] = [{ perClient: { ipv6PrefixLength: 64 } }, { keys: { headers: ["x-key"] } }];
 
-const onFastPath = (fastPath: boolean, ...limits: readonly object[]) =>
-  limited({ memory: "256Mi" }, { fastPath }) +
+const onFastPath = (...limits: readonly object[]) =>
+  limited({ memory: "256Mi" }) +
   limits.map((limit, index) => onGateway(`outer${index}`, limitOf(limit))).join("") +
   shop(rule("/", "app"));
 
 describeRule("memory-limit", {
-  "a limit by address on the fast path": [onFastPath(true, byAddress)],
-  "two limits of a Gateway that share a pool": [onFastPath(false, byAddress, { ...byAddress, requests: 20 })],
-  "the same on the fast path, where the first has its own": [
-    onFastPath(true, byAddress, { ...byAddress, requests: 20 }),
+  "a limit by address on the fast path": [onFastPath(byAddress)],
+  "two limits of a Gateway, where the first has its own": [
+    onFastPath(byAddress, { ...byAddress, requests: 20 }),
     /279 MiB/,
   ],
   "a limit by address in little memory": [

@@ -74,7 +74,7 @@ function itemsOf(
   const required = at(schema, "required");
   const indent = "  ".repeat(path.length - 1);
   return Object.entries(properties).flatMap(([name, field]) => {
-    if (!isWanted(name)) return [];
+    if (!isWanted(name) || /^\w+ is retired,/.test(textOf(at(field, "description")))) return [];
     const within = at(field, "type") === "array" ? at(field, "items") : field;
     const fields = JSON.stringify(at(within, "properties"));
     const reference = name.endsWith("From") ? referenceOf(within) : undefined;

@@ -1,8 +1,7 @@
-// Translates our GatewayClasses: their conditions, and their settings from a MeshConfig and the named defaults (a
-// preset that an annotation selects). If these become invalid, the last valid settings stay in effect.
+// Translates our GatewayClasses: their conditions, and their settings from a MeshConfig and the defaults. If these
+// become invalid, the last valid settings stay in effect.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import {
-  type Gateway,
   type GatewayClass,
   GatewayClassConditionStatusAccepted,
   GatewayClassConditionStatusSupportedVersion,
@@ -11,21 +10,15 @@ import {
   GatewayClassReasonSupportedVersion,
   GatewayClassReasonUnsupportedVersion,
 } from "@gatewright/crd-types/gateway/v1";
-import {
-  type DefaultsName,
-  defaultsAnnotation,
-  defaultsNames,
-  isDefaultsName,
-  latestDefaults,
-} from "@gatewright/crd-types/internal";
 import type { Graph, Table } from "../core/lib/index.ts";
 import { objectKey, storedKinds, storeKeyOf } from "../core/store/index.ts";
+import { classOfServedGateway } from "../stored/index.ts";
 import { falseCondition, trueCondition } from "./conditions.ts";
 import type { TranslationInputs } from "./inputs.ts";
 import { lastGoodParametersRef, lastKnownGood, toSavedMeshConfig } from "./last-known-good.ts";
 import { mergeSettings } from "./merge-settings.ts";
 import { effectiveMeshConfig, ignoredSettingsProblem, meshConfigProblem } from "./mesh-config.ts";
-import { formatKind, formatList } from "./messages.ts";
+import { formatKind } from "./messages.ts";
 import { withLastValidOwners } from "./owner-list.ts";
 import { type CauseSubject, describeProblem, type Problem } from "./problem.ts";
 import type { ClassView, DesiredCondition } from "./views.ts";
@@ -41,7 +34,7 @@ export function createClasses(graph: Graph, inputs: TranslationInputs): Table<Cl
 
   /** Whether the class belongs to a new installation. Tools that render a chart cannot tell that from an upgrade. */
   function isNewInstall(name: string, { metadata, spec, status }: GatewayClass): boolean {
-    if (!served || (spec.parametersRef && metadata.annotations?.[defaultsAnnotation] !== undefined)) return false;
+    if (!served || spec.parametersRef) return false;
     const kept = lastKnownGood(inputs, "GatewayClass", name);
     if (kept !== undefined) return kept.isNew === true;
     return (
@@ -64,11 +57,7 @@ export function createClasses(graph: Graph, inputs: TranslationInputs): Table<Cl
       const owner = { metadata: {}, ...declared, spec: parametersRef ? { parametersRef } : {} };
       const parameters = resolveParameters(owner, settings.rootNamespace, MeshConfig);
       const isNewInstallation = declared !== undefined && isNewInstall(name, declared);
-      const lastValidSettings = () => lastKnownGood(inputs, "GatewayClass", name);
-      const impliedDefaults = () =>
-        isNewInstallation ? latestDefaults : ((classesInUse && lastValidSettings()?.defaults) ?? settings.defaults);
-      const defaultsName = declared?.metadata.annotations?.[defaultsAnnotation] ?? impliedDefaults() ?? latestDefaults;
-      const view = buildClassView(parameters, defaultsName, lastValidSettings, inputs);
+      const view = buildClassView(parameters, () => lastKnownGood(inputs, "GatewayClass", name)?.config, inputs);
       return {
         ...view,
         conditions: [...view.conditions, versionCondition(inputs)],
@@ -77,16 +66,6 @@ export function createClasses(graph: Graph, inputs: TranslationInputs): Table<Cl
     },
   });
 }
-
-/** The class of a Gateway, if its status shows that an operator has served it, and has not merely rejected it. */
-export function classOfServedGateway({ spec, status }: Gateway): readonly string[] {
-  const isRefused = status?.conditions?.some((each) => each.type === "Accepted" && each.status === "False");
-  return status?.listeners && (!isRefused || status.addresses?.length) ? [spec.gatewayClassName] : [];
-}
-
-/** The MeshConfig of a class, without its named defaults. */
-export const meshConfigWithoutDefaults = (view: ClassView | undefined): MeshConfig | undefined =>
-  view?.defaults ? view.stated : view?.mesh;
 
 type ValidParameters = { readonly kind: "none" } | { readonly kind: "mesh"; readonly mesh: MeshConfig };
 type ClassParameters = ValidParameters | { readonly kind: "invalid"; readonly problem: Problem };
@@ -139,65 +118,42 @@ function versionCondition({ unavailable }: TranslationInputs): DesiredCondition 
       );
 }
 
-type LastValidSettings = { readonly config: MeshConfig; readonly defaults?: DefaultsName };
-
-/** An invalid MeshConfig or name of defaults keeps its last valid value, so edits of the other still apply. */
 function buildClassView(
   parameters: ClassParameters,
-  defaultsName: string,
-  lastValidSettings: () => LastValidSettings | undefined,
-  inputs: TranslationInputs,
+  lastValid: () => MeshConfig | undefined,
+  { quarantine, settings: { rootNamespace } }: TranslationInputs,
 ): ClassView {
-  const { quarantine, settings } = inputs;
   const { mesh } = parameters.kind === "mesh" ? parameters : {};
-  const usable = mesh && withLastValidOwners(effectiveMeshConfig(mesh, quarantine), () => lastValidSettings()?.config);
-  const defaults = isDefaultsName(defaultsName) ? defaultsName : lastValidSettings()?.defaults;
-  const { contradiction, ...currentSettings } = mergeWithDefaults(usable, defaults, settings.rootNamespace);
-  const unusable = parameters.kind === "invalid" ? parameters.problem : contradiction;
-  const problem = unusable ?? (isDefaultsName(defaultsName) ? undefined : unknownDefaultsProblem(defaultsName));
+  const usable = mesh && withLastValidOwners(effectiveMeshConfig(mesh, quarantine), lastValid);
+  const { contradiction, settings } = withDefaults(usable, rootNamespace);
+  const problem = parameters.kind === "invalid" ? parameters.problem : contradiction;
   if (problem === undefined) {
     const ignored = mesh && ignoredSettingsProblem(mesh, quarantine);
     const message = mesh && ignored && `MeshConfig ${storeKeyOf(mesh)}: ${describeProblem(ignored)}`;
     const conditions = [trueCondition(GatewayClassConditionStatusAccepted, GatewayClassReasonAccepted, message)];
-    return { conditions, accepted: true, isInEffect: true, ...currentSettings };
+    return { conditions, accepted: true, isInEffect: true, ...settings };
   }
-  const before = lastValidSettings();
+  const before = lastValid();
   const message = `${problem.message}${before ? "; existing Gateways keep their last valid parameters" : ""}`;
-  const refused = {
+  return {
     conditions: [falseCondition(GatewayClassConditionStatusAccepted, { ...problem, message })],
     accepted: false,
+    isInEffect: before !== undefined,
+    ...(before && withDefaults(before.metadata.name ? before : undefined, rootNamespace).settings),
   };
-  if (before === undefined) return { ...refused, isInEffect: false };
-  if (unusable === undefined) return { ...refused, isInEffect: true, ...currentSettings };
-  const kept = before.config.metadata.name ? before.config : undefined;
-  const { contradiction: _, ...previousSettings } = mergeWithDefaults(
-    kept,
-    contradiction ? before.defaults : defaults,
-    settings.rootNamespace,
-  );
-  return { ...refused, isInEffect: true, ...previousSettings };
 }
 
-function mergeWithDefaults(
-  declared: MeshConfig | undefined,
-  defaults: DefaultsName | undefined,
+function withDefaults(
+  stated: MeshConfig | undefined,
   namespace: string,
-): Pick<ClassView, "mesh" | "defaults" | "stated"> & { readonly contradiction?: Problem } {
-  if (defaults === undefined || defaults === "none") return declared ? { mesh: declared } : {};
-  const { spec, contradiction } = mergeSettings({ defaults, ofClass: declared?.spec });
-  const message = `with the defaults ${defaults}, ${contradiction}; set both`;
+): { readonly settings: Pick<ClassView, "mesh" | "stated">; readonly contradiction?: Problem } {
+  const { spec, contradiction } = mergeSettings({ ofClass: stated?.spec });
+  const mesh = { ...(stated ?? toSavedMeshConfig({ metadata: { namespace } })), spec };
+  const message = `with the defaults, ${contradiction}; set both`;
   return {
-    mesh: { ...(declared ?? toSavedMeshConfig({ metadata: { namespace } })), spec },
-    defaults,
-    ...(declared && { stated: declared }),
+    settings: { mesh, ...(stated && { stated }) },
     ...(contradiction && {
       contradiction: { reason: GatewayClassReasonInvalidParameters, field: "spec.parametersRef", message },
     }),
   };
 }
-
-const unknownDefaultsProblem = (name: string): Problem => ({
-  reason: GatewayClassReasonInvalidParameters,
-  field: `metadata.annotations[${JSON.stringify(defaultsAnnotation)}]`,
-  message: `no defaults have the name ${JSON.stringify(name)}; the names are ${formatList(defaultsNames.map((each) => `"${each}"`))}`,
-});

@@ -1,10 +1,7 @@
 // The inputs of translation: the stored objects, the operator's settings, and feedback from Envoys and pods. The
 // quarantine lists the objects whose config Envoy has NACKed.
-import type { DefaultsName } from "@gatewright/crd-types/internal";
-import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import {
   type Binding,
-  type ClientSettings,
   type ConfigurationKey,
   type ExtensionResult,
   type ExtensionSpec,
@@ -12,7 +9,6 @@ import {
   type NodeReport,
   parseConfigurationKey,
   type ProviderState,
-  type ProxyDeployment,
   type RouteObservation,
   type ScriptLimitViolation,
   type TrafficExtension,
@@ -21,7 +17,7 @@ import type { Outbound, Sensitive, Table } from "../core/lib/index.ts";
 import type { DatabaseState, ModuleState } from "../modules/index.ts";
 import type { Store } from "../core/store/index.ts";
 import type { EnrolledPort } from "./enrolment.ts";
-import type { LastKnownGood, UsableCertificate } from "./last-known-good.ts";
+import type { LastKnownGood } from "./last-known-good.ts";
 
 /** Equal inputs give the same IR and statuses, whatever the order of changes. */
 export type TranslationInputs = {
@@ -60,13 +56,11 @@ export type TranslationInputs = {
   readonly memory?: Pick<Table<LastKnownGood>, "get">;
   /**
    * The classes that serve Gateways, by name. With this table, such a class stays in effect after its deletion, and
-   * every class keeps its settings if it loses its `parametersRef` or the name of its defaults.
+   * every class keeps its settings if it loses its `parametersRef`.
    */
   readonly classesInUse?: Table<unknown>;
   /** The extensions that each listener ran after the last round, by the listener's key. */
   readonly runningExtensions?: Table<readonly TrafficExtension[]>;
-  /** Only programs of earlier releases set it, and `compat` turns it into `memory`. */
-  readonly inEffect?: InEffect;
   /**
    * The code of each TrafficExtension, by its key and then by class. Without this table, nothing is fetched and fail
    * strategies apply.
@@ -97,26 +91,6 @@ export type TranslationInputs = {
 
 export type UnservedRule = { readonly gateway: string; readonly field: string; readonly message: string };
 
-/** The last known good inputs, in the form that earlier releases export. */
-export type InEffect = {
-  /** The MeshConfig in effect for each class, by class name. */
-  readonly classes: Table<{ readonly mesh?: MeshConfig }>;
-  /** Keyed by XMesh name. */
-  readonly meshes?: Table<MeshConfig>;
-  /** The deployment settings of served Gateways. */
-  readonly deployments: Table<ProxyDeployment, GatewayKey>;
-  /** The class of each of our Gateways. */
-  readonly gatewayClasses?: Table<{ readonly uid: string; readonly className: string }, GatewayKey>;
-  /** The client settings of served Gateways. */
-  readonly clients: Table<ClientSettings, GatewayKey>;
-  /** The extensions that each listener ran after the last round, by the listener's key. */
-  readonly extensions?: Table<readonly TrafficExtension[]>;
-  /** The Gateways whose own MeshConfig requires guards. */
-  readonly guardedGateways?: Table<true>;
-  /** The last usable certificate of each Secret that is in use, by Secret key. */
-  readonly certificates?: Table<UsableCertificate>;
-};
-
 /** Why the objects of a kind are not known. */
 export type Unavailability =
   /** The cluster does not have the kind. */
@@ -131,8 +105,6 @@ export type TranslationSettings = {
   readonly controllerName: string;
   /** The namespace of MeshConfigs and other admin objects: `gatewright-system`. */
   readonly rootNamespace: string;
-  /** The named defaults of a class that has no annotation. */
-  readonly defaults?: DefaultsName | undefined;
   /** The name of the class that the operator creates. */
   readonly ownClass?: string | undefined;
   /** Overrides the access log path of MeshConfigs. */

@@ -2,7 +2,6 @@
 // deleted or becomes invalid, and picks the newer of two: docs/adr/0116-a-class-keeps-its-settings.md
 import type { MeshConfig, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
-import type { DefaultsName } from "@gatewright/crd-types/internal";
 import type { TlsCertificate } from "../core/ir/index.ts";
 import type { Table } from "../core/lib/index.ts";
 import { type Change, type Store, storedKinds, storeKeyOf } from "../core/store/index.ts";
@@ -27,14 +26,13 @@ export type UsableCertificate = {
 
 type LastGoodSettings = {
   readonly key: string;
-  /** The owner's resourceVersion when it last moved to another MeshConfig, class or name of defaults. */
+  /** The owner's resourceVersion when it last moved to another MeshConfig or class. */
   readonly revision?: number;
 } & (
   | {
       readonly kind: "GatewayClass" | "XMesh";
-      /** The settings, without the preset `defaults`. `isNew`: the class had served no Gateway when we first saw it. */
+      /** The settings, without the defaults. `isNew`: the class had served no Gateway when we first saw it. */
       readonly config: MeshConfig;
-      readonly defaults?: DefaultsName;
       readonly isNew?: true;
     }
   /** A Gateway that has been served. */
@@ -164,7 +162,7 @@ function hasLaterSettings(one: LastGoodSettings, other: LastGoodSettings): boole
 }
 
 const settingsSourceOf = (kept: LastGoodSettings): string =>
-  `${kept.config?.metadata.name} ${kept.kind === "Gateway" ? kept.className : kept.defaults}`;
+  `${kept.config?.metadata.name} ${kept.kind === "Gateway" ? kept.className : ""}`;
 
 /** Records when the owner switched to these settings. Other edits keep the revision, and so cause no write. */
 export function withRevision(

@@ -1,18 +1,17 @@
-// Merges the named defaults (a preset), a class's MeshConfig and a Gateway's: docs/reference/meshconfig.md
+// Merges the defaults, a class's MeshConfig and a Gateway's: docs/reference/meshconfig.md
 import type { AccessLog, MeshConfigSpec, ProxyService, TrustedProxies } from "@gatewright/crd-types/config/v1";
-import { type DefaultsName, namedDefaults } from "@gatewright/crd-types/internal";
+import { defaultSettings } from "@gatewright/crd-types/internal";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { deepEqual, fieldAt, fieldsOf, isFields, loadOnUse, mergePatch, parseQuantity } from "../core/lib/index.ts";
 import type * as CrdRules from "./crd-rules.ts";
 import { classOnlyLogFields } from "./mesh-config.ts";
 
-export type SettingsLayers = {
-  readonly defaults?: DefaultsName | undefined;
+type SettingsLayers = {
   readonly ofClass?: MeshConfigSpec | undefined;
   readonly ofGateway?: MeshConfigSpec | undefined;
 };
 
-export type MergedSettings = {
+type MergedSettings = {
   /** The settings of the class. For a Gateway, only those that it sets, each of which replaces the class's. */
   readonly spec: MeshConfigSpec;
   /** Why the layers cannot be combined, although each is valid by itself. */
@@ -20,13 +19,12 @@ export type MergedSettings = {
 };
 
 /** Merges the layers, with later ones taking precedence. The CRD's rules validate the result. */
-export function mergeSettings({ defaults = "none", ofClass = {}, ofGateway }: SettingsLayers): MergedSettings {
-  const preset = withoutContradictions(namedDefaults[defaults], mergePatch(ofClass, ofGateway ?? {}));
-  const base: MeshConfigSpec = fieldsOf(mergePatch(preset, ofClass));
-  if (ofGateway === undefined) return defaults === "none" ? { spec: ofClass } : withRuleCheck(base, [preset, ofClass]);
-  return base.gatewayOverrides === "Merge"
-    ? withRuleCheck(completeFromClass(ofGateway, base), [base, ofGateway])
-    : { spec: ofGateway };
+export function mergeSettings({ ofClass = {}, ofGateway }: SettingsLayers): MergedSettings {
+  const defaults = defaultsBeside(mergePatch(ofClass, ofGateway ?? {}));
+  const base: MeshConfigSpec = fieldsOf(mergePatch(defaults, ofClass));
+  return ofGateway === undefined
+    ? withRuleCheck(base, [defaults, ofClass])
+    : withRuleCheck(completeFromClass(ofGateway, base), [base, ofGateway]);
 }
 
 /**
@@ -58,16 +56,16 @@ const amountIn = (spec: unknown, side: "requests" | "limits", name: string) =>
 const requestExceedsLimit = (requesting: unknown, limiting: unknown, name: string): boolean =>
   amountIn(requesting, "requests", name) > (amountIn(limiting, "limits", name) || Number.POSITIVE_INFINITY);
 
-/** The named defaults without their memory request or limit, if that contradicts an explicit setting. */
-function withoutContradictions(preset: MeshConfigSpec, explicit: unknown): MeshConfigSpec {
+/** The defaults without their memory request or limit, if that contradicts an explicit setting. */
+function defaultsBeside(explicit: unknown): MeshConfigSpec {
   const without = (side: string) =>
-    fieldsOf(mergePatch(preset, { proxy: { resources: { [side]: { memory: null } } } }));
-  if (requestExceedsLimit(explicit, preset, "memory")) return without("limits");
-  return requestExceedsLimit(preset, explicit, "memory") ? without("requests") : preset;
+    fieldsOf(mergePatch(defaultSettings, { proxy: { resources: { [side]: { memory: null } } } }));
+  if (requestExceedsLimit(explicit, defaultSettings, "memory")) return without("limits");
+  return requestExceedsLimit(defaultSettings, explicit, "memory") ? without("requests") : defaultSettings;
 }
 
 /** A Gateway's settings, each completed from the same setting of its class. */
-export function completeFromClass(ofGateway: MeshConfigSpec, ofClass: MeshConfigSpec): MeshConfigSpec {
+function completeFromClass(ofGateway: MeshConfigSpec, ofClass: MeshConfigSpec): MeshConfigSpec {
   const base = inheritedPart(ofGateway, ofClass);
   const complete = (group: string, settings: object) =>
     Object.entries(settings).map(([name, value]) => [name, mergePatch(fieldAt(base, group, name), value)]);

@@ -3,6 +3,7 @@ import { type AccessLog, type MeshConfig, MeshConfigReasonInvalid } from "@gatew
 import { formatProblem, type Table } from "../core/lib/index.ts";
 import { extensionFilterNames, filterSettingsIn } from "../filters/index.ts";
 import { signaturePolicyProblems } from "../modules/index.ts";
+import { retiredSettings } from "../stored/index.ts";
 import { hostOwnerProblems, ownerlessGuestWarnings } from "./owner-list.ts";
 import { databaseProblems } from "./databases.ts";
 import { budgetProblems } from "./namespace-budget.ts";
@@ -88,6 +89,7 @@ export const overriddenFieldWarnings = (mesh: MeshConfig): readonly Problem[] =>
   ...overwrittenLabelWarnings(mesh),
   ...unusedTrustRootWarnings(mesh),
   ...ownerlessGuestWarnings(mesh),
+  ...retiredSettings(mesh.spec),
 ];
 
 function unusedTrustRootWarnings({ spec }: MeshConfig): readonly Problem[] {

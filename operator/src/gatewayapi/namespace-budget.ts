@@ -1,7 +1,7 @@
 // Reads `namespaceBudget`, a class's quota for each namespace's Envoy configuration and requests in flight. A typo such
 // as `128m` must neither reject all routes nor remove the limit.
 import { type MeshConfigSpec, MeshConfigReasonInvalid } from "@gatewright/crd-types/config/v1";
-import { latestDefaults, namedDefaults } from "@gatewright/crd-types/internal";
+import { defaultSettings } from "@gatewright/crd-types/internal";
 import type { Proxy } from "../core/ir/index.ts";
 import { formatMebibytes } from "../core/lib/index.ts";
 import { bytesOfSize } from "../filters/index.ts";
@@ -10,9 +10,8 @@ import type { Problem } from "./problem.ts";
 const byteBudgetFields = ["configuration", "bufferedBytes"] as const;
 type Size = (typeof byteBudgetFields)[number];
 
-/** The bytes that a new installation allows. They replace an invalid size, and warnings use them if a class sets none. */
-export const defaultBudgetBytes = (size: Size): number =>
-  bytesOfSize(namedDefaults[latestDefaults].namespaceBudget[size]);
+/** These bytes also replace an invalid size, and warnings use them if a class turns the limit off. */
+export const defaultBudgetBytes = (size: Size): number => bytesOfSize(defaultSettings.namespaceBudget[size]);
 
 const isOff = (value: string | number | undefined): boolean => String(value) === "0";
 const isValid = (value: string | number): boolean => isOff(value) || bytesOfSize(value) >= 2 ** 20;

@@ -204,7 +204,7 @@ export function createGatewaySide(
   const filterTables = { filters, classFilters, attachedFilters, listenerBackends: listenerCallouts.listenerBackends };
   // Parameters decide whether a Gateway is served at all.
   const parameters = createParameters(graph, inputs, ownGateways, classes);
-  const clientSettings = createClientSettings(graph, inputs, { own: ownGateways, classes, parameters });
+  const clientSettings = createClientSettings(graph, { own: ownGateways, classes, parameters });
   const serviceFilters = createServiceFilters(graph, inputs.store, filters, filterTargets);
   const telemetry = createTelemetry(graph, inputs, {
     classes,

@@ -74,11 +74,11 @@ const isNonBrowserCel = [
   "'content-type' in request.headers && request.headers['content-type'].startsWith('application/grpc')",
 ].join(" || ");
 
-export const buildErrorPage = (skipsNonBrowsers: boolean): Init<typeof ResponseMapperSchema> => ({
+export const buildErrorPage = (): Init<typeof ResponseMapperSchema> => ({
   filter: allLogFilters([
     statusAtLeast(400),
     headerLogFilter("accept", "contains", "text/html"),
-    ...(skipsNonBrowsers ? [celLogFilter(`!(${isNonBrowserCel})`)] : []),
+    celLogFilter(`!(${isNonBrowserCel})`),
     // A `directResponse` with a body has its content type by now.
     celLogFilter(`!('content-type' in response.headers) && (${isEnvoyReplyCel})`),
   ]),

@@ -1,4 +1,4 @@
-// With `clients.fastPath`, a listener's first local rate limit runs in the HTTP filter chain and not in each host.
+// On the fast path, a listener's first local rate limit runs in the HTTP filter chain and not in each host.
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
 import { type Ir, isFastPathTableName, resourceUseKey } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";

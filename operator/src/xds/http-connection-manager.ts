@@ -63,7 +63,7 @@ export type ManagerOptions = {
 
 function replyMappers({ clients = {}, isReceiver }: ManagerOptions) {
   if (isReceiver) return [podUnreachedMapper];
-  return clients.errorPage ? [buildErrorPage(clients.errorPageSkipsPrograms === true)] : [];
+  return clients.errorPage ? [buildErrorPage()] : [];
 }
 
 /**

@@ -2,7 +2,13 @@ import { BinaryWriter, WireType } from "@bufbuild/protobuf/wire";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import type { ListenerFilterSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_components_pb";
 import { TlsInspectorSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/listener/tls_inspector/v3/tls_inspector_pb";
-import { computesFingerprints, type FilterChain, type Listener, parseConfigurationKey } from "../core/ir/index.ts";
+import {
+  computesFingerprints,
+  configurationTraits,
+  type FilterChain,
+  type Listener,
+  parseConfigurationKey,
+} from "../core/ir/index.ts";
 import { connectionBufferBytes } from "../filters/index.ts";
 import { buildHandshakeLogs } from "./access-log.ts";
 import { boundAddress } from "./bound-address.ts";
@@ -58,10 +64,11 @@ const notSentLowatOption = {
   value: { case: "intValue", value: 131_072n },
 } as const;
 
-const tcpOptions = ({ clients = {} }: Listener): Init<typeof ListenerSchema> => ({
+const tcpOptions = ({ proxy, clients = {} }: Listener): Init<typeof ListenerSchema> => ({
   tcpKeepalive: tcpKeepalive(clients.keepaliveMs),
   // The numbers are those of Linux, and in standalone mode Envoy runs on the same system as we do.
-  socketOptions: clients.limitsUnsentData && process.platform === "linux" ? [notSentLowatOption] : [],
+  socketOptions:
+    configurationTraits(proxy).parentKind === "Gateway" && process.platform === "linux" ? [notSentLowatOption] : [],
 });
 
 type Chain = { readonly encoded: EncodedResource; readonly split: EncodedResource | undefined };

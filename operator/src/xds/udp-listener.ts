@@ -30,7 +30,7 @@ export const quicListenerSettings = ({ bind }: Listener): Init<typeof ListenerSc
   udpListenerConfig: {
     downstreamSocketConfig: splitsDatagrams,
     quicOptions: {
-      // The larger windows of the named defaults are not for HTTP/3, whose streams Envoy cannot reset by their size.
+      // The larger windows of the default settings are not for HTTP/3, whose streams Envoy cannot reset by their size.
       quicProtocolOptions: {
         maxConcurrentStreams: 100,
         ...defaultHttp2Windows,

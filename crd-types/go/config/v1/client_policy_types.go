@@ -85,14 +85,12 @@ type ClientPolicy struct {
 	// +kubebuilder:validation:XValidation:message="must be a size such as 1Mi, from 32Ki to 64Mi",rule="[type(self) == int ? double(self) : self.matches('^[0-9.]{1,12}[A-Za-z]{0,2}$') ? quantity(self).asApproximateFloat() : 0.0].all(bytes, bytes >= 32768.0 && bytes <= 67108864.0)"
 	BufferSize *resource.Quantity `json:"bufferSize,omitempty"`
 
-	// LimitUnsentData lets Linux queue only 128 KiB of unsent data for a client's TCP connection (`TCP_NOTSENT_LOWAT`),
-	// instead of several MiB that count against the pod's memory. It does not limit the data in flight. Default: false.
+	// LimitUnsentData is retired, and has no effect: Linux always queues only 128 KiB of unsent data for a client's connection.
 	//
 	// +optional
 	LimitUnsentData *bool `json:"limitUnsentData,omitempty"`
 
-	// FastPath gives the Gateway's own listeners filter chains in which the same filters take less CPU. A change drains their
-	// connections. Default: false.
+	// FastPath is retired, and has no effect: the fast path is always on.
 	//
 	// +optional
 	FastPath *bool `json:"fastPath,omitempty"`
@@ -117,13 +115,12 @@ type ClientPolicy struct {
 	RequestID string `json:"requestID,omitempty"`
 
 	// ErrorPage gives browsers a short page with the request's ID for errors that the Gateway itself generates. Other clients
-	// get Envoy's plain text, and an HTTPFilter with `errorPages` replaces the page. Default: false.
+	// get Envoy's plain text, and an HTTPFilter with `errorPages` replaces the page. Default: true.
 	//
 	// +optional
 	ErrorPage *bool `json:"errorPage,omitempty"`
 
-	// ErrorPageSkipsPrograms withholds the `errorPage` from non-browser clients that name HTML in `Accept`: gRPC calls, clients
-	// that refuse HTML with `q=0`, and older Java clients. Default: false.
+	// ErrorPageSkipsPrograms is retired, and has no effect: only browsers get the `errorPage`.
 	//
 	// +optional
 	ErrorPageSkipsPrograms *bool `json:"errorPageSkipsPrograms,omitempty"`

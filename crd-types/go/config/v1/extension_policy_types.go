@@ -24,7 +24,7 @@ type TrafficExtensionPolicy struct {
 	WasmNamespaces []NamespacePattern `json:"wasmNamespaces,omitempty"`
 
 	// AtGateways is the default of `atGateways` in TrafficExtensions: whether an extension that targets a Service also
-	// runs at the Gateways of this class. Default: `false`.
+	// runs at the Gateways of this class. Default: true.
 	//
 	// +optional
 	AtGateways *bool `json:"atGateways,omitempty"`

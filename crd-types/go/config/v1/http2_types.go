@@ -9,13 +9,13 @@ import "k8s.io/apimachinery/pkg/api/resource"
 // +kubebuilder:validation:XValidation:message="pingTimeout needs pingInterval",rule="!has(self.pingTimeout) || has(self.pingInterval)"
 type HTTP2Settings struct {
 	// StreamWindowSize is Envoy's flow-control window for each stream, from `64Ki` to `1Gi`. Each stream can take that much of
-	// Envoy's memory. Default: `512Ki`.
+	// Envoy's memory. Default: `3Mi` for clients, and `512Ki` for backends.
 	//
 	// +optional
 	// +kubebuilder:validation:XValidation:message="must be a size such as 1Mi, from 64Ki to 1Gi",rule="[type(self) == int ? double(self) : self.matches('^[0-9.]{1,12}[A-Za-z]{0,2}$') ? quantity(self).asApproximateFloat() : 0.0].all(bytes, bytes >= 65535.0 && bytes <= 1073741824.0)"
 	StreamWindowSize *resource.Quantity `json:"streamWindowSize,omitempty"`
 
-	// ConnectionWindowSize is the flow-control window for a whole connection. Default: `4Mi` for clients, and `1Gi` for
+	// ConnectionWindowSize is the flow-control window for a whole connection. Default: `24Mi` for clients, and `1Gi` for
 	// backends.
 	//
 	// +optional

@@ -7,7 +7,7 @@ import (
 
 // Telemetry configures what Envoys report about requests. Each field of a Gateway's own MeshConfig replaces that of the class.
 type Telemetry struct {
-	// AccessLog makes Envoys log a line for each request. Default: no access log.
+	// AccessLog makes Envoys log a line for each request. Default: a log on standard output.
 	//
 	// +optional
 	AccessLog *AccessLog `json:"accessLog,omitempty"`
@@ -39,13 +39,13 @@ type Telemetry struct {
 	BackendResponseMetrics *bool `json:"backendResponseMetrics,omitempty"`
 
 	// FailureDetails reports failures that the status code does not show. The default access log line and the dashboard get the
-	// number of attempts, and `routeMetrics` also counts truncated responses. Default: false.
+	// number of attempts, and `routeMetrics` also counts truncated responses. Default: true.
 	//
 	// +optional
 	FailureDetails *bool `json:"failureDetails,omitempty"`
 
 	// DropIdleMetrics removes a series of `routeMetrics` one to two hours after its last request, so that deleted routes
-	// do not use up Envoy's limit of series. The next request starts the series again from zero. Default: false.
+	// do not use up Envoy's limit of series. The next request starts the series again from zero. Default: true.
 	//
 	// +optional
 	DropIdleMetrics *bool `json:"dropIdleMetrics,omitempty"`
@@ -57,7 +57,7 @@ type Telemetry struct {
 // +kubebuilder:validation:XValidation:message="at most one of format and json can be given",rule="!(has(self.format) && has(self.json))"
 // +kubebuilder:validation:XValidation:message="at most one of path and collector can be given",rule="!has(self.collector) || self.path == '/dev/stdout'"
 type AccessLog struct {
-	// Enabled can be set to false to disable the log, even one inherited from the class or its defaults. Default: true.
+	// Enabled can be set to false to disable the log, even one inherited from the class. Default: true.
 	//
 	// +optional
 	Enabled *bool `json:"enabled,omitempty"`

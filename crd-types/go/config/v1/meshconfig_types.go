@@ -9,8 +9,7 @@ import (
 // MeshConfig has the settings of a GatewayClass or of a Gateway. A class's `parametersRef` refers to a MeshConfig in the
 // operator's namespace. A Gateway's `infrastructure.parametersRef` refers to one in the Gateway's namespace, which can only
 // have the fields `proxy`, `clients`, `paths`, `routeDefaults`, `telemetry`, `requireGuards` and `hostOwners`. These override
-// the class's, but the last two only add to them. The documented defaults apply unless the class's annotation
-// `gatewright.dev/defaults` selects others.
+// the class's, but the last two only add to them.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -77,9 +76,7 @@ type MeshConfigSpec struct {
 	// +optional
 	Proxy *Proxy `json:"proxy,omitempty"`
 
-	// GatewayOverrides says how a Gateway's own MeshConfig overrides that of its class. With Merge, the Gateway inherits
-	// each field that it does not set, at any depth. With Replace, a field such as `proxy.service` or `clients.tls` replaces
-	// the class's whole field. Default: Replace.
+	// GatewayOverrides is retired, and has no effect: a Gateway's own MeshConfig always merges with that of its class.
 	//
 	// +optional
 	// +kubebuilder:validation:Enum=Merge;Replace
@@ -90,7 +87,7 @@ type MeshConfigSpec struct {
 	// +optional
 	HostAccess *HostAccess `json:"hostAccess,omitempty"`
 
-	// DefaultGateways says which Gateways may get the routes that have `useDefaultGateways`. Default: those of any namespace.
+	// DefaultGateways says which Gateways may get the routes that have `useDefaultGateways`. Default: none.
 	//
 	// +optional
 	DefaultGateways *DefaultGatewayPolicy `json:"defaultGateways,omitempty"`
@@ -196,15 +193,14 @@ type ExtensionFilters struct {
 	// +kubebuilder:validation:MaxItems=64
 	AlsoAllowed []FilterName `json:"alsoAllowed,omitempty"`
 
-	// Ordering says whether the filters of a listener, rule or backendRef run in the order written. With AsWritten they do, and
-	// a list that cannot run that way is rejected. With Fixed, most run in the built-in order. Default: Fixed.
+	// Ordering is retired, and has no effect: the filters of a listener, rule or backendRef always run in the order written.
 	//
 	// +optional
 	// +kubebuilder:validation:Enum=AsWritten;Fixed
 	Ordering string `json:"ordering,omitempty"`
 
-	// Order changes the built-in order: these filters run before those that are otherwise sorted by name. With
-	// `ordering: AsWritten`, it applies only to filters attached by targetRefs.
+	// Order changes the built-in order of the filters that are attached by targetRefs: these filters run before those that
+	// are otherwise sorted by name.
 	//
 	// +optional
 	// +listType=set

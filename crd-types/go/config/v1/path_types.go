@@ -3,8 +3,8 @@ package v1
 // PathPolicy configures how request paths are normalized before a route is selected. If a path is kept unchanged, guards
 // check it both as sent and as a backend might normalize it.
 type PathPolicy struct {
-	// EscapedSlashes says what happens to a path with an escaped slash or backslash: `%2F`, `%5C`. Default: UnescapeAndRedirect,
-	// which also redirects writes; KeepUnchanged with the 0.7 defaults.
+	// EscapedSlashes says what happens to a path with an escaped slash or backslash: `%2F`, `%5C`. Default: KeepUnchanged.
+	// UnescapeAndRedirect also redirects writes.
 	//
 	// +optional
 	EscapedSlashes EscapedSlashes `json:"escapedSlashes,omitempty"`

@@ -61,9 +61,9 @@ type Proxy struct {
 	// +optional
 	Disruption *ProxyDisruption `json:"disruption,omitempty"`
 
-	// Resources are the resource requests and limits of each Envoy. Default: requests of 100m CPU and 256Mi memory. Envoy
-	// refuses new requests before it reaches its memory limit, even one from a LimitRange. Without a limit here, it uses at most
-	// twice its memory request or 2 GiB, whichever is larger.
+	// Resources are the resource requests and limits of each Envoy. Default: requests of 100m CPU and 256Mi memory, and a limit
+	// of 2Gi memory unless more is requested. A limit of 0 means none. Envoy refuses new requests before it reaches its memory
+	// limit, even one from a LimitRange. Without a limit, it uses at most twice its memory request or 2 GiB, whichever is larger.
 	//
 	// +optional
 	Resources *ProxyResources `json:"resources,omitempty"`
@@ -96,7 +96,7 @@ type Proxy struct {
 	WatchContainerMemory *bool `json:"watchContainerMemory,omitempty"`
 
 	// DrainSeconds is how long a terminating Envoy still serves, while it asks clients to reconnect. Load balancers must remove
-	// it within this time. With 0 it exits at once and aborts its requests. Default: 30.
+	// it within this time. With 0 it exits at once and aborts its requests. Default: 60.
 	//
 	// +optional
 	// +kubebuilder:validation:Minimum=0

@@ -16,11 +16,9 @@ export function reportDroppedProtections(
   const lastMeshConfigs = new Map<string, MeshConfig>();
   return () => {
     for (const name of changed.take()) {
-      const [before, after, object] = [
-        lastMeshConfigs.get(name),
-        classes.get(name)?.mesh,
-        store.objects.GatewayClass.get(name),
-      ];
+      const { mesh, stated } = classes.get(name) ?? {};
+      const after = mesh && { ...mesh, spec: stated?.spec ?? {} };
+      const [before, object] = [lastMeshConfigs.get(name), store.objects.GatewayClass.get(name)];
       if (after === undefined) lastMeshConfigs.delete(name);
       else lastMeshConfigs.set(name, after);
       if (!before || !after || !object || before.metadata.name === after.metadata.name) continue;

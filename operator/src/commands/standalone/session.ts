@@ -22,7 +22,7 @@ import { createEnvoyFleet, type EnvoyFleet } from "./fleet.ts";
 import { inspectHostNetwork } from "./host.ts";
 import { persistTrialRecords } from "./module-records.ts";
 import type { GatewaySocketNeeds } from "./placement.ts";
-import { createFolderKeeper, type FolderKeeper } from "./run-folder.ts";
+import { createFolderKeeper } from "./run-folder.ts";
 
 const caFile = "authorities.pem";
 
@@ -60,8 +60,6 @@ export type Session = {
   /** The Gateways with their Envoys. */
   readonly members: EnvoyFleet["members"];
   readonly clients: AdsServer["clients"];
-  /** We do not call this, but it is part of the released API. */
-  readonly keepFile: FolderKeeper["keep"];
   /** Shows problems with their new lines, after objects have moved in their files. */
   readonly refreshPlaces: () => void;
   /** Resolves when everything applied so far is published, and each new Envoy listens or has failed. */
@@ -211,7 +209,6 @@ export async function startSession(options: StandaloneSessionOptions): Promise<S
     display,
     members: fleet.members,
     clients: ads.clients,
-    keepFile: folderKeeper.keep,
     refreshPlaces: () => feed.push(board.troubled()),
     settled,
     close: async () => {

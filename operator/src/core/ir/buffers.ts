@@ -10,7 +10,7 @@ export type Buffers = {
   readonly pings?: { readonly intervalMs: number; readonly timeoutMs: number };
 };
 
-/** The windows for clients, unless a MeshConfig or the named defaults set others. */
+/** The windows for clients whose settings have none, as in the mesh. */
 export const defaultHttp2Windows = {
   initialStreamWindowSize: 512 * 1024,
   initialConnectionWindowSize: 4 * 1024 * 1024,

@@ -44,16 +44,11 @@ export type ClientSettings = {
   /** The age at which a request, gRPC stream or WebSocket is ended. Never 0. */
   readonly maxStreamAgeMs?: number;
   readonly buffers?: Buffers;
-  /** The kernel queues little for a client that reads slowly. */
-  readonly limitsUnsentData?: true;
-  /** Set if route tables get the fast path where they can. Their names then say so. */
-  readonly hasFastPath?: true;
   /** What happens to headers with `_` in their name. If undefined, they are allowed. */
   readonly underscores?: "drop" | "reject";
   readonly keepsRequestId?: true;
   /** Browsers get a page for Envoy's own errors. */
   readonly errorPage?: true;
-  readonly errorPageSkipsPrograms?: true;
   /** Undefined: the format of the access log decides. */
   readonly tlsFingerprints?: boolean;
   readonly maxHeadersKibibytes?: number;

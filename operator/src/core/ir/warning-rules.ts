@@ -21,7 +21,6 @@ export const warningRules = {
 
   // Who passes a guard
   "lost-listener-guard": "A listener takes hosts from a wider listener of its port, and lacks a guard of that one.",
-  "open-default": "The GatewayClass of a default Gateway lets every namespace create a default Gateway.",
   "pruned-guard": "A GitOps tool may prune a guard, but not the guard's target.",
   "forged-address": "A guard admits clients by an address that they can forge.",
   "proxy-address":

@@ -1,5 +1,4 @@
-// Estimates the bytes of Envoy's memory for retries, timeouts and L4 routes, which count against a namespace's quota.
-// They refuse routes only in a GatewayClass that selects a preset of defaults, so that an upgrade closes none:
+// Estimates the bytes of Envoy's memory for retries, timeouts and L4 routes, which count against a namespace's quota:
 // docs/reference/budgets.md#what-a-route-costs
 import type { AddressList, Route, RouteDefaults } from "../../core/ir/index.ts";
 import { sumOf } from "../../core/lib/index.ts";

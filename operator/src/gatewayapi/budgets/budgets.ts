@@ -1,5 +1,6 @@
 // Enforces each namespace's budget, a quota for the Envoy memory that its routes take: docs/reference/budgets.md. A
 // route that is over the budget is replaced by cheap stub routes, which refuse its requests.
+import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import { formatMebibytes, type Graph, memoize, namespaceOf, sumOf, type Table } from "../../core/lib/index.ts";
 import { budgetBytesOf, defaultBudgetBytes } from "../namespace-budget.ts";
 import { withRuleProblems } from "../conditions.ts";
@@ -35,7 +36,8 @@ export type Budgets = {
   readonly problemAt: (routeKey: string, gateway: string) => BudgetProblem | undefined;
 };
 
-type BudgetSources = ClaimSources & Pick<GatewaySide, "classes" | "classFilters">;
+type BudgetSources = ClaimSources &
+  Pick<GatewaySide, "classes" | "classFilters"> & { readonly mesh: Table<{ readonly config: MeshConfig }> };
 
 const unenforcedBudget: ConfigBudget = { bytes: defaultBudgetBytes("configuration"), isEnforced: false };
 
@@ -90,11 +92,10 @@ function bucketOf(route: string): number {
 function createCosts(graph: Graph, sources: BudgetSources): Table<NamespaceCost> {
   const budgets = graph.map("budgets", {
     from: sources.classFilters,
-    compute: ({ className }): ConfigBudget => {
-      const { mesh, defaults } = sources.classes.get(className) ?? {};
-      const bytes = budgetBytesOf(mesh?.spec, "configuration");
-      const enforcesAddedCosts = defaults !== undefined;
-      return { bytes: bytes ?? unenforcedBudget.bytes, isEnforced: bytes !== undefined, enforcesAddedCosts };
+    compute: ({ className }, key): ConfigBudget => {
+      const config = sources.mesh.get(key)?.config ?? sources.classes.get(className)?.mesh;
+      const bytes = budgetBytesOf(config?.spec, "configuration");
+      return bytes === undefined ? unenforcedBudget : { bytes, isEnforced: true };
     },
   });
   const claims = createBudgetClaims(graph, sources);
@@ -161,10 +162,7 @@ function overBudgetProblem(
   const refusal = isHttp
     ? `so ${requests} get ${failClosedStatus(kind)}${isPartial ? " there" : ""}`
     : "so the route takes no connections";
-  const notEnforcedNote = budget.isEnforced
-    ? "but only a class with named defaults refuses routes for their retries, timeouts and connections"
-    : "but the class does not enforce it";
-  const effect = stubMode ? refusal : notEnforcedNote;
+  const effect = stubMode ? refusal : "but the class does not enforce it";
   const smaller = isHttp
     ? "use fewer matches and hostnames, or smaller filters and expressions"
     : "use fewer hostnames, or shorter address lists on the route and its listener";

@@ -9,8 +9,6 @@ import { routeCostInHost, weighRoutes } from "./weight.ts";
 export type ConfigBudget = {
   readonly bytes: number;
   readonly isEnforced: boolean;
-  /** Whether the costs of `added-costs.ts` can refuse a route. Otherwise they only cause a warning. */
-  readonly enforcesAddedCosts?: boolean;
 };
 
 /** What a single route may cost where no budget is enforced. */
@@ -56,23 +54,18 @@ const byAge = (left: BudgetedRoute, right: BudgetedRoute): number =>
 
 export function allocateBudget(entries: readonly BudgetedRoute[], budget: ConfigBudget): BudgetAllocation {
   const excesses = new Map<string, BudgetExcess>();
-  const spent = { ofAllCosts: 0, ofEnforcedCosts: 0, served: 0, onStandIns: 0 };
-
-  function trySpend(account: "ofAllCosts" | "ofEnforcedCosts", bytes: number): boolean {
-    const fits = spent[account] + bytes <= budget.bytes;
-    if (fits) spent[account] += bytes;
-    return fits;
-  }
+  const spent = { withinBudget: 0, served: 0, onStandIns: 0 };
 
   /** Returns whether this part of the route is served. */
   function admit({ key, view, ...claim }: BudgetedRoute, part: BudgetExcess["part"], baseBytes: number): boolean {
     const hosts = part === "route" ? claim.hosts : claim.copies;
     const bytes = baseBytes + hosts * claim.addedBytes;
-    const enforced = budget.enforcesAddedCosts ? bytes : baseBytes;
     const excess = { part, bytes, hosts, budget };
-    if (trySpend("ofEnforcedCosts", enforced) || (!budget.isEnforced && enforced <= maxRouteBytes)) {
+    const fits = spent.withinBudget + bytes <= budget.bytes;
+    if (fits || (!budget.isEnforced && bytes <= maxRouteBytes)) {
       spent.served += bytes;
-      if (!trySpend("ofAllCosts", bytes) && !excesses.has(key)) excesses.set(key, excess);
+      if (fits) spent.withinBudget += bytes;
+      else if (!excesses.has(key)) excesses.set(key, excess);
       return true;
     }
     const stubBytes = weighStubRoutes(view).bytes * (claim.copies + (part === "route" ? claim.hosts : 0));

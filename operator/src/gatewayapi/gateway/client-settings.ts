@@ -9,11 +9,10 @@ import {
   type TrustedProxies,
 } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import { type ClientSettings, defaultHttp2Windows, type KeptSlashes, parseRanges } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
+import { type ClientSettings, type KeptSlashes, parseRanges } from "../../core/ir/index.ts";
+import { type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
 import { createHostShares, type HostShares } from "../attach/index.ts";
 import { translateBuffers } from "../buffers.ts";
-import type { TranslationInputs } from "../inputs.ts";
 import { translateRouteDefaults } from "../routes/index.ts";
 import type { ClassView } from "../views.ts";
 import type { GatewayParameters } from "./parameters.ts";
@@ -27,7 +26,6 @@ export type ClientSources = {
 /** By Gateway key. The settings of its own MeshConfig, with those of its class as defaults. */
 export const createClientSettings = (
   graph: Graph,
-  { inEffect }: TranslationInputs,
   { own: ownGateways, classes, parameters }: ClientSources,
 ): Table<ClientSettings> =>
   graph.map("clientSettings", {
@@ -35,8 +33,8 @@ export const createClientSettings = (
     compute: (gateway, key): ClientSettings | undefined => {
       const ofClass = classes.get(gateway.spec.gatewayClassName)?.mesh?.spec;
       const gatewayParameters = parameters.get(key);
-      return gatewayParameters?.kind === "invalid" || (inEffect && gatewayParameters?.problem)
-        ? inEffect?.clients.get(key)
+      return gatewayParameters?.kind === "invalid"
+        ? undefined
         : clientSettings(
             { ...ofClass?.clients, ...gatewayParameters?.clients },
             { ...ofClass?.paths, ...gatewayParameters?.paths },
@@ -45,19 +43,14 @@ export const createClientSettings = (
     },
   });
 
-/** Translates the settings for clients. Returns undefined if all have their defaults. */
-export function clientSettings(
-  policy: ClientPolicy,
-  pathPolicy?: PathPolicy,
-  defaults: RouteDefaults = {},
-): ClientSettings | undefined {
+function clientSettings(policy: ClientPolicy, pathPolicy: PathPolicy, defaults: RouteDefaults): ClientSettings {
   const { trustedProxies, proxyProtocol = ProxyProtocolDisabled } = policy;
   const { enabled: isHttp3Enabled = false, ...http3 } = policy.http3 ?? {};
   const idleTimeoutMs = milliseconds(policy.idleTimeout);
   const streamIdleTimeoutMs = milliseconds(policy.streamIdleTimeout);
   const tcpIdleTimeoutMs = milliseconds(policy.tcpIdleTimeout);
   const paths = slashHandlingOf(pathPolicy);
-  const settings: ClientSettings = {
+  return {
     ...(trustedProxies && { trustedProxies: translateProxyTrust(trustedProxies) }),
     ...(proxyProtocol !== ProxyProtocolDisabled && {
       proxyProtocol: proxyProtocol === ProxyProtocolRequired ? "required" : "optional",
@@ -68,17 +61,15 @@ export function clientSettings(
     ...(tcpIdleTimeoutMs !== undefined && { tcpIdleTimeoutMs }),
     ...maxAgeSettings(policy),
     ...acceptanceSettings(policy),
-    ...bufferSettings(policy),
+    ...translateBuffers(policy),
     ...headerSettings(policy),
     ...protocolSettings(policy),
     ...diagnosticSettings(policy),
     ...(Object.keys(paths).length > 0 && { paths }),
-    ...(pathPolicy?.case === "Insensitive" && { ignoresPathCase: true }),
-    ...(policy.fastPath && { hasFastPath: true }),
+    ...(pathPolicy.case === "Insensitive" && { ignoresPathCase: true }),
     ...(policy.tls && { tls: policy.tls }),
     ...(Object.keys(defaults).length > 0 && { routeDefaults: translateRouteDefaults(defaults) }),
   };
-  return Object.keys(settings).length === 0 ? undefined : settings;
 }
 
 const acceptanceSettings = ({
@@ -92,14 +83,6 @@ const acceptanceSettings = ({
   ...(stripHostPort && { stripsHostPort: true }),
   ...(expectContinue === "Backend" && { forwardsExpect: true }),
 });
-
-function bufferSettings(policy: ClientPolicy): ClientSettings {
-  const { buffers } = translateBuffers(policy);
-  return {
-    ...(buffers && !deepEqual(buffers, { http2: defaultHttp2Windows }) && { buffers }),
-    ...(policy.limitUnsentData && { limitsUnsentData: true }),
-  };
-}
 
 function maxAgeSettings({ maxConnectionAge, tcpMaxConnectionAge, maxStreamAge }: ClientPolicy): ClientSettings {
   const [maxAgeMs = 0, tcpMaxAgeMs = 0, maxStreamAgeMs = 0] = [maxConnectionAge, tcpMaxConnectionAge, maxStreamAge].map(
@@ -128,8 +111,8 @@ const headerSettings = ({
   ...(certificate?.enabled && { certificateDetails: certificate.details ?? ["Subject", "URI", "DNS"] }),
 });
 
-const diagnosticSettings = ({ errorPage, errorPageSkipsPrograms, tlsFingerprints }: ClientPolicy): ClientSettings => ({
-  ...(errorPage && { errorPage, ...(errorPageSkipsPrograms && { errorPageSkipsPrograms }) }),
+const diagnosticSettings = ({ errorPage, tlsFingerprints }: ClientPolicy): ClientSettings => ({
+  ...(errorPage && { errorPage }),
   ...(tlsFingerprints !== undefined && { tlsFingerprints }),
 });
 

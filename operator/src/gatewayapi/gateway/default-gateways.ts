@@ -15,7 +15,7 @@ export function defaultGatewayConditions(
   { mesh }: ClassView,
 ): readonly DesiredCondition[] {
   if (spec.defaultScope !== "All") return [];
-  const { namespaces = ["*"] } = mesh?.spec?.defaultGateways ?? {};
+  const { namespaces = [] } = mesh?.spec?.defaultGateways ?? {};
   if (namespaces.includes("*") || namespaces.includes(namespace))
     return [trueCondition(type, "Accepted", "routes with useDefaultGateways attach to it")];
   const message = `GatewayClass ${spec.gatewayClassName} allows no default Gateway in namespace ${namespace}; add it to spec.defaultGateways.namespaces of the class's MeshConfig`;

@@ -10,7 +10,6 @@ import { type Gateway, GatewayReasonInvalidParameters } from "@gatewright/crd-ty
 import { concurrencyOf, defaultTargetCPUPercent, type ProxyDeployment } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, parseQuantity, type Table } from "../../core/lib/index.ts";
 import { objectKey, storedKinds, storeKeyOf } from "../../core/store/index.ts";
-import { meshConfigWithoutDefaults } from "../classes.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { lastGoodGateway } from "../last-known-good.ts";
 import { mergeSettings } from "../merge-settings.ts";
@@ -106,7 +105,7 @@ function resolveParameters(
 }
 
 const mergeWithClass = (view: ClassView | undefined, ofGateway: MeshConfigSpec = {}) =>
-  mergeSettings({ defaults: view?.defaults, ofClass: meshConfigWithoutDefaults(view)?.spec, ofGateway });
+  mergeSettings({ ofClass: view?.stated?.spec, ofGateway });
 
 /** The parameters that a valid MeshConfig gives a Gateway of this class. */
 function gatewayParametersOf(declared: MeshConfig, className: string, view: ClassView | undefined): GatewayParameters {

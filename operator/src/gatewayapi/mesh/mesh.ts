@@ -3,6 +3,7 @@ import { ConsumerRoutePolicyAllow, type MeshConfig, MeshFailureModeClosed } from
 import { type CapturedConnections, type GatewayKey, nodesConfiguration } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { type ClassFilters, classFiltersOf } from "../filters/index.ts";
+import { mergeSettings } from "../merge-settings.ts";
 import type { ClassView } from "../views.ts";
 import type { XMeshView } from "./xmeshes.ts";
 
@@ -41,7 +42,7 @@ export function createMesh(
       const [className, config] =
         xmesh === undefined
           ? [firstClass, classes.get(firstClass)?.mesh]
-          : [`XMesh ${xmesh}`, xmeshes.get(xmesh)?.config];
+          : [`XMesh ${xmesh}`, withDefaults(xmeshes.get(xmesh)?.config)];
       if (config === undefined) return undefined;
       const { mesh: { consumerRoutes, failureMode } = {} } = config.spec ?? {};
       return {
@@ -54,6 +55,9 @@ export function createMesh(
     },
   });
 }
+
+const withDefaults = (stated: MeshConfig | undefined): MeshConfig | undefined =>
+  stated && { ...stated, spec: mergeSettings({ ofClass: stated.spec }).spec };
 
 /** Adds an entry for the mesh to a table that is keyed by Gateway, so that its routes translate like a Gateway's. */
 export const withMeshEntry = <V>(

@@ -11,18 +11,18 @@ import type { DesiredCondition } from "../views.ts";
 
 export type XMeshView = {
   readonly accepted: DesiredCondition;
-  /** The settings with which the XMesh enables the mesh. Undefined if it has no effect. */
+  /** The settings with which the XMesh enables the mesh, without the defaults. Undefined if it has no effect. */
   readonly config?: MeshConfig;
 };
 
-const defaults: MeshConfig = { apiVersion: "config.aether.io/v1", kind: "MeshConfig", metadata: {}, spec: {} };
+const emptyConfig: MeshConfig = { apiVersion: "config.aether.io/v1", kind: "MeshConfig", metadata: {}, spec: {} };
 
 /** The XMeshes that name us as their controller, by name. A node has one proxy, so only the oldest takes effect. */
 export function createXMeshes(graph: Graph, inputs: TranslationInputs): Table<XMeshView> {
   const { store, settings, quarantine } = inputs;
   const { XMesh, MeshConfig: configs } = store.objects;
   const byController = graph.index("meshesOfController", XMesh, ({ spec }) => [spec.controllerName]);
-  const ageOf = (name: string) => `${createdAt(XMesh.get(name) ?? defaults)} ${name}`;
+  const ageOf = (name: string) => `${createdAt(XMesh.get(name) ?? emptyConfig)} ${name}`;
   return graph.map("xmeshes", {
     from: XMesh,
     compute: (xmesh, name): XMeshView | undefined => {
@@ -37,7 +37,7 @@ export function createXMeshes(graph: Graph, inputs: TranslationInputs): Table<XM
       if (parameters.kind !== "invalid")
         return {
           accepted: trueCondition(MeshConditionAccepted, MeshReasonAccepted),
-          config: parameters.kind === "mesh" ? effectiveMeshConfig(parameters.mesh, quarantine) : defaults,
+          config: parameters.kind === "mesh" ? effectiveMeshConfig(parameters.mesh, quarantine) : emptyConfig,
         };
       const config = lastKnownGood(inputs, "XMesh", name)?.config;
       const message = `${parameters.problem.message}${config ? "; the mesh keeps its last valid parameters" : ""}`;

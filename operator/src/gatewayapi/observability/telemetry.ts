@@ -113,7 +113,7 @@ function translateTelemetry(
 
   function logOf(serviceName = gateway ?? "mesh") {
     const [first, ofClass] = configsWithAccessLog(configs);
-    const inherits = ofClass?.spec?.gatewayOverrides === "Merge" && !first?.spec?.telemetry?.accessLog?.collector;
+    const inherits = ofClass !== undefined && !first?.spec?.telemetry?.accessLog?.collector;
     // The MeshConfig that says where the log goes.
     const object = inherits ? ofClass : first;
     const log = writableLogOf(first, object);
@@ -170,8 +170,7 @@ function untracedRoutesOf(configs: readonly MeshConfig[]) {
   return config && routes && { exceptRoutes: routePrefixes(config, routes) };
 }
 
-const inheritedLogSelection = ([, ofClass]: readonly MeshConfig[]) =>
-  ofClass?.spec?.gatewayOverrides === "Merge" ? loggedRequestsOf(ofClass) : {};
+const inheritedLogSelection = ([, ofClass]: readonly MeshConfig[]) => (ofClass ? loggedRequestsOf(ofClass) : {});
 
 function metricsOf(configs: readonly MeshConfig[], { settings }: TranslationInputs): Telemetry {
   const counts = flagOf(configs, "routeMetrics");

@@ -21,6 +21,7 @@ import { listenerKeyOf } from "../gateway/index.ts";
 import { objectVersionOf, type TranslationInputs } from "../inputs.ts";
 import { parentKey, type ParentKey } from "../listener-parents.ts";
 import { describePruned, prunedAdvice } from "../last-known-good.ts";
+import { retiredAnnotation } from "../../stored/index.ts";
 import { ignoredSettingsProblem, meshConfigProblem, overriddenFieldWarnings } from "../mesh-config.ts";
 import { meshSettingsOf, type XMeshView } from "../mesh/index.ts";
 import { cutMessage } from "../messages.ts";
@@ -139,7 +140,9 @@ function createClassStatuses(
       if (object === undefined) return undefined;
       const features = [...availableFeatures(isAbsent), ...availableBackendFeatures(isAbsent)].toSorted();
       const conditions = view.conditions.map((each) =>
-        each.type === "Accepted" ? withWarnings(each, unused.ofClass(view)) : each,
+        each.type === "Accepted"
+          ? withWarnings(each, [...retiredAnnotation(object.metadata), ...unused.ofClass(view)])
+          : each,
       );
       return statusWithConditions(object, conditions, {
         supportedFeatures: features.map((feature) => ({ name: feature })),

@@ -52,7 +52,7 @@ export function createUnusedSettings(graph: Graph, inputs: TranslationInputs): U
       const message = `nothing refers to this MeshConfig, so it has no effect; GatewayClass ${name} refers to ${other}`;
       return [warningOf("unused-settings", message)];
     },
-    ofClass: ({ mesh }) =>
+    ofClass: ({ stated: mesh }) =>
       (mesh?.metadata.name ? [...(byNamespace.get(rootNamespace) ?? [])] : [])
         .filter(isUnused)
         .toSorted()

@@ -2,16 +2,15 @@
 // and nothing that Envoy gets depends on it.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
-import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import type { VirtualHost } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { type Store, storeKeyOf } from "../../core/store/index.ts";
 import { createServedHosts } from "../attach/index.ts";
 import { parseParentKey } from "../listener-parents.ts";
-import { type Problem, warningOf } from "../problem.ts";
+import type { Problem } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { RuleAffectingFilters } from "../routes/index.ts";
-import type { ClassView, ParentView, RulesView } from "../views.ts";
+import type { ParentView, RulesView } from "../views.ts";
 import { createCertificateWarnings } from "./certificates.ts";
 import { createClientSettingWarnings } from "./client-settings.ts";
 import { createConnectionWarnings } from "./connections.ts";
@@ -129,7 +128,6 @@ export function createWarnings(
       ...(object?.spec.listeners ?? []).flatMap(({ filters }, index) =>
         uncopiedHeaderWarnings(`spec.listeners[${index}].filters.requests`, filters?.requests),
       ),
-      ...(object?.kind === "Gateway" ? unrestrictedDefaultGateway(object, sources.classes) : []),
     ];
   };
 
@@ -159,15 +157,3 @@ const dedupeWarnings = (all: readonly Problem[]): readonly Problem[] =>
   all.length < 2
     ? all
     : [...Map.groupBy(all, ({ reason, field }) => `${reason} ${field}`).values()].flatMap((same) => same.slice(0, 1));
-
-/**
- * Warns of a default Gateway (`defaultScope: All`) if its class does not restrict which namespaces may create such
- * Gateways.
- */
-function unrestrictedDefaultGateway({ spec }: Gateway, classes: Table<ClassView>): readonly Problem[] {
-  const view = spec.defaultScope === "All" ? classes.get(spec.gatewayClassName) : undefined;
-  if (view === undefined || view.mesh?.spec?.defaultGateways !== undefined) return [];
-  const message = `GatewayClass ${spec.gatewayClassName} lets any namespace create a default Gateway. That Gateway would serve the same routes, and get the keys of their filters, without this Gateway's guards`;
-  const hint = "list the namespaces in spec.defaultGateways.namespaces of the class's MeshConfig";
-  return [{ ...warningOf("open-default", message, "spec.defaultScope"), hint }];
-}

@@ -25,7 +25,7 @@ const ignoredIrFields = {
     "kind replicas autoscaling rollingUpdate disruption resources concurrency splitRouteTables watchContainerMemory drainSeconds minReadySeconds logLevel scheduling service",
   listener: "proxy name port bind filterChains udp accessLog clients captures extensions awaits",
   // The classes of requests already reflect the route defaults, in the timeouts and retries of their rules.
-  clients: "ignoresPathCase routeDefaults hasFastPath",
+  clients: "ignoresPathCase routeDefaults",
   chain: "name serverNames tls passthrough http tcp",
   tls: "certificates clients parameters",
   http: "routeTable observation tracing countsOnlyErrors",

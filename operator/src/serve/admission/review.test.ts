@@ -72,6 +72,14 @@ describe("reviewAdmission()", () => {
     assert.deepEqual(ask(reviewOf(object, oldObject))?.answer, allowed({ warnings }));
   });
 
+  it("stores a MeshConfig with a retired value, with a warning", () => {
+    const warning = "spec.clients.fastPath: false has no effect: the fast path is always on; remove it";
+    assert.deepEqual(
+      ask(reviewOf(meshConfig({ clients: { fastPath: false } })))?.answer,
+      allowed({ warnings: [warning] }),
+    );
+  });
+
   it("stores a filter that no class allows, with a warning that names the setting", () => {
     const answerWith = (allowedFilters: readonly string[] | undefined, spec: object = fault) =>
       reviewAdmission(JSON.stringify(reviewOf(filterWith(spec))), { ...surroundings, allowedFilters })?.answer;

@@ -15,7 +15,7 @@ export type HttpFilterInit = Init<typeof HttpFilterSchema>;
 
 export type ChainSettings = HttpConnectionManager & {
   readonly hasExactName?: boolean;
-  /** Whether the chain has the entries of `clients.fastPath`, which save CPU. */
+  /** Whether the chain has the entries of the fast path, which save CPU. */
   readonly isFast?: boolean;
   readonly accessLog?: AccessLog | undefined;
 };

@@ -1,4 +1,4 @@
-// `clients.fastPath` saves CPU: the HTTP filter chain has disabled entries that run the first filters of a listener at
+// The fast path saves CPU: the HTTP filter chain has disabled entries that run the first filters of a listener at
 // less cost than a list can. A host switches an entry on, and leaves the filter out of its list, so both change at the
 // same moment.
 //

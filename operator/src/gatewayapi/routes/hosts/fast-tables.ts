@@ -1,8 +1,9 @@
-// Decides which route tables get `clients.fastPath`, which saves CPU, and which local rate limit then runs in their
+// Decides which route tables get the fast path, which saves CPU, and which local rate limit then runs in their
 // filter chain. Neither may depend on routes or ListenerSets: changing the first drains connections, and the second
 // refills the limit. docs/adr/0019-limits-stand-in-the-route-table.md
 import {
   type ChainLimit,
+  configurationTraits,
   gatewayOf,
   isFastPathTableName,
   parseRouteTableKey,
@@ -25,8 +26,7 @@ export function createFastTables(
   graph: Graph,
   sources: FastTableSources,
 ): { readonly routeTables: Table<RouteTable>; readonly chainLimits: Table<ChainLimit> } {
-  const { proxies, listenerGroups, shares } = sources;
-  const enabled = graph.map("gatewaysWithFastPath", { from: proxies, compute: ({ clients }) => clients?.hasFastPath });
+  const { listenerGroups, shares } = sources;
   const gatewayAt = (table: string) => gatewayOf(parseRouteTableKey(table).proxy);
   const ownListenersOf = (table: string) =>
     listenerGroups.get(parentKey("Gateway", gatewayAt(table)))?.listeners.filter((each) => each.routeTable === table) ??
@@ -40,10 +40,12 @@ export function createFastTables(
   const routeTables = graph.map("routeTablesWithFastPath", {
     from: sources.routeTables,
     compute: (table, key): RouteTable => {
+      const { proxy, httpsListener } = parseRouteTableKey(key);
+      if (configurationTraits(proxy).parentKind !== "Gateway") return table;
       // The parts of a split table have the same names for every chain, so they cannot rely on entries that some lack.
-      if (!enabled.get(gatewayAt(key)) || table.keyModuleFolder !== undefined) return table;
+      if (table.keyModuleFolder !== undefined) return table;
       // ListenerSets can bring thousands of HTTPS listeners, and the entries take memory in each chain.
-      if (parseRouteTableKey(key).httpsListener !== undefined && ownListenersOf(key).length === 0) return table;
+      if (httpsListener !== undefined && ownListenersOf(key).length === 0) return table;
       return { ...table, name: routeTableName(key, table.discovery, true) };
     },
   });
