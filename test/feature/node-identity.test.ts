@@ -219,12 +219,12 @@ describe("a node's identity", function () {
       error: undefined,
     };
     const onData = (bytes: Buffer) => {
-      const { resources, removed, nonce } = decodeWireResponse("delta", bytes);
+      const { resources, removed, nonce } = decodeWireResponse(bytes);
       given.push(...resources.map(({ name }) => name));
       denied.push(...removed);
       wire.call.write(encodeRequest({ ...request, nonce }, undefined));
     };
-    const wire = new Wire(`localhost:${port}`, "delta", onData, security);
+    const wire = new Wire(`localhost:${port}`, onData, security);
     wire.call.write(
       encodeRequest({ ...request, subscribe: names }, { id: claimedName, cluster: nodeClusterOf(nodesConfiguration) }),
     );

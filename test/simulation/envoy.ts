@@ -12,7 +12,7 @@ import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/s
 import { isFields } from "../../operator/src/core/lib/index.ts";
 import { messageToJson } from "../../operator/src/core/proto/index.ts";
 import { byResourceType, type ResourceType, typeTraits } from "../../operator/src/serve/ads/resource-types.ts";
-import { methodPaths } from "../../operator/src/serve/ads/request.ts";
+import { adsMethodPath } from "../../operator/src/serve/ads/request.ts";
 import { decodeWireResponse } from "../../operator/src/serve/ads/testing/wire.ts";
 import { envoyVersion } from "../../operator/src/serve/envoy/envoy-pin.ts";
 import type { Network } from "./network.ts";
@@ -83,13 +83,13 @@ export class SimulatedEnvoy {
       this.#receive(message);
     };
     const caller = { host: this.host, certificate, patienceMs: 35_000, onMessage, onEnd };
-    this.#send = call(network, caller, replica, methodPaths.delta);
+    this.#send = call(network, caller, replica, adsMethodPath);
     this.#subscribed = new Map();
     this.#subscribe();
   }
 
   #receive(message: Buffer): void {
-    const { type, nonce, resources, removed } = decodeWireResponse("delta", message);
+    const { type, nonce, resources, removed } = decodeWireResponse(message);
     const { wildcard, typeUrl } = typeTraits[type];
     // Envoy keeps a resource of another type until nothing refers to it.
     if (wildcard) for (const name of removed) this.#held[type].delete(name);

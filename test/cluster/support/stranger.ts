@@ -5,7 +5,7 @@ import {
   DeltaDiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { Client, credentials } from "@grpc/grpc-js";
-import { methodPaths } from "../../../operator/src/serve/ads/request.ts";
+import { adsMethodPath } from "../../../operator/src/serve/ads/request.ts";
 
 export type StrangerOptions = {
   /** `host:port` */
@@ -48,7 +48,7 @@ function main({ target, serverName, cluster, authority, certificate, privateKey 
     process.stdout.write(JSON.stringify({ resources, ...(refusal !== undefined && { refusal }) }));
     process.exit(0);
   };
-  const call = client.makeBidiStreamRequest(methodPaths.delta, asIs, asIs);
+  const call = client.makeBidiStreamRequest(adsMethodPath, asIs, asIs);
   const answered = new Set<string>();
   call.on("data", (bytes: Buffer) => {
     const response = fromBinary(DeltaDiscoveryResponseSchema, bytes);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
 import { GrpcServiceSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/grpc_service_pb";
 import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
-import { frameMessage, methodPaths } from "../../../operator/src/serve/ads/index.ts";
+import { frameMessage, adsMethodPath } from "../../../operator/src/serve/ads/index.ts";
 import { assignmentsMethod, encodeAgentReport, mirrorCachePath } from "../../../operator/src/serve/delivery/index.ts";
 import { startEchoBackend } from "../../support/echo-backend.ts";
 import { calloutGrant, extension, extensionClass, onRequest } from "../../support/extension-manifests.ts";
@@ -153,7 +153,7 @@ for (const delivery of ["Mirror", "Agent"])
         typeUrl: "type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret",
       });
       assert.match(
-        await call("gatewright-ads", methodPaths.delta, toBinary(DeltaDiscoveryRequestSchema, secrets)),
+        await call("gatewright-ads", adsMethodPath, toBinary(DeltaDiscoveryRequestSchema, secrets)),
         /^no body/,
       );
       assert.match(operator.log(), /not issued for team-b\/gw/);

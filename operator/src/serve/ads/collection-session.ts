@@ -2,7 +2,7 @@
 // table, or several tables that each have a part. An xdstp collection holds the listener's scopes (its members). A
 // loader is a temporary scope whose only job is to make Envoy fetch a route table in advance.
 import type { CollectionLayout, Collections, Logger } from "../../core/lib/index.ts";
-import type { DeltaRequest, SotwRequest } from "./request.ts";
+import type { DeltaRequest } from "./request.ts";
 import type { AppliedChange, XdsResource } from "./resource.ts";
 
 export type CollectionOptions = Collections & {
@@ -46,8 +46,8 @@ export class CollectionSession {
   }
 
   /** Processes a request if it is about collections, and returns whether it is. */
-  receive(request: DeltaRequest | SotwRequest): boolean {
-    if (request.typeUrl !== this.#options.typeUrl || !("subscribe" in request)) return false;
+  receive(request: DeltaRequest): boolean {
+    if (request.typeUrl !== this.#options.typeUrl) return false;
     const { subscribe, unsubscribe, nonce, error } = request;
     if (error !== undefined) this.#options.logger.warn({ envoy: error }, "Envoy rejected a collection");
     this.#unackedLoaderNonces.delete(nonce);

@@ -6,7 +6,6 @@ import type { UnreadBytesTracker } from "./outflow.ts";
 import type { Relay, Relayed } from "./relay.ts";
 import { type ClientNode, decodeRequest } from "./request-decoding.ts";
 import type { AdsStream } from "./stream.ts";
-import type { XdsProtocol } from "./request.ts";
 
 export type ClientAdmission =
   | {
@@ -21,7 +20,6 @@ export type ClientAdmission =
 
 export type AdsConnectionOptions = {
   readonly call: GrpcCall;
-  readonly protocol: XdsProtocol;
   readonly logger: Logger;
   /** Called once, with the first request. */
   readonly admit: (node: ClientNode, peer: GrpcPeer) => ClientAdmission;
@@ -52,7 +50,7 @@ export type AdsConnection = {
 const maxQueued = { requests: 16, bytes: 64 * 1024 };
 
 export function createConnection(options: AdsConnectionOptions, pipe: UnreadBytesTracker): AdsConnection {
-  const { call, protocol, logger, admit, onRequest, onEnd } = options;
+  const { call, logger, admit, onRequest, onEnd } = options;
   let admission: Extract<ClientAdmission, { kind: "admitted" }> | undefined;
   let queuedRequests: Buffer[] = [];
   let ended = false;
@@ -84,7 +82,7 @@ export function createConnection(options: AdsConnectionOptions, pipe: UnreadByte
   }
 
   function handleRequest(bytes: Buffer): void {
-    const decoded = decodeRequest(protocol, bytes);
+    const decoded = decodeRequest(bytes);
     if (decoded.kind === "malformed") return end(grpcStatus.invalidArgument, decoded.message);
     if (admission === undefined) {
       if (decoded.node === undefined || decoded.node.id === "")

@@ -67,8 +67,8 @@ describe("a real Envoy", function () {
     await server.listen(`unix:${socketPath}`);
   }
 
-  async function startEnvoy(protocol: "DELTA_GRPC" | "GRPC" = "DELTA_GRPC"): Promise<void> {
-    envoy = await runEnvoy(bootstrap(socketPath, proxy, protocol));
+  async function startEnvoy(): Promise<void> {
+    envoy = await runEnvoy(bootstrap(socketPath, proxy));
   }
 
   const saidOf = (change: ResourceChange): XdsAck["kind"] | undefined =>
@@ -101,29 +101,28 @@ describe("a real Envoy", function () {
     routeTable("t", host(name, "one")),
   ];
 
-  for (const protocol of ["DELTA_GRPC", "GRPC"] as const)
-    it(`replaces a cluster without a failed request, ${protocol}`, async () => {
-      server.publish(proxy, inline());
-      await startEnvoy(protocol);
-      await servedBy("one");
-      await until(() => server.attendees().some(({ isSynced, waitingMs }) => isSynced && waitingMs === 0));
-      const backends = { one, two };
-      await underLoad(async () => {
-        for (let round = 0; round < 20; round++) {
-          const [from, to] = round % 2 === 0 ? (["one", "two"] as const) : (["two", "one"] as const);
-          const table = routeTable("t", host(`${name}:${round}`, to, [name]));
-          await publish(
-            gone(edsCluster(from)),
-            gone(endpoints(from)),
-            table,
-            edsCluster(to),
-            endpoints(to, backends[to].port),
-          );
-          assert.equal((await send(target(), "/")).echo?.backend, to);
-        }
-      });
-      assert.equal(server.counters.types.cluster.nacks, 0);
+  it("replaces a cluster without a failed request", async () => {
+    server.publish(proxy, inline());
+    await startEnvoy();
+    await servedBy("one");
+    await until(() => server.attendees().some(({ isSynced, waitingMs }) => isSynced && waitingMs === 0));
+    const backends = { one, two };
+    await underLoad(async () => {
+      for (let round = 0; round < 20; round++) {
+        const [from, to] = round % 2 === 0 ? (["one", "two"] as const) : (["two", "one"] as const);
+        const table = routeTable("t", host(`${name}:${round}`, to, [name]));
+        await publish(
+          gone(edsCluster(from)),
+          gone(endpoints(from)),
+          table,
+          edsCluster(to),
+          endpoints(to, backends[to].port),
+        );
+        assert.equal((await send(target(), "/")).echo?.backend, to);
+      }
     });
+    assert.equal(server.counters.types.cluster.nacks, 0);
+  });
 
   it("warms a changed cluster whose endpoints did not change", async () => {
     server.publish(proxy, inline());
@@ -149,22 +148,22 @@ describe("a real Envoy", function () {
     server.publish(proxy, inline());
     await startEnvoy();
     await servedBy("one");
-    const others = Array.from({ length: 200 }, (_, index) => tableHost("t+vhds", host(`h${index}.example.com`, "one")));
+    const others = Array.from({ length: 200 }, (_, index) => tableHost("t+host", host(`h${index}.example.com`, "one")));
     await underLoad(async () => {
       await publish(
-        httpListener("l", port, "t+vhds"),
-        vhdsTable("t+vhds"),
-        tableHost("t+vhds", host(name, "one")),
+        httpListener("l", port, "t+host"),
+        vhdsTable("t+host"),
+        tableHost("t+host", host(name, "one")),
         ...others,
         gone(routeTable("t")),
       );
       await publish(edsCluster("two"), endpoints("two", two.port));
       const { bytes } = server.counters.types.virtualHost;
-      await publish(tableHost("t+vhds", host(name, "two")));
+      await publish(tableHost("t+host", host(name, "two")));
       await servedBy("two");
       assert.ok(server.counters.types.virtualHost.bytes - bytes < 500, "only the changed virtual host was sent");
     });
-    await publish(gone(others[0] ?? assert.fail()), tableHost("t+vhds", host("late.example.com", "one")));
+    await publish(gone(others[0] ?? assert.fail()), tableHost("t+host", host("late.example.com", "one")));
     assert.equal((await send({ port, host: "late.example.com" }, "/")).status, 200);
     await eventually({ port, host: "h0.example.com" }, "/", ({ status }) => status === 404);
   });
@@ -172,23 +171,23 @@ describe("a real Envoy", function () {
   it("serves a second and an empty VHDS table, for which it does not subscribe again", async () => {
     server.publish(proxy, [
       ...inline(),
-      httpListener("l", port, "t+vhds"),
-      vhdsTable("t+vhds"),
-      tableHost("t+vhds", host(name, "one")),
+      httpListener("l", port, "t+host"),
+      vhdsTable("t+host"),
+      tableHost("t+host", host(name, "one")),
     ]);
     await startEnvoy();
     await servedBy("one");
     const [second, empty] = [await freePort(), await freePort()];
     await publish(
-      httpListener("m", second, "u+vhds"),
-      vhdsTable("u+vhds"),
-      tableHost("u+vhds", host(name, "one")),
-      httpListener("n", empty, "v+vhds"),
-      vhdsTable("v+vhds"),
+      httpListener("m", second, "u+host"),
+      vhdsTable("u+host"),
+      tableHost("u+host", host(name, "one")),
+      httpListener("n", empty, "v+host"),
+      vhdsTable("v+host"),
     );
     await eventually({ port: second, host: name }, "/", ({ status }) => status === 200);
     await eventually({ port: empty, host: name }, "/", ({ status }) => status === 404);
-    await publish(tableHost("v+vhds", host(name, "one")));
+    await publish(tableHost("v+host", host(name, "one")));
     await eventually({ port: empty, host: name }, "/", ({ status }) => status === 200);
   });
 
@@ -196,9 +195,9 @@ describe("a real Envoy", function () {
     const world = [
       edsCluster("one"),
       endpoints("one", one.port),
-      httpListener("l", port, "t+vhds"),
-      vhdsTable("t+vhds"),
-      tableHost("t+vhds", host(name, "one")),
+      httpListener("l", port, "t+host"),
+      vhdsTable("t+host"),
+      tableHost("t+host", host(name, "one")),
     ];
     server.publish(proxy, world);
     await startEnvoy();
@@ -207,7 +206,7 @@ describe("a real Envoy", function () {
       await server.close(500);
       for (let request = 0; request < 20; request++) assert.equal((await send(target(), "/")).status, 200);
       await startServer();
-      const changed = tableHost("t+vhds", host("new.example.com", "one"));
+      const changed = tableHost("t+host", host("new.example.com", "one"));
       await publish(...world, changed);
     });
     const sent = Object.fromEntries(resourceTypes.map((type) => [type, server.counters.types[type].resources]));

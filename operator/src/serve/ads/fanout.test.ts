@@ -6,7 +6,7 @@ import type { ResponseContent } from "./type-session.ts";
 
 describe("SharedResponseEncoder", () => {
   const one = makeResource("cluster", "a");
-  const content = (): ResponseContent => ({ type: "cluster", form: "delta", resources: [one], removed: ["b"] });
+  const content = (): ResponseContent => ({ type: "cluster", resources: [one], removed: ["b"] });
 
   function create() {
     let serial = 0;
@@ -25,7 +25,6 @@ describe("SharedResponseEncoder", () => {
       { ...content(), removed: [] },
       { ...content(), removed: ["c"] },
       { ...content(), resources: [makeResource("cluster", "a")] },
-      { ...content(), form: "whole" },
       { ...content(), type: "listener" },
     ];
     const bytes = [content(), ...others].map((each) => fanout.encode(each, 0).framed);

@@ -1,4 +1,5 @@
 import { type Clock, systemClock } from "../../core/lib/index.ts";
+import { typeTraits } from "./resource-types.ts";
 import { encodeResponse } from "./response-encoding.ts";
 import type { ResponseContent } from "./type-session.ts";
 
@@ -30,16 +31,20 @@ export class SharedResponseEncoder {
    * responses are reused, so that a stream never sees a nonce twice.
    */
   encode(content: ResponseContent, after: number): EncodedResponse {
-    const key = `${content.type} ${content.form}`;
-    const recent = this.#recent.get(key);
+    const recent = this.#recent.get(content.type);
     if (recent !== undefined && recent.serial > after && sameContent(recent.content, content)) {
       this.#wasReused = true;
       return recent;
     }
     const serial = this.#nextSerial();
     const nonce = serial.toString(36);
-    const encoded = { content, serial, nonce, framed: encodeResponse(content, nonce) };
-    this.#recent.set(key, encoded);
+    const encoded = {
+      content,
+      serial,
+      nonce,
+      framed: encodeResponse(typeTraits[content.type].typeUrl, content, nonce),
+    };
+    this.#recent.set(content.type, encoded);
     this.#scheduleEviction();
     return encoded;
   }

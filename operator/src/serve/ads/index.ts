@@ -16,7 +16,7 @@ export { createLogService, type LogService } from "./log-service.ts";
 export type { PolicyStream, StreamPolicy } from "./policy.ts";
 export type { Relay, RelayClient, Relayed } from "./relay.ts";
 export type { ClientNode } from "./request-decoding.ts";
-export { methodPaths, type XdsProtocol } from "./request.ts";
+export { adsMethodPath, adsMethods } from "./request.ts";
 export { removeStaleSocket } from "./unix-socket.ts";
 export type { AdsCounters, TypeCounters } from "./counters.ts";
 export type { ResourceChange, XdsAck, XdsResource } from "./resource.ts";

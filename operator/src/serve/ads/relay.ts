@@ -1,5 +1,4 @@
 import type { ClientNode } from "./request-decoding.ts";
-import type { XdsProtocol } from "./request.ts";
 
 /** Rewrites shared xDS responses for one Envoy, so that they name only the module files which it can load. */
 export type Relay = {
@@ -19,7 +18,6 @@ export type Relayed =
 export type RelayClient = {
   readonly proxy: string;
   readonly node: ClientNode;
-  readonly protocol: XdsProtocol;
   /** Sends a response of the relay's own. */
   readonly send: (framed: Buffer) => void;
   /** Ends the stream. Envoy keeps its configuration, reconnects, and gets the resources whose versions differ. */

@@ -1,31 +1,28 @@
 import { fromBinary } from "@bufbuild/protobuf";
 import type { Node as EnvoyNode } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
-import {
-  DeltaDiscoveryRequestSchema,
-  DiscoveryRequestSchema,
-} from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
+import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { messageOf } from "../../core/lib/index.ts";
-import type { DeltaRequest, SotwRequest, XdsProtocol } from "./request.ts";
+import type { DeltaRequest } from "./request.ts";
 
 /** The identity that Envoy sends in the first request of a stream. */
 export type ClientNode = Pick<EnvoyNode, "id" | "cluster" | "userAgentVersionType" | "clientFeatures" | "metadata">;
 
 export type DecodedRequest =
-  | { readonly kind: "request"; readonly request: DeltaRequest | SotwRequest; readonly node: ClientNode | undefined }
+  | { readonly kind: "request"; readonly request: DeltaRequest; readonly node: ClientNode | undefined }
   | { readonly kind: "malformed"; readonly message: string };
 
-export function decodeRequest(protocol: XdsProtocol, bytes: Uint8Array): DecodedRequest {
+export function decodeRequest(bytes: Uint8Array): DecodedRequest {
   try {
-    return protocol === "delta" ? decodeDelta(bytes) : decodeSotw(bytes);
+    return decodeFields(bytes);
   } catch (error) {
     const reason = messageOf(error);
     return { kind: "malformed", message: `the request cannot be decoded: ${reason}` };
   }
 }
 
-function decodeDelta(bytes: Uint8Array): DecodedRequest {
+function decodeFields(bytes: Uint8Array): DecodedRequest {
   const message = fromBinary(DeltaDiscoveryRequestSchema, bytes);
-  if (message.typeUrl === "") return missingTypeError;
+  if (message.typeUrl === "") return { kind: "malformed", message: "the request has no resource type" };
   return {
     kind: "request",
     node: message.node,
@@ -39,20 +36,3 @@ function decodeDelta(bytes: Uint8Array): DecodedRequest {
     },
   };
 }
-
-function decodeSotw(bytes: Uint8Array): DecodedRequest {
-  const message = fromBinary(DiscoveryRequestSchema, bytes);
-  if (message.typeUrl === "") return missingTypeError;
-  return {
-    kind: "request",
-    node: message.node,
-    request: {
-      typeUrl: message.typeUrl,
-      names: message.resourceNames,
-      nonce: message.responseNonce,
-      error: message.errorDetail?.message,
-    },
-  };
-}
-
-const missingTypeError: DecodedRequest = { kind: "malformed", message: "the request has no resource type" };

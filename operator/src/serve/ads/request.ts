@@ -1,6 +1,6 @@
-export type XdsProtocol = "delta" | "sotw";
+import { type CallHandlers, type GrpcCall, grpcStatus } from "./grpc/index.ts";
 
-/** Requests, independent of their encoding. */
+/** A request, independent of its encoding. */
 export type DeltaRequest = {
   readonly typeUrl: string;
   readonly subscribe: readonly string[];
@@ -12,18 +12,18 @@ export type DeltaRequest = {
   readonly error: string | undefined;
 };
 
-export type SotwRequest = {
-  readonly typeUrl: string;
-  /** Every name that the client subscribes to. */
-  readonly names: readonly string[];
-  readonly nonce: string;
-  readonly error: string | undefined;
-};
-
 const service = "/envoy.service.discovery.v3.AggregatedDiscoveryService";
 
-/** The methods of the aggregated discovery service, by protocol. */
-export const methodPaths: Readonly<Record<XdsProtocol, string>> = {
-  delta: `${service}/DeltaAggregatedResources`,
-  sotw: `${service}/StreamAggregatedResources`,
-};
+export const adsMethodPath = `${service}/DeltaAggregatedResources`;
+
+type OpenCall = (call: GrpcCall) => CallHandlers;
+
+/** The methods of the aggregated discovery service. A client of the state-of-the-world protocol is told what to change. */
+export const adsMethods = (open: OpenCall): Readonly<Record<string, OpenCall>> => ({
+  [adsMethodPath]: open,
+  [`${service}/StreamAggregatedResources`]: (call) => {
+    const refuse = () =>
+      call.end(grpcStatus.unimplemented, "Gatewright speaks only delta xDS; set api_type to DELTA_GRPC in ads_config");
+    return { onMessage: refuse, onEnd: () => undefined };
+  },
+});

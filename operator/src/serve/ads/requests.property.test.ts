@@ -1,16 +1,12 @@
 // Any bytes that a client sends are either decoded or end its stream.
 import assert from "node:assert/strict";
 import { create, toBinary } from "@bufbuild/protobuf";
-import {
-  DeltaDiscoveryRequestSchema,
-  DiscoveryRequestSchema,
-} from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
+import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import fc from "fast-check";
 import { damaged, fuzz } from "../../../../test/support/fuzz.ts";
 import { Deframer, frameMessage } from "./grpc/framing.ts";
 import { decodeRequest } from "./request-decoding.ts";
 import { resourceTypes, typeTraits } from "./resource-types.ts";
-import type { XdsProtocol } from "./request.ts";
 import { makeResource } from "./testing/content.ts";
 import { Loopback } from "./testing/loopback.ts";
 
@@ -42,21 +38,16 @@ const common = {
   errorDetail: fc.option(fc.record({ code: fc.integer(), message: fc.string() }), { nil: undefined }),
   node: fc.option(fc.record({ id: name, cluster: name }), { nil: undefined }),
 };
-const requests: Readonly<Record<XdsProtocol, fc.Arbitrary<Uint8Array>>> = {
-  delta: fc
-    .record({
-      ...common,
-      resourceNamesSubscribe: names,
-      resourceNamesUnsubscribe: names,
-      initialResourceVersions: fc.dictionary(name, fc.string(), { maxKeys: 4 }),
-    })
-    .map((fields) =>
-      toBinary(DeltaDiscoveryRequestSchema, create(DeltaDiscoveryRequestSchema, withoutUndefined(fields))),
-    ),
-  sotw: fc
-    .record({ ...common, resourceNames: names, versionInfo: fc.string() })
-    .map((fields) => toBinary(DiscoveryRequestSchema, create(DiscoveryRequestSchema, withoutUndefined(fields)))),
-};
+const requests = fc
+  .record({
+    ...common,
+    resourceNamesSubscribe: names,
+    resourceNamesUnsubscribe: names,
+    initialResourceVersions: fc.dictionary(name, fc.string(), { maxKeys: 4 }),
+  })
+  .map((fields) =>
+    toBinary(DeltaDiscoveryRequestSchema, create(DeltaDiscoveryRequestSchema, withoutUndefined(fields))),
+  );
 
 function withoutUndefined<T extends object>(fields: T): T {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as T;
@@ -87,35 +78,33 @@ describe("requests with random content", function () {
     );
   });
 
-  for (const protocol of ["delta", "sotw"] as const) {
-    it(`are decoded or reported as malformed (${protocol})`, () =>
-      fuzz(fc.oneof(damaged(requests[protocol]), fc.uint8Array({ maxLength: 200 })), (bytes) => {
-        assert.match(decodeRequest(protocol, bytes).kind, /^(request|malformed)$/);
-      }));
+  it("are decoded or reported as malformed", () =>
+    fuzz(fc.oneof(damaged(requests), fc.uint8Array({ maxLength: 200 })), (bytes) => {
+      assert.match(decodeRequest(bytes).kind, /^(request|malformed)$/);
+    }));
 
-    it(`do not break the server (${protocol})`, () =>
-      fuzz(fc.array(fc.oneof(requests[protocol], damaged(requests[protocol])), { maxLength: 12 }), (all) => {
-        const loopback = new Loopback(protocol);
-        loopback.publish(
-          ...(
-            [
-              ["cluster", "c0", {}],
-              ["endpoint", "c0", {}],
-              ["route", "t0", protocol === "delta" ? { vhds: true } : { clusters: ["c0"] }],
-              ...(protocol === "delta" ? ([["virtualHost", "t0/h0", { clusters: ["c0"] }]] as const) : []),
-              ["listener", "l0", { route: "t0" }],
-            ] as const
-          ).map(([type, key, content]) => ({ type, name: key, resource: makeResource(type, key, content) })),
-        );
-        loopback.connect();
-        loopback.toServer.length = 0;
-        for (const bytes of all) {
-          const decoded = decodeRequest(protocol, bytes);
-          if (decoded.kind === "request") loopback.toServer.push(decoded.request);
-        }
-        while (loopback.stepServer());
-        loopback.clock.advance(60_000);
-        assert.ok(loopback.toClient.length <= all.length + resourceTypes.length);
-      }));
-  }
+  it("do not break the server", () =>
+    fuzz(fc.array(fc.oneof(requests, damaged(requests)), { maxLength: 12 }), (all) => {
+      const loopback = new Loopback();
+      loopback.publish(
+        ...(
+          [
+            ["cluster", "c0", {}],
+            ["endpoint", "c0", {}],
+            ["route", "t0", { vhds: true }],
+            ["virtualHost", "t0/h0", { clusters: ["c0"] }],
+            ["listener", "l0", { route: "t0" }],
+          ] as const
+        ).map(([type, key, content]) => ({ type, name: key, resource: makeResource(type, key, content) })),
+      );
+      loopback.connect();
+      loopback.toServer.length = 0;
+      for (const bytes of all) {
+        const decoded = decodeRequest(bytes);
+        if (decoded.kind === "request") loopback.toServer.push(decoded.request);
+      }
+      while (loopback.stepServer());
+      loopback.clock.advance(60_000);
+      assert.ok(loopback.toClient.length <= all.length + resourceTypes.length);
+    }));
 });

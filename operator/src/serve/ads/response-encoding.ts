@@ -1,6 +1,4 @@
-import { createHash } from "node:crypto";
 import { allocateFrame } from "./grpc/index.ts";
-import { typeTraits } from "./resource-types.ts";
 import type { XdsResource } from "./resource.ts";
 import type { ResponseContent } from "./type-session.ts";
 
@@ -12,16 +10,9 @@ const lengthDelimited = 2;
 const any = { typeUrl: 1, value: 2 } as const;
 const resourceFields = { version: 1, resource: 2, name: 3 } as const;
 const deltaResponse = { resources: 2, typeUrl: 4, nonce: 5, removedResources: 6 } as const;
-const sotwResponse = { versionInfo: 1, resources: 2, typeUrl: 4, nonce: 5 } as const;
 
-/** Encodes a `DeltaDiscoveryResponse` or, for the other forms, a `DiscoveryResponse`, in its gRPC frame. */
-export function encodeResponse(content: ResponseContent, nonce: string): Buffer {
-  return content.form === "delta"
-    ? encodeDelta(typeTraits[content.type].typeUrl, content, nonce)
-    : encodeSotw(content, nonce);
-}
-
-export function encodeDelta(
+/** Encodes a `DeltaDiscoveryResponse` in its gRPC frame. */
+export function encodeResponse(
   typeUrl: string,
   { resources, removed }: Pick<ResponseContent, "resources" | "removed">,
   nonce: string,
@@ -41,22 +32,6 @@ export function encodeDelta(
   writer.text(deltaResponse.typeUrl, typeUrl);
   writer.text(deltaResponse.nonce, nonce);
   for (const name of removed) writer.text(deltaResponse.removedResources, name);
-  return writer.buffer;
-}
-
-function encodeSotw({ type, resources }: ResponseContent, nonce: string): Buffer {
-  const { typeUrl } = typeTraits[type];
-  const version = versionOfResources(resources);
-  let size = fieldSize(utf8Size(version)) + fieldSize(utf8Size(typeUrl)) + fieldSize(utf8Size(nonce));
-  for (const resource of resources) size += fieldSize(anySize(resource));
-  const writer = new WireWriter(size);
-  writer.text(sotwResponse.versionInfo, version);
-  for (const resource of resources) {
-    writer.head(sotwResponse.resources, anySize(resource));
-    writer.any(resource);
-  }
-  writer.text(sotwResponse.typeUrl, typeUrl);
-  writer.text(sotwResponse.nonce, nonce);
   return writer.buffer;
 }
 
@@ -104,11 +79,4 @@ class WireWriter {
     this.buffer.set(body, this.#at);
     this.#at += body.length;
   }
-}
-
-/** A version for a set of resources, independent of their order. */
-export function versionOfResources(resources: readonly XdsResource[]): string {
-  const hash = createHash("sha256");
-  for (const line of resources.map(({ name, version }) => `${name}\n${version}\n`).sort()) hash.update(line);
-  return hash.digest("base64url").slice(0, 11);
 }

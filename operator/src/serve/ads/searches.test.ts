@@ -27,7 +27,7 @@ const clusters = Array.from({ length: 32 }, (_, index) => `c${index}`);
 function open(count: number): { readonly proxy: ScriptedProxy; readonly clients: readonly ScriptedStream[] } {
   const proxy = new ScriptedProxy();
   proxy.publish(...clusters.map((name) => set("cluster", name)));
-  const clients = Array.from({ length: count }, () => new ScriptedStream("delta", proxy));
+  const clients = Array.from({ length: count }, () => new ScriptedStream(proxy));
   for (const client of clients) client.ask("cluster");
   return { proxy, clients };
 }

@@ -85,7 +85,7 @@ describe("the ADS server", () => {
   }
 
   function open(onData: (bytes: Buffer) => void = () => undefined): Wire {
-    const wire = new Wire(address, "delta", onData);
+    const wire = new Wire(address, onData);
     wires.push(wire);
     return wire;
   }
@@ -139,39 +139,42 @@ describe("the ADS server", () => {
     await until(() => server.held().streams === 2 * maxReadingCalls);
   });
 
-  for (const protocol of ["delta", "sotw"] as const)
-    it(`serves a client, ${protocol}`, async () => {
-      await start();
-      server.publish(node.cluster, world);
-      const envoy = new FakeEnvoy(protocol);
-      connect(envoy);
-      await until(() => complete(envoy));
-      server.publish(node.cluster, [set("route", "t", { name: "t", clusters: ["a"], edition: 2 })]);
-      await until(() => envoy.config.route.get("t")?.content.edition === 2);
-      assert.deepEqual(connections, [
-        { kind: "connected", proxy: node.cluster, nodeId: node.id, protocol, streams: 1 },
-      ]);
-      await until(() => answers.length === 5);
-      assert.deepEqual(
-        answers.map(({ kind, proxy, type, resources }) => [
-          kind,
-          proxy,
-          type,
-          resources.map(({ name }) => name).join(),
-        ]),
-        [
-          ["accepted", node.cluster, "cluster", "a"],
-          ["accepted", node.cluster, "endpoint", "a"],
-          ["accepted", node.cluster, "listener", "l"],
-          ["accepted", node.cluster, "route", "t"],
-          ["accepted", node.cluster, "route", "t"],
-        ],
-      );
-    });
+  it("serves a client", async () => {
+    await start();
+    server.publish(node.cluster, world);
+    const envoy = new FakeEnvoy();
+    connect(envoy);
+    await until(() => complete(envoy));
+    server.publish(node.cluster, [set("route", "t", { name: "t", clusters: ["a"], edition: 2 })]);
+    await until(() => envoy.config.route.get("t")?.content.edition === 2);
+    assert.deepEqual(connections, [{ kind: "connected", proxy: node.cluster, nodeId: node.id, streams: 1 }]);
+    await until(() => answers.length === 5);
+    assert.deepEqual(
+      answers.map(({ kind, proxy, type, resources }) => [kind, proxy, type, resources.map(({ name }) => name).join()]),
+      [
+        ["accepted", node.cluster, "cluster", "a"],
+        ["accepted", node.cluster, "endpoint", "a"],
+        ["accepted", node.cluster, "listener", "l"],
+        ["accepted", node.cluster, "route", "t"],
+        ["accepted", node.cluster, "route", "t"],
+      ],
+    );
+  });
+
+  it("tells a client of the state-of-the-world protocol to use the delta protocol", async () => {
+    await start();
+    const method = "/envoy.service.discovery.v3.AggregatedDiscoveryService/StreamAggregatedResources";
+    const wire = new Wire(address, () => assert.fail("it got a response"), undefined, method);
+    wires.push(wire);
+    wire.call.write(firstRequest);
+    const { code, details } = await wire.ended;
+    assert.equal(code, status.UNIMPLEMENTED);
+    assert.match(details, /only delta xDS; set api_type to DELTA_GRPC/);
+  });
 
   it("accepts a client before anything is published for it", async () => {
     await start();
-    const envoy = new FakeEnvoy("delta");
+    const envoy = new FakeEnvoy();
     connect(envoy);
     await until(() => connections.length === 1);
     assert.equal(server.held().proxies, 1);
@@ -183,7 +186,7 @@ describe("the ADS server", () => {
     await start();
     server.publish("one", [set("cluster", "a")]);
     server.publish("two", [set("cluster", "b")]);
-    const [one, two] = [new FakeEnvoy("delta"), new FakeEnvoy("delta")];
+    const [one, two] = [new FakeEnvoy(), new FakeEnvoy()];
     connect(one, { id: "1", cluster: "one" });
     connect(two, { id: "2", cluster: "two" });
     await until(() => one.config.cluster.size > 0 && two.config.cluster.size > 0);
@@ -196,7 +199,7 @@ describe("the ADS server", () => {
     let heard = 0;
     const stuck = open(() => heard++);
     stuck.call.write(firstRequest);
-    const envoys = [new FakeEnvoy("delta"), new FakeEnvoy("sotw")];
+    const envoys = [new FakeEnvoy(), new FakeEnvoy()];
     for (const envoy of envoys) connect(envoy);
     await until(() => heard === 1 && envoys.every(complete));
     for (let edition = 0; edition < 50; edition++)
@@ -222,10 +225,10 @@ describe("the ADS server", () => {
       server.publish(node.cluster, [set("cluster", "big", { name: "big", domain: big }), ...world]);
       const relay = await openRelay(port);
       let sends = 0;
-      const bad = new Wire(relay.address, "delta", (bytes) => {
+      const bad = new Wire(relay.address, (bytes) => {
         sends++;
         if (what !== "rejects all") return;
-        const { nonce } = decodeWireResponse("delta", bytes);
+        const { nonce } = decodeWireResponse(bytes);
         bad.call.write(encodeRequest({ ...clusterRequest, nonce, error: "it rejects all" }, undefined));
       });
       wires.push(bad);
@@ -233,7 +236,7 @@ describe("the ADS server", () => {
       await until(() => server.counters.types.cluster.responses > 0);
       if (what === "reads nothing") relay.pause();
       else await until(() => sends > 0);
-      const others = [new FakeEnvoy("delta"), new FakeEnvoy("delta")];
+      const others = [new FakeEnvoy(), new FakeEnvoy()];
       for (const other of others) connect(other);
       await until(() => others.every(complete));
       for (let edition = 0; edition < 20; edition++)
@@ -254,7 +257,7 @@ describe("the ADS server", () => {
   it("sends nothing to a client that reconnects and is up to date", async () => {
     await start();
     server.publish(node.cluster, world);
-    const envoy = new FakeEnvoy("delta");
+    const envoy = new FakeEnvoy();
     const wire = connect(envoy);
     await until(() => complete(envoy));
     wire.close();
@@ -269,39 +272,38 @@ describe("the ADS server", () => {
     assert.deepEqual([cluster.responses, route.responses], before);
   });
 
-  for (const protocol of ["delta", "sotw"] as const)
-    it(`sends a variant of a listener to its node alone, also after a reconnect, ${protocol}`, async () => {
-      await start();
-      server.publish(node.cluster, world);
-      const [own, other] = [new FakeEnvoy(protocol), new FakeEnvoy(protocol)];
-      const adapt = (edition: number) =>
-        server.adapt(node.id, "test", [
-          { type: "listener", apply: () => makeResource("listener", "l", { name: "l", route: "t", edition }) },
-        ]);
-      const hasEdition = (edition?: number) => until(() => own.config.listener.get("l")?.content.edition === edition);
-      const wire = connect(own);
-      connect(other, { ...node, id: "envoy-2" });
-      await until(() => complete(own) && complete(other));
-      wire.close();
-      await until(() => server.held().streams === 1);
-      const { responses } = server.counters.types.listener;
-      adapt(1);
-      connect(own);
-      await hasEdition(1);
-      adapt(2);
-      await hasEdition(2);
-      adapt(2);
-      server.adapt(node.id, "test", []);
-      await hasEdition(undefined);
-      assert.equal(server.counters.types.listener.responses, responses + 3);
-    });
+  it("sends a variant of a listener to its node alone, also after a reconnect", async () => {
+    await start();
+    server.publish(node.cluster, world);
+    const [own, other] = [new FakeEnvoy(), new FakeEnvoy()];
+    const adapt = (edition: number) =>
+      server.adapt(node.id, "test", [
+        { type: "listener", apply: () => makeResource("listener", "l", { name: "l", route: "t", edition }) },
+      ]);
+    const hasEdition = (edition?: number) => until(() => own.config.listener.get("l")?.content.edition === edition);
+    const wire = connect(own);
+    connect(other, { ...node, id: "envoy-2" });
+    await until(() => complete(own) && complete(other));
+    wire.close();
+    await until(() => server.held().streams === 1);
+    const { responses } = server.counters.types.listener;
+    adapt(1);
+    connect(own);
+    await hasEdition(1);
+    adapt(2);
+    await hasEdition(2);
+    adapt(2);
+    server.adapt(node.id, "test", []);
+    await hasEdition(undefined);
+    assert.equal(server.counters.types.listener.responses, responses + 3);
+  });
 
   /** Subscribes to one resource, accepts every response, and collects the bodies. */
   function watch(type: "listener" | "extension" | "secret", name: string, id: string): readonly string[] {
     const bodies: string[] = [];
     const request = { ...clusterRequest, typeUrl: typeTraits[type].typeUrl };
     const wire = open((bytes) => {
-      const { resources, removed, nonce } = decodeWireResponse("delta", bytes);
+      const { resources, removed, nonce } = decodeWireResponse(bytes);
       bodies.push(...resources.map(({ body }) => Buffer.from(body).toString()), ...removed.map(() => "removed"));
       wire.call.write(encodeRequest({ ...request, nonce }, undefined));
     });
@@ -367,7 +369,7 @@ describe("the ADS server", () => {
   it("reports a version once, however many clients accept it", async () => {
     await start();
     server.publish(node.cluster, world);
-    const envoys = Array.from({ length: 5 }, () => new FakeEnvoy("delta"));
+    const envoys = Array.from({ length: 5 }, () => new FakeEnvoy());
     for (const envoy of envoys) connect(envoy);
     await until(() => envoys.every(complete));
     server.publish(node.cluster, [set("route", "t", { name: "t", clusters: ["a"], edition: 2 })]);
@@ -386,7 +388,7 @@ describe("the ADS server", () => {
       set("listener", "bad", { bad: true }),
       set("listener", "m", { route: "t" }),
     ]);
-    const envoy = new FakeEnvoy("delta");
+    const envoy = new FakeEnvoy();
     const wire = connect(envoy);
     const rejected = () => answers.filter(({ kind }) => kind === "refused");
     await until(() => rejected().length === 1 && complete(envoy) && envoy.config.listener.has("m"));
@@ -425,7 +427,7 @@ describe("the ADS server", () => {
   it("counts what it sends", async () => {
     await start();
     server.publish(node.cluster, [...world, set("cluster", "b"), set("listener", "m")]);
-    const envoy = new FakeEnvoy("delta");
+    const envoy = new FakeEnvoy();
     connect(envoy);
     await until(() => complete(envoy));
     server.publish(node.cluster, [drop("listener", "m"), set("listener", "n")]);
@@ -440,7 +442,7 @@ describe("the ADS server", () => {
   it("turns its clients and new ones away, until it takes them again", async () => {
     await start();
     server.publish(node.cluster, world);
-    const [envoy, later] = [new FakeEnvoy("delta"), new FakeEnvoy("delta")];
+    const [envoy, later] = [new FakeEnvoy(), new FakeEnvoy()];
     const wire = connect(envoy);
     await until(() => complete(envoy));
     server.turnAway("stale");
@@ -448,7 +450,7 @@ describe("the ADS server", () => {
       assert.partialDeepStrictEqual(await ended, { code: status.UNAVAILABLE, details: "stale" });
     assert.equal(complete(later), false);
     server.turnAway(undefined);
-    const welcome = new FakeEnvoy("delta");
+    const welcome = new FakeEnvoy();
     connect(welcome);
     await until(() => complete(welcome));
   });
@@ -456,7 +458,7 @@ describe("the ADS server", () => {
   it("disconnects the clients of a removed proxy", async () => {
     await start();
     server.publish(node.cluster, world);
-    const envoy = new FakeEnvoy("delta");
+    const envoy = new FakeEnvoy();
     const wire = connect(envoy);
     await until(() => complete(envoy));
     server.remove(node.cluster);
@@ -530,10 +532,10 @@ describe("the ADS server", () => {
       },
     });
     server.publish("other", world);
-    const envoy = new FakeEnvoy("delta");
+    const envoy = new FakeEnvoy();
     connect(envoy);
     await until(() => complete(envoy));
-    const wire = connect(new FakeEnvoy("delta"), { id: "envoy-2", cluster: node.cluster });
+    const wire = connect(new FakeEnvoy(), { id: "envoy-2", cluster: node.cluster });
     const { code, details } = await wire.ended;
     assert.deepEqual([code, details], [status.PERMISSION_DENIED, "not you"]);
     assert.deepEqual(asked, ["envoy-1 team-a/gw", "envoy-2 team-a/gw"]);
@@ -568,7 +570,7 @@ describe("the ADS server", () => {
     const time = { nowMs: 0 };
     await start({ clock: { ...clock, now: () => time.nowMs } });
     server.publish(node.cluster, world);
-    connect(new FakeEnvoy("delta"));
+    connect(new FakeEnvoy());
     await until(() => server.clients()[0]?.isCurrent === true);
     open().call.write(encodeRequest(clusterRequest, { ...node, id: "mute" }));
     await until(() => server.counters.types.cluster.responses === 2);
@@ -584,7 +586,7 @@ describe("the ADS server", () => {
     server.publish(node.cluster, world);
     const relay = await openRelay(await server.listen("127.0.0.1:0"));
     try {
-      wires.push(connectEnvoy(relay.address, new FakeEnvoy("delta"), node));
+      wires.push(connectEnvoy(relay.address, new FakeEnvoy(), node));
       await until(() => server.clients()[0]?.isCurrent === true);
       relay.pause();
       await until(() => (server.attendees()[0]?.waitingMs ?? 0) > 0);
@@ -601,14 +603,14 @@ describe("the ADS server", () => {
       ...node,
       version: { majorNumber, minorNumber, patch: 3 },
     });
-    const { details } = await connect(new FakeEnvoy("delta"), of(1, 39)).ended;
+    const { details } = await connect(new FakeEnvoy(), of(1, 39)).ended;
     assert.equal(details, "this Envoy has version 1.39.3, but Gatewright needs Envoy 1.40 or newer");
     assert.equal(server.counters.types.cluster.responses, 0);
     assert.partialDeepStrictEqual(server.attendees(), [{ proxy: node.cluster, nodeId: node.id, tooOld: "1.39.3" }]);
     clock.advance(15_000);
     assert.deepEqual(server.attendees(), []);
     for (const supported of [of(1, 40), of(1, 100), of(2, 0)]) {
-      const envoy = new FakeEnvoy("delta");
+      const envoy = new FakeEnvoy();
       connect(envoy, supported);
       await until(() => complete(envoy));
     }
@@ -617,7 +619,7 @@ describe("the ADS server", () => {
   it("logs what it does not send, and why", async () => {
     await start();
     server.publish(node.cluster, world);
-    const envoy = new FakeEnvoy("delta");
+    const envoy = new FakeEnvoy();
     connect(envoy);
     await until(() => complete(envoy));
     server.publish(node.cluster, [set("secret", "s")]);
@@ -631,12 +633,12 @@ describe("the ADS server", () => {
   it("ends all streams and rejects new ones when it closes", async () => {
     await start();
     server.publish(node.cluster, world);
-    const envoy = new FakeEnvoy("delta");
+    const envoy = new FakeEnvoy();
     const wire = connect(envoy);
     await until(() => complete(envoy));
     await server.close(5_000);
     assert.equal((await wire.ended).code, status.UNAVAILABLE);
-    const late = connect(new FakeEnvoy("delta"));
+    const late = connect(new FakeEnvoy());
     assert.equal((await late.ended).code, status.UNAVAILABLE);
   });
 
@@ -652,7 +654,7 @@ describe("the ADS server", () => {
       server.publish(node.cluster, [set("route", "t", { name: "t", edition: 2 })]);
     });
     server.publish(node.cluster, world);
-    const envoy = new FakeEnvoy("delta");
+    const envoy = new FakeEnvoy();
     connect(envoy);
     await until(() => envoy.config.route.get("t")?.content.edition === 2);
     assert.ok(recorder.lines("error").includes("an xDS listener callback failed"));
@@ -669,7 +671,7 @@ describe("the ADS server", () => {
     await once(other, "exit");
     await start();
     server.publish(node.cluster, world);
-    const envoy = new FakeEnvoy("delta");
+    const envoy = new FakeEnvoy();
     connect(envoy);
     await until(() => complete(envoy));
   });
@@ -679,7 +681,7 @@ describe("the ADS server", () => {
     const port = await server.listen("127.0.0.1:0");
     assert.ok(port > 0);
     server.publish(node.cluster, world);
-    const envoy = new FakeEnvoy("delta");
+    const envoy = new FakeEnvoy();
     wires.push(connectEnvoy(`127.0.0.1:${port}`, envoy, node));
     await until(() => complete(envoy));
   });

@@ -33,10 +33,10 @@ import type { ResourceRejection } from "./rejections.ts";
 import type { Relay, RelayClient } from "./relay.ts";
 import type { ClientNode } from "./request-decoding.ts";
 import type { ResourceChange, XdsAck } from "./resource.ts";
-import { encodeDelta } from "./response-encoding.ts";
+import { encodeResponse } from "./response-encoding.ts";
 import { BisectionCoordinator } from "./searches.ts";
 import type { ResourceType } from "./resource-types.ts";
-import { methodPaths, type XdsProtocol } from "./request.ts";
+import { adsMethods } from "./request.ts";
 import { AdsStream } from "./stream.ts";
 import type { ResponseContent } from "./type-session.ts";
 import { StreamScheduler } from "./scheduler.ts";
@@ -89,7 +89,6 @@ export type ConnectionEvent = {
   readonly kind: "connected" | "disconnected";
   readonly proxy: string;
   readonly nodeId: string;
-  readonly protocol: XdsProtocol;
   /** How many streams the proxy has now. */
   readonly streams: number;
 };
@@ -221,7 +220,6 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
     proxy: ProxyStreams,
     node: ClientNode,
     connection: AdsConnection,
-    protocol: XdsProtocol,
     own: Logger,
     provenNode: string | undefined,
   ): AdsStream {
@@ -248,10 +246,8 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
       stream.resend("secret", name);
       scheduler.take([connection]);
     };
-    // Collections exist in the delta protocol only.
-    const collections = protocol === "delta" ? options.collections : undefined;
+    const { collections } = options;
     const stream: AdsStream = new AdsStream({
-      protocol,
       snapshot: proxy.snapshot,
       rejections: proxy.rejections,
       searches: proxy.searches,
@@ -265,7 +261,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
         ...collections,
         deliver: (resources, removed) => {
           const nonce = (++serial).toString(36);
-          connection.send(encodeDelta(collections.typeUrl, { resources, removed }, nonce));
+          connection.send(encodeResponse(collections.typeUrl, { resources, removed }, nonce));
           return nonce;
         },
       },
@@ -320,7 +316,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
     return stream;
   }
 
-  function acceptCall(call: GrpcCall, protocol: XdsProtocol): CallHandlers {
+  function acceptCall(call: GrpcCall): CallHandlers {
     let node: ClientNode | undefined;
     let proxy: ProxyStreams | undefined;
 
@@ -346,7 +342,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
       node = client;
       proxy = getOrCreateProxy(authorization.key);
       const own = logger.child({ proxy: proxy.key, node: client.id });
-      const stream = openStream(proxy, client, connection, protocol, own, authorization.node);
+      const stream = openStream(proxy, client, connection, own, authorization.node);
       proxy.streams.add(stream);
       connections.set(stream, connection);
       streamsOfNodes.getOrInsertComputed(client.id, () => new Map<AdsStream, string>()).set(stream, proxy.key);
@@ -355,11 +351,11 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
       calls.set(stream, call);
       counters.streams.open++;
       counters.streams.total++;
-      own.info({ protocol, peer: peer.address }, "Envoy connected");
-      notifyConnection("connected", proxy, client, protocol);
+      own.info({ peer: peer.address }, "Envoy connected");
+      notifyConnection("connected", proxy, client);
       const reconnect = (reason: string) => connection.end(grpcStatus.unavailable, reason);
       const send = connection.write;
-      const relay = options.openRelay?.({ proxy: proxy.key, node: client, protocol, reconnect, send });
+      const relay = options.openRelay?.({ proxy: proxy.key, node: client, reconnect, send });
       return { kind: "admitted", stream, logger: own, relay };
     }
 
@@ -377,7 +373,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
       // A proxy for which nothing was published exists only because of its clients, so drop it with the last one.
       if (proxy.streams.size === 0 && !proxy.snapshot.published) dropProxy(proxy);
       logger.info({ proxy: proxy.key, node: node.id, reason }, "Envoy disconnected");
-      notifyConnection("disconnected", proxy, node, protocol);
+      notifyConnection("disconnected", proxy, node);
     }
 
     function onStuck(unreadBytes: number): void {
@@ -394,19 +390,14 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
 
     admissionQueue.enter(call);
     const connection: AdsConnection = createConnection(
-      { call, protocol, logger, admit, onEnd, onRequest },
+      { call, logger, admit, onEnd, onRequest },
       outflow.open(onStuck),
     );
     return connection.handlers;
   }
 
-  function notifyConnection(
-    kind: ConnectionEvent["kind"],
-    proxy: ProxyStreams,
-    node: ClientNode,
-    protocol: XdsProtocol,
-  ): void {
-    notify(connectionListeners, { kind, proxy: proxy.key, nodeId: node.id, protocol, streams: proxy.streams.size });
+  function notifyConnection(kind: ConnectionEvent["kind"], proxy: ProxyStreams, node: ClientNode): void {
+    notify(connectionListeners, { kind, proxy: proxy.key, nodeId: node.id, streams: proxy.streams.size });
   }
 
   function notifyFallback(key: string): void {
@@ -419,11 +410,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
   }
 
   const server = createGrpcServer({
-    methods: {
-      ...options.methods,
-      [methodPaths.delta]: (call) => acceptCall(call, "delta"),
-      [methodPaths.sotw]: (call) => acceptCall(call, "sotw"),
-    },
+    methods: { ...options.methods, ...adsMethods(acceptCall) },
     maxReceiveBytes,
     ...(options.findFile && { findFile: options.findFile }),
     keepaliveMs: options.keepaliveMs ?? 30_000,

@@ -59,7 +59,6 @@ class Client {
       clock,
       graceMs,
       stepTimeoutMs,
-      protocol: "delta",
       publications: publications.open(),
       logger: silentLogger,
       getsCompactForms: true,

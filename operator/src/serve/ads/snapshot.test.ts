@@ -51,11 +51,11 @@ describe("Snapshot", () => {
   it("groups virtual hosts by route table", () => {
     const snapshot = new Snapshot();
     const host = (name: string) => makeResource("virtualHost", name);
-    for (const name of ["team-a/gw|80+vhds/a.example", "team-a/gw|80+vhds/*.example", "team-a/gw|81/a.example"])
+    for (const name of ["team-a/gw|80+host/a.example", "team-a/gw|80+host/*.example", "team-a/gw|81/a.example"])
       snapshot.apply([{ type: "virtualHost", name, resource: host(name) }]);
     assert.deepEqual(
-      [...snapshot.hostsOf("team-a/gw|80+vhds")],
-      ["team-a/gw|80+vhds/a.example", "team-a/gw|80+vhds/*.example"],
+      [...snapshot.hostsOf("team-a/gw|80+host")],
+      ["team-a/gw|80+host/a.example", "team-a/gw|80+host/*.example"],
     );
     snapshot.apply([{ type: "virtualHost", name: "team-a/gw|81/a.example", resource: undefined }]);
     assert.deepEqual([...snapshot.hostsOf("team-a/gw|81")], []);

@@ -4,7 +4,6 @@ import { fuzzSettings } from "../../../../test/support/fuzz.ts";
 import type { ResourceChange } from "./resource.ts";
 import { type ResourceType, resourceTypes } from "./resource-types.ts";
 import { routeTableOf } from "./snapshot.ts";
-import { type XdsProtocol } from "./request.ts";
 import { makeResource, type TestContent } from "./testing/content.ts";
 import { Loopback } from "./testing/loopback.ts";
 
@@ -202,14 +201,14 @@ function difference(
   return changes;
 }
 
-function play(protocol: XdsProtocol, actions: readonly Action[], mayBeBad: boolean): void {
-  const loopback = new Loopback(protocol);
+function play(actions: readonly Action[], mayBeBad: boolean): void {
+  const loopback = new Loopback();
   const { envoy } = loopback;
   envoy.checksRoutes = !mayBeBad;
   const world: World = {
     clusters: new Map(),
     tables: new Map(),
-    vhdsTables: new Set(protocol === "delta" ? ["t0", "t2"] : []),
+    vhdsTables: new Set(["t0", "t2"]),
     hosts: new Map(),
     listeners: new Map(),
   };
@@ -275,7 +274,7 @@ function check(loopback: Loopback, published: ReadonlyMap<string, [ResourceType,
     if (content.bad === true) assert.notEqual(has?.bad, true, `${type} ${name} is bad but was applied`);
     else assert.deepEqual(has, content, `${type} ${name}`);
   }
-  if (envoy.protocol === "delta" && loopback.snapshot.published)
+  if (loopback.snapshot.published)
     assert.deepEqual(
       envoy.unanswered().filter((one) => !one.startsWith("route ") || published.has(one)),
       [],
@@ -289,14 +288,13 @@ function check(loopback: Loopback, published: ReadonlyMap<string, [ResourceType,
 }
 
 describe("a stream after any sequence of events", () => {
-  for (const protocol of ["delta", "sotw"] as const)
-    for (const mayBeBad of [false, true])
-      it(`${protocol}${mayBeBad ? ", with rejected content" : ""}`, () => {
-        fc.assert(
-          fc.property(fc.array(arbitraryAction(mayBeBad), { minLength: 1, maxLength: 60, size: "max" }), (actions) =>
-            play(protocol, actions, mayBeBad),
-          ),
-          fuzzSettings(300),
-        );
-      });
+  for (const mayBeBad of [false, true])
+    it(`leaves the client up to date${mayBeBad ? ", but for rejected content" : ""}`, () => {
+      fc.assert(
+        fc.property(fc.array(arbitraryAction(mayBeBad), { minLength: 1, maxLength: 60, size: "max" }), (actions) =>
+          play(actions, mayBeBad),
+        ),
+        fuzzSettings(300),
+      );
+    });
 });

@@ -115,7 +115,7 @@ describe("delta: subscriptions", () => {
     client.take();
     assert.deepEqual([small, large, small].map(sentAfter), [["extension e"], ["extension e"], []]);
     assert.ok(client.stream.isCurrent);
-    const again = new ScriptedStream("delta", client.proxy);
+    const again = new ScriptedStream(client.proxy);
     again.ask("cluster");
     again.ack("cluster");
     again.ask("extension", { subscribe: ["e"], has: { e: large.version } });
@@ -503,11 +503,11 @@ describe("rejected content", () => {
     client.nack("route");
     client.take();
 
-    const again = new ScriptedStream("delta", client.proxy);
+    const again = new ScriptedStream(client.proxy);
     again.ask("route", { subscribe: ["t"], has: { t: versionOfContent("route", "t") } });
     assert.deepEqual(again.take(), []);
 
-    const anew = new ScriptedStream("delta", client.proxy);
+    const anew = new ScriptedStream(client.proxy);
     anew.ask("route", { subscribe: ["t"] });
     assert.deepEqual(anew.take(), ["route t"]);
     anew.ack("route");
@@ -528,7 +528,7 @@ describe("rejected content", () => {
     client.nack("route");
     assert.deepEqual(client.rejected, ["endpoint e", "route r"]);
 
-    const anew = new ScriptedStream("delta", client.proxy);
+    const anew = new ScriptedStream(client.proxy);
     anew.ask("endpoint", { subscribe: ["e", "fine"] });
     assert.deepEqual(anew.take(), ["endpoint fine -e"], "the removal ends Envoy's waiting");
     anew.ack("endpoint");
@@ -546,7 +546,7 @@ describe("rejected content", () => {
     const client = settled();
     client.publish(set("listener", "l", { bad: true, route: "u" }));
     client.nack("listener");
-    const anew = new ScriptedStream("delta", client.proxy);
+    const anew = new ScriptedStream(client.proxy);
     anew.ask("listener");
     assert.deepEqual(anew.take(), ["listener l"], "a new client tries the rejected listener once");
     anew.nack("listener");
@@ -556,7 +556,7 @@ describe("rejected content", () => {
   it("is not sent to the other clients of the proxy", () => {
     const proxy = new ScriptedProxy();
     proxy.publish(set("route", "t"));
-    const [first, second] = [new ScriptedStream("delta", proxy), new ScriptedStream("delta", proxy)];
+    const [first, second] = [new ScriptedStream(proxy), new ScriptedStream(proxy)];
     for (const client of [first, second]) {
       client.ask("route", { subscribe: ["t"] });
       client.take();
@@ -571,7 +571,7 @@ describe("rejected content", () => {
   it("does not set back another client that accepted it", () => {
     const proxy = new ScriptedProxy();
     proxy.publish(set("route", "t"));
-    const [first, second] = [new ScriptedStream("delta", proxy), new ScriptedStream("delta", proxy)];
+    const [first, second] = [new ScriptedStream(proxy), new ScriptedStream(proxy)];
     for (const client of [first, second]) {
       client.ask("route", { subscribe: ["t"] });
       client.ack("route");
@@ -693,7 +693,7 @@ describe("VHDS", () => {
 
   it("does not send virtual hosts again to a client that reconnects with them", () => {
     const client = withTable("t/80/a", "t/80/b");
-    const again = new ScriptedStream("delta", client.proxy);
+    const again = new ScriptedStream(client.proxy);
     again.ask("route", { subscribe: ["t/80"], has: { "t/80": versionOfContent("route", "t/80", { vhds: true }) } });
     again.ask("virtualHost", { has: { "t/80/a": versionOfContent("virtualHost", "t/80/a"), "t/80/b": "old" } });
     assert.deepEqual(again.take(), ["virtualHost t/80/b"]);
@@ -701,7 +701,7 @@ describe("VHDS", () => {
 
   it("removes virtual hosts that the client claims of a table that it does not have", () => {
     const client = withTable("t/80/a");
-    const again = new ScriptedStream("delta", client.proxy);
+    const again = new ScriptedStream(client.proxy);
     again.ask("route", { subscribe: ["t/80"] });
     again.ask("virtualHost", { has: { "t/80/a": versionOfContent("virtualHost", "t/80/a"), "gone/x": "v" } });
     assert.deepEqual(again.take(), ["route t/80"]);
@@ -711,7 +711,7 @@ describe("VHDS", () => {
 
   it("works whichever type the client subscribes to first after a reconnect", () => {
     const client = withTable("t/80/a");
-    const again = new ScriptedStream("delta", client.proxy);
+    const again = new ScriptedStream(client.proxy);
     again.ask("virtualHost", { has: { "t/80/a": versionOfContent("virtualHost", "t/80/a"), "gone/x": "v" } });
     assert.deepEqual(again.take(), []);
     again.ask("route", { subscribe: ["t/80"], has: { "t/80": versionOfContent("route", "t/80", { vhds: true }) } });
@@ -733,100 +733,6 @@ describe("VHDS", () => {
     assert.deepEqual(client.take(), ["route t/80"]);
     client.ack("route");
     assert.deepEqual(client.take(), ["virtualHost t/80/a"]);
-  });
-});
-
-describe("state of the world", () => {
-  it("sends all clusters and listeners, but only the changed resources of other types", () => {
-    const client = new ScriptedStream("sotw");
-    client.publish(set("cluster", "a"), set("cluster", "b"), set("endpoint", "a"), set("endpoint", "b"));
-    client.askSotw("cluster", []);
-    client.ack("cluster");
-    client.askSotw("endpoint", ["a", "b"]);
-    client.ack("endpoint", undefined, ["a", "b"]);
-    assert.deepEqual(client.take(), ["cluster a b", "endpoint a b"]);
-    client.publish(set("cluster", "c"), set("endpoint", "b", { edition: 2 }));
-    assert.deepEqual(client.take(), ["cluster a b c", "endpoint b"]);
-  });
-
-  it("omits removed resources, clusters after the routes", () => {
-    const client = new ScriptedStream("sotw");
-    client.publish(set("cluster", "a"), set("cluster", "b"), set("route", "t"));
-    client.askSotw("cluster", []);
-    client.ack("cluster");
-    client.askSotw("route", ["t"]);
-    client.ack("route", undefined, ["t"]);
-    client.take();
-    client.publish(drop("cluster", "a"), set("cluster", "c"), set("route", "t", { edition: 2 }));
-    assert.deepEqual(client.take(), ["cluster b c a"]);
-    client.ack("cluster");
-    client.ack("route", undefined, ["t"]);
-    assert.deepEqual(client.take(), ["route t"]);
-    client.proxy.clock.advance(graceMs);
-    assert.deepEqual(client.take(), ["cluster b c"]);
-  });
-
-  it("ignores answers to earlier responses", () => {
-    const client = new ScriptedStream("sotw");
-    client.publish(set("endpoint", "a"));
-    client.askSotw("endpoint", ["a"]);
-    client.take();
-    client.askSotw("endpoint", ["a", "b"], "old");
-    client.publish(set("endpoint", "b"), set("endpoint", "a", { edition: 2 }));
-    assert.deepEqual(client.take(), []);
-    client.askSotw("endpoint", ["a", "b"]);
-    assert.deepEqual(client.take(), ["endpoint a b"]);
-  });
-
-  it("follows the names to which a client subscribes", () => {
-    const client = new ScriptedStream("sotw");
-    client.publish(set("route", "t"), set("route", "u"));
-    client.askSotw("route", ["t"]);
-    client.ack("route", undefined, ["t"]);
-    client.askSotw("route", ["t", "u"]);
-    client.ack("route", undefined, ["t", "u"]);
-    assert.deepEqual(client.take(), ["route t", "route u"]);
-    client.askSotw("route", ["u"]);
-    client.publish(set("route", "t", { edition: 2 }));
-    assert.deepEqual(client.take(), []);
-  });
-
-  it("treats an empty list of names as a wildcard until names were given", () => {
-    const client = new ScriptedStream("sotw");
-    client.publish(set("listener", "l"), set("listener", "m"));
-    client.askSotw("listener", []);
-    client.ack("listener");
-    client.askSotw("listener", ["m"]);
-    client.publish(set("listener", "l", { edition: 2 }));
-    assert.deepEqual(client.take(), ["listener l m", "listener m"]);
-    client.askSotw("listener", []);
-    client.publish(set("listener", "m", { edition: 2 }));
-    assert.deepEqual(client.take(), []);
-    client.askSotw("listener", ["*"]);
-    assert.deepEqual(client.take(), ["listener l m"]);
-  });
-
-  it("keeps the old version of rejected resources in later responses", () => {
-    const client = new ScriptedStream("sotw");
-    client.publish(set("cluster", "a"), set("cluster", "b"));
-    client.askSotw("cluster", []);
-    client.ack("cluster");
-    client.take();
-    client.publish(set("cluster", "a", { bad: true }), set("cluster", "c"));
-    client.nack("cluster", "Error adding/updating cluster(s) a: no");
-    assert.deepEqual(client.take(), ["cluster a b c", "cluster a b c"]);
-    client.ack("cluster");
-    client.nack("cluster", "Error adding/updating cluster(s) a: no");
-    client.take();
-    client.publish(set("cluster", "d"));
-    assert.deepEqual(client.take(), ["cluster a b c d"]);
-    assert.deepEqual(client.rejected, ["cluster a"]);
-  });
-
-  it("does not support VHDS", () => {
-    const client = new ScriptedStream("sotw");
-    client.publish(set("virtualHost", "t/a"));
-    assert.equal(client.askSotw("virtualHost", []), "ignored");
   });
 });
 
@@ -863,7 +769,7 @@ describe("a client that has acknowledged every response", () => {
     const proxy = new ScriptedProxy();
     let nowMs = 0;
     const clock = Object.assign(proxy.clock, { now: () => nowMs });
-    const client = settled(new ScriptedStream("delta", proxy));
+    const client = settled(new ScriptedStream(proxy));
     client.publish(edit(1));
     nowMs += 40;
     assertCurrentAfterAck(client);
@@ -883,7 +789,7 @@ describe("a client that has acknowledged every response", () => {
       answered: () => undefined,
       close: () => undefined,
     };
-    const client = settled(new ScriptedStream("delta", new ScriptedProxy(), () => policy));
+    const client = settled(new ScriptedStream(new ScriptedProxy(), () => policy));
     isHolding = true;
     client.publish(edit(1));
     assert.deepEqual([client.take(), client.stream.isCurrent], [[], false]);

@@ -8,7 +8,7 @@
 import type { Adaptation, Clock, Logger } from "../../core/lib/index.ts";
 import { adapt } from "./adaptations.ts";
 import { type CollectionOptions, CollectionSession } from "./collection-session.ts";
-import { subscribeDelta, subscribeSotw } from "./subscriptions.ts";
+import { applySubscriptions } from "./subscriptions.ts";
 import { awaiting, type ClientVersion, uncertainVersion } from "./client-version.ts";
 import { VhdsTracker } from "./host-discovery.ts";
 import type { PerClientSecrets } from "./own-secrets.ts";
@@ -16,7 +16,7 @@ import type { PolicyStream, StreamPolicy } from "./policy.ts";
 import { PreferredListeners } from "./preferred-listeners.ts";
 import type { PublicationReader } from "./publications.ts";
 import type { RejectedResources } from "./rejections.ts";
-import type { DeltaRequest, SotwRequest, XdsProtocol } from "./request.ts";
+import type { DeltaRequest } from "./request.ts";
 import type { AppliedChange, XdsResource } from "./resource.ts";
 import { byResourceType, type ResourceType, resourceTypeOfUrl, resourceTypes, typeTraits } from "./resource-types.ts";
 import { Rollouts } from "./rollout.ts";
@@ -24,12 +24,11 @@ import type { BisectionCoordinator } from "./searches.ts";
 import { SharedFilterLists } from "./shared-lists.ts";
 import type { Snapshot } from "./snapshot.ts";
 import type { StreamParts } from "./stream-parts.ts";
-import { type ResponseContent, responseFormOf, TypeSession } from "./type-session.ts";
+import { type ResponseContent, TypeSession } from "./type-session.ts";
 import { ClientView, type DesiredAction } from "./view.ts";
 import { WarmingClusters } from "./warming.ts";
 
 export type AdsStreamOptions = {
-  readonly protocol: XdsProtocol;
   readonly snapshot: Snapshot;
   readonly rejections: RejectedResources;
   readonly searches: BisectionCoordinator;
@@ -73,15 +72,13 @@ export type AdsStreamOptions = {
   readonly onRejected: (type: ResourceType, resource: XdsResource, message: string) => void;
 };
 
-type XdsRequest = DeltaRequest | SotwRequest;
-
 /** Requests that a client may send before the first publication: far more than there are types. */
 const maxEarlyRequests = 1000;
 
 export class AdsStream {
   readonly #options: AdsStreamOptions;
   readonly #parts: StreamParts;
-  #earlyRequests: XdsRequest[] = [];
+  #earlyRequests: DeltaRequest[] = [];
   /**
    * For the debug log that says why nothing was sent: the types for which a request or a change may cause a response,
    * each with its count of responses so far.
@@ -178,13 +175,10 @@ export class AdsStream {
   }
 
   #createTypeSession(type: ResourceType, view: ClientView): TypeSession {
-    const { snapshot, rejections, searches, protocol } = this.#options;
+    const { snapshot, rejections, searches } = this.#options;
     return new TypeSession({
       type,
-      form: responseFormOf(protocol, type),
       desired: (name, current) => this.#desiredAction(type, view, name, current),
-      names: () => view.names(type),
-      contentOf: (name, version) => view.contentOf(type, name, version),
       isProven: (resource) => snapshot.isProven(type, resource),
       isRejected: (resource) => rejections.has(type, resource),
       onRejected: (resource, message) => this.#recordRejected(type, resource, message),
@@ -192,17 +186,12 @@ export class AdsStream {
     });
   }
 
-  /** Whether this type can be delayed. A state-of-the-world response cannot leave a listener or cluster out. */
-  #canDelayType(type: ResourceType): boolean {
-    return responseFormOf(this.#options.protocol, type) !== "whole";
-  }
-
   #desiredAction(type: ResourceType, view: ClientView, name: string, current: ClientVersion): DesiredAction {
     const { ownSecrets, rejections } = this.#options;
     const secret = type === "secret" ? ownSecrets?.get(name) : undefined;
     if (secret !== undefined) return typeof secret === "object" && rejections.has(type, secret) ? "leave" : secret;
     const next = type === "virtualHost" ? this.#parts.hosts.desired(name, current) : view.desired(type, name, current);
-    if (typeof next !== "object" || next.version === current || !this.#canDelayType(type)) return next;
+    if (typeof next !== "object" || next.version === current) return next;
     if (type === "route" && this.#sharedLists?.holds(next)) return "leave";
     return this.#policy?.holds(type, next, typeof current === "string" ? current : undefined) ? "leave" : next;
   }
@@ -210,7 +199,7 @@ export class AdsStream {
   // ------------------------------------------------------------ requests and publications
 
   /** Processes a request; the caller then calls `run`. */
-  receive(request: XdsRequest): "taken" | "ignored" | "too many" {
+  receive(request: DeltaRequest): "taken" | "ignored" | "too many" {
     this.#processPublications();
     if (!this.#options.snapshot.published) {
       if (this.#earlyRequests.length >= maxEarlyRequests) return "too many";
@@ -221,28 +210,17 @@ export class AdsStream {
     this.#processEarlyRequests();
     if (this.#collections?.receive(request)) return "taken";
     const type = resourceTypeOfUrl(request.typeUrl);
-    const { protocol } = this.#options;
-    // VHDS exists in the delta protocol only.
-    if (type === undefined || (protocol === "sotw" && type === "virtualHost")) return "ignored";
+    if (type === undefined) return "ignored";
     this.#started = true;
     const session = this.#parts.sessions[type];
     const isFirst = !session.asked;
     session.asked = true;
-    const hasStaleNonce = protocol === "sotw" && !isFirst && request.nonce !== session.nonce;
-    if (hasStaleNonce) {
-      this.#debug(type, "ignoring an answer to an earlier response");
-      return "taken";
-    }
     const isAckOrNack = session.awaited !== undefined && request.nonce === session.awaited;
     if (isFirst || !isAckOrNack || request.error !== undefined) this.#noteResponseExpected(type);
     if (isAckOrNack) this.#handleAckOrNack(type, session, request.error);
-    if ("subscribe" in request) {
-      const delta = isFirst ? this.#withInitialVersions(type, request) : request;
-      const upToDate = subscribeDelta(this.#parts, type, delta, isFirst);
-      if (upToDate.length > 0) this.#recordAccepted(type, upToDate);
-    } else {
-      subscribeSotw(this.#parts, type, request, isFirst);
-    }
+    const subscription = isFirst ? this.#withInitialVersions(type, request) : request;
+    const upToDate = applySubscriptions(this.#parts, type, subscription, isFirst);
+    if (upToDate.length > 0) this.#recordAccepted(type, upToDate);
     // Resend the resources that are adapted to this client: from an earlier stream, it may have their unadapted
     // version.
     if (isFirst) this.#resendClientVariants(type);
@@ -524,7 +502,7 @@ export class AdsStream {
       for (const name of names) if (session.wants(name)) session.know(name, uncertainVersion);
       return;
     }
-    const canPostpone = this.#canDelayType(type) && session.resourcesInFlight().length > 0;
+    const canPostpone = session.resourcesInFlight().length > 0;
     const isTemporary = canPostpone && this.#policy?.postpones(type, session.resourcesInFlight(), error) === true;
     if (this.#sharedLists?.fallsBack(type, isTemporary) === true || isTemporary) return session.postponed();
     this.#options.onNack(type, error, session.resourcesInFlight());

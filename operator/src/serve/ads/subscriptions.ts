@@ -1,7 +1,7 @@
 // Applies the subscriptions in an Envoy's xDS request. In `initial_resource_versions`, Envoy claims to have some
 // resources already.
 import { absent, awaiting } from "./client-version.ts";
-import type { DeltaRequest, SotwRequest } from "./request.ts";
+import type { DeltaRequest } from "./request.ts";
 import { type ResourceType, typeTraits } from "./resource-types.ts";
 import type { XdsResource } from "./resource.ts";
 import type { StreamParts } from "./stream-parts.ts";
@@ -11,11 +11,11 @@ const wildcardName = "*";
 const noInitialVersions: ReadonlyMap<string, string> = new Map();
 
 /**
- * Applies a delta request to the client's subscriptions. The first request of a type also lists the resources that the
+ * Applies a request to the client's subscriptions. The first request of a type also lists the resources that the
  * client already has; returns those that are still current.
  * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-docs/xds_protocol#incremental-xds
  */
-export function subscribeDelta(
+export function applySubscriptions(
   parts: StreamParts,
   type: ResourceType,
   request: DeltaRequest,
@@ -28,8 +28,8 @@ export function subscribeDelta(
     else unsubscribeFromName(parts, type, name);
   }
   // For wildcard types, an empty first request subscribes to everything.
-  const isLegacyWildcard = isFirstRequest && request.subscribe.length === 0 && typeTraits[type].wildcard;
-  if (isLegacyWildcard || request.subscribe.includes(wildcardName)) subscribeAll(parts, type, initialVersions);
+  const isImplicitWildcard = isFirstRequest && request.subscribe.length === 0 && typeTraits[type].wildcard;
+  if (isImplicitWildcard || request.subscribe.includes(wildcardName)) subscribeAll(parts, type, initialVersions);
   // After a reconnect, Envoy subscribes to clusters first, unless some are still waiting for endpoints. In that case it
   // subscribes to endpoints first, and wrongly claims to have those that it waits for. So we ignore its claims then.
   const ignoresInitialVersions = isFirstRequest && type === "endpoint" && !parts.sessions.cluster.asked;
@@ -41,7 +41,7 @@ export function subscribeDelta(
   return resourcesAlreadyCurrent(parts, type, initialVersions);
 }
 
-export function subscribeToName(parts: StreamParts, type: ResourceType, name: string, initialVersion?: string): void {
+function subscribeToName(parts: StreamParts, type: ResourceType, name: string, initialVersion?: string): void {
   // A client that subscribes to a route table without stating a version has dropped it, with its virtual hosts.
   if (type === "route" && initialVersion === undefined) parts.hosts.forgotten(name);
   const mustResend = type === "endpoint" && parts.warming.has(name);
@@ -50,7 +50,7 @@ export function subscribeToName(parts: StreamParts, type: ResourceType, name: st
   parts.sessions[type].subscribe(internedName, mustResend ? awaiting : (initialVersion ?? awaiting));
 }
 
-export function unsubscribeFromName(parts: StreamParts, type: ResourceType, name: string): void {
+function unsubscribeFromName(parts: StreamParts, type: ResourceType, name: string): void {
   parts.sessions[type].unsubscribe(name);
   if (type === "route") parts.hosts.released(name);
   if (type === "endpoint") parts.warming.done(name);
@@ -89,29 +89,4 @@ function resourcesAlreadyCurrent(
     if (resource?.version === version && parts.sessions[type].wants(name)) resources.push(resource);
   }
   return resources;
-}
-
-/**
- * Applies a state-of-the-world request to the client's subscriptions. We ignore the version in the request. It does not
- * tell which resources the client has, since Envoy applies part of a response that it rejects.
- * https://www.envoyproxy.io/docs/envoy/v1.40.2/api-docs/xds_protocol#how-the-client-specifies-what-resources-to-return
- */
-export function subscribeSotw(
-  parts: StreamParts,
-  type: ResourceType,
-  request: SotwRequest,
-  isFirstRequest: boolean,
-): void {
-  const session = parts.sessions[type];
-  const names = new Set(request.names);
-  // An empty request subscribes to everything, unless the client has named resources before.
-  const isLegacyWildcard = names.size === 0 && typeTraits[type].wildcard && (isFirstRequest || session.wildcard);
-  const wantsAll = names.delete(wildcardName) || isLegacyWildcard;
-  if (wantsAll && !session.wildcard) {
-    session.subscribeAll(true);
-    for (const name of parts.view.names(type)) session.know(name, absent);
-  }
-  if (!wantsAll && session.wildcard) session.unsubscribeAll();
-  for (const name of session.names) if (!names.has(name)) unsubscribeFromName(parts, type, name);
-  for (const name of names) if (!session.names.has(name)) subscribeToName(parts, type, name);
 }

@@ -3,37 +3,20 @@
 import { Bisection } from "./bisection.ts";
 import { absent, awaiting, type ClientVersion, inFlight, reportedAbsent, uncertainVersion } from "./client-version.ts";
 import type { XdsResource } from "./resource.ts";
-import { type ResourceType, typeTraits } from "./resource-types.ts";
+import type { ResourceType } from "./resource-types.ts";
 import type { BisectionCoordinator, OwnedBisection, RunningBisection } from "./searches.ts";
 import type { DesiredAction } from "./view.ts";
 
-/**
- * What a response contains. `delta`: what changed and what was removed. `partial`: what changed. `whole`: everything,
- * since the state-of-the-world protocol treats missing clusters and listeners as removed.
- */
-export type ResponseForm = "delta" | "partial" | "whole";
-
-export function responseFormOf(protocol: "delta" | "sotw", type: ResourceType): ResponseForm {
-  if (protocol === "delta") return "delta";
-  return typeTraits[type].wildcard ? "whole" : "partial";
-}
-
 export type ResponseContent = {
   readonly type: ResourceType;
-  readonly form: ResponseForm;
   readonly resources: readonly XdsResource[];
   readonly removed: readonly string[];
 };
 
 export type TypeSessionOptions = {
   readonly type: ResourceType;
-  readonly form: ResponseForm;
   /** Says whether to send, remove or leave a resource, given the version that the client has. */
   readonly desired: (name: string, clientVersion: ClientVersion) => DesiredAction;
-  /** All names that may be sent, for `whole` responses. */
-  readonly names: () => Iterable<string>;
-  /** The resource of a version, if it is still known. */
-  readonly contentOf: (name: string, version: string) => XdsResource | undefined;
   readonly isProven: (resource: XdsResource) => boolean;
   readonly isRejected: (resource: XdsResource) => boolean;
   /** Called when this resource has turned out to be a bad one in a rejected response. */
@@ -45,7 +28,12 @@ type SentItem = { readonly name: string; readonly resource: XdsResource | undefi
 
 type ResponseInFlight = { readonly nonce: string; readonly items: ReadonlyMap<string, SentItem> };
 
-export type AcceptedContent = { readonly resources: readonly XdsResource[]; readonly removed: readonly string[] };
+type ResourcesAndRemovals = Omit<ResponseContent, "type">;
+
+const contentOf = (items: readonly SentItem[]): ResourcesAndRemovals => ({
+  resources: items.flatMap(({ resource }) => resource ?? []),
+  removed: items.flatMap(({ name, resource }) => (resource === undefined ? [name] : [])),
+});
 
 /**
  * The state of one type. It stores the client's version only for resources that may be out of date, so an idle stream
@@ -60,7 +48,6 @@ export class TypeSession {
   /** Whether the last response left out resources that must be sent alone. */
   #hasDeferredItems = false;
   #responseInFlight: ResponseInFlight | undefined;
-  #nonce = "";
   #bisection: Bisection | undefined;
   /** Announces the running bisection to the proxy's other clients, which wait for its result. */
   #ownSearch: OwnedBisection | undefined;
@@ -80,10 +67,6 @@ export class TypeSession {
 
   /** Whether the client has sent any request for this type. */
   asked = false;
-
-  get wildcard(): boolean {
-    return this.#wildcard;
-  }
 
   get names(): ReadonlySet<string> {
     return this.#subscribedNames;
@@ -179,11 +162,6 @@ export class TypeSession {
     return [...(this.#responseInFlight?.items.values() ?? [])].flatMap(({ resource }) => resource ?? []);
   }
 
-  /** The nonce of the last response; empty before the first. */
-  get nonce(): string {
-    return this.#nonce;
-  }
-
   /** How many responses were sent. */
   get sent(): number {
     return this.#sentCount;
@@ -191,39 +169,30 @@ export class TypeSession {
 
   /**
    * Sends the next response if one is due and the last was acknowledged. `deliver` sends it and returns its nonce.
-   * Returns the resources that are or may be new to the client, or undefined if nothing was sent.
+   * Returns the resources in it, or undefined if nothing was sent.
    */
   send(deliver: (content: ResponseContent) => string): readonly XdsResource[] | undefined {
     if (this.#responseInFlight !== undefined || this.#awaitsOtherBisection()) return undefined;
     const items = this.#dueItems();
     if (items.length === 0 && !this.#responseDue) return undefined;
     this.#responseDue = false;
-    const content = this.#contentOf(items);
+    const content = contentOf(items);
     for (const { name } of items) this.#outdatedVersions.delete(name);
     this.#sentCount++;
-    this.#nonce = deliver(content);
-    this.#responseInFlight = { nonce: this.#nonce, items: new Map(items.map((item) => [item.name, item])) };
-    const changedResources = items.flatMap(({ resource }) => resource ?? []);
-    // A `whole` response repeats unchanged resources. They are new to a client that applied only part of a rejected
-    // response.
-    return [
-      ...changedResources,
-      ...content.resources.filter(({ name }) => this.#outdatedVersions.get(name) === uncertainVersion),
-    ];
+    const nonce = deliver({ type: this.#options.type, ...content });
+    this.#responseInFlight = { nonce, items: new Map(items.map((item) => [item.name, item])) };
+    return content.resources;
   }
 
   /** The client accepted the response. */
-  accepted(): AcceptedContent {
+  accepted(): ResourcesAndRemovals {
     const items = this.#completeResponse(
       ({ resource, had: previousVersion }) =>
         resource?.version ?? (previousVersion === awaiting ? reportedAbsent : absent),
     );
     this.#bisection?.accepted();
     this.#finishBisectionIfDone();
-    return {
-      resources: items.flatMap(({ resource }) => resource ?? []),
-      removed: items.flatMap(({ name, resource }) => (resource === undefined ? [name] : [])),
-    };
+    return contentOf(items);
   }
 
   /** The client rejected the response. */
@@ -351,41 +320,11 @@ export class TypeSession {
       if (desired === "leave") continue;
       const resource = desired === "gone" ? undefined : desired;
       const needsNoRemoval =
-        resource === undefined &&
-        (previousVersion === absent || previousVersion === reportedAbsent || this.#options.form === "partial");
+        resource === undefined && (previousVersion === absent || previousVersion === reportedAbsent);
       const isUpToDate = previousVersion === resource?.version || previousVersion === resource?.yieldsTo;
       if (needsNoRemoval || isUpToDate) this.#outdatedVersions.delete(name);
       else items.push({ name, resource, had: previousVersion });
     }
     return items;
-  }
-
-  #contentOf(items: readonly SentItem[]): ResponseContent {
-    const { type, form } = this.#options;
-    const resources = items.flatMap(({ resource }) => resource ?? []);
-    if (form === "whole") return { type, form, resources: this.#fullResourceList(items), removed: [] };
-    const removed = items.flatMap(({ name, resource }) => (resource === undefined ? [name] : []));
-    return { type, form, resources, removed: form === "delta" ? removed : [] };
-  }
-
-  /** All resources that the client should have after this response. */
-  #fullResourceList(items: readonly SentItem[]): XdsResource[] {
-    const changed = new Map(items.map((item) => [item.name, item]));
-    const all: XdsResource[] = [];
-    for (const name of this.#options.names()) {
-      if (!this.wants(name)) continue;
-      const item = changed.get(name);
-      const resource = item === undefined ? this.#resourceAtClient(name) : item.resource;
-      if (resource !== undefined) all.push(resource);
-    }
-    return all;
-  }
-
-  /** The version that the client already has of an unchanged resource, which a `whole` response must repeat. */
-  #resourceAtClient(name: string): XdsResource | undefined {
-    const clientVersion = this.#outdatedVersions.get(name);
-    if (typeof clientVersion === "string") return this.#options.contentOf(name, clientVersion);
-    const desired = clientVersion === undefined ? this.#options.desired(name, absent) : "leave";
-    return typeof desired === "string" ? undefined : desired;
   }
 }

@@ -1,6 +1,6 @@
 // Decides which version of each xDS resource one Envoy (the client) should have now. A published change stays hidden
 // until its step of the make-before-break rollout, and a NACKed version gives way to the last ACKed one.
-import { absent, awaiting, type ClientVersion, reportedAbsent, uncertainVersion } from "./client-version.ts";
+import { absent, awaiting, type ClientVersion, reportedAbsent } from "./client-version.ts";
 import type { RejectedResources } from "./rejections.ts";
 import type { XdsResource } from "./resource.ts";
 import { byResourceType, type ResourceType, typeTraits } from "./resource-types.ts";
@@ -127,16 +127,5 @@ export class ClientView {
   *names(type: ResourceType): Iterable<string> {
     yield* this.#snapshot.names(type);
     for (const name of this.#hiddenChanges[type].keys()) if (this.#snapshot.get(type, name) === undefined) yield name;
-  }
-
-  /** The content of the client's version, if still known; for `uncertainVersion`, the last accepted one. */
-  contentOf(type: ResourceType, name: string, version: string): XdsResource | undefined {
-    if (version === uncertainVersion) return this.#snapshot.goodOf(type, name);
-    const candidates = [
-      this.#hiddenChanges[type].get(name),
-      this.#snapshot.get(type, name),
-      this.#snapshot.goodOf(type, name),
-    ];
-    return candidates.find((candidate) => candidate?.version === version);
   }
 }

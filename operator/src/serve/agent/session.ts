@@ -1,19 +1,15 @@
 // The agent (Envoy's sidecar) proxies an xDS stream to the operator. A second stream brings assignments, the Wasm and
 // dynamic modules to fetch, and the relay rewrites responses to name their local files.
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
+import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import {
-  DeltaDiscoveryRequestSchema,
-  DiscoveryRequestSchema,
-} from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
-import {
+  adsMethodPath,
   type CallHandlers,
   type ClientNode,
   frameMessage,
   type GrpcCall,
   grpcStatus,
-  methodPaths,
   type Relayed,
-  type XdsProtocol,
 } from "../ads/index.ts";
 import {
   agentFeature,
@@ -43,13 +39,12 @@ export type SessionOptions = {
 /** When either side ends the stream, Envoy reconnects. */
 export function openAgentSession(
   call: GrpcCall,
-  protocol: XdsProtocol,
   { access, modules, conversions, logger, databases, onNode }: SessionOptions,
 ): CallHandlers {
   const reconnect = (reason: string) => call.end(grpcStatus.unavailable, reason);
   const send = (framed: Buffer) => call.send(framed, () => undefined);
   const relay = openEnvoyRelay(
-    { protocol, reconnect, send },
+    { reconnect, send },
     { supply: modules, databases, conversions, clock: systemClock, report: (failures) => reportFailures?.(failures) },
   );
   let reportFailures: ((failures: readonly AssignmentFailure[]) => void) | undefined;
@@ -71,20 +66,18 @@ export function openAgentSession(
     };
 
   function connect(firstRequest: Buffer): void {
-    const schema = protocol === "delta" ? DeltaDiscoveryRequestSchema : DiscoveryRequestSchema;
-    const request = fromBinary(schema, firstRequest);
+    const request = fromBinary(DeltaDiscoveryRequestSchema, firstRequest);
     if (request.node === undefined) return call.end(grpcStatus.invalidArgument, "the first request has no node");
-    const isFreshEnvoy =
-      "versionInfo" in request ? request.versionInfo === "" : Object.keys(request.initialResourceVersions).length === 0;
+    const isFreshEnvoy = Object.keys(request.initialResourceVersions).length === 0;
     if (isFreshEnvoy) modules.reset();
     onNode(request.node);
     request.node.clientFeatures.push(agentFeature);
     request.node.metadata = { ...request.node.metadata, architecture: modules.architecture };
     operator = connectToOperator(access(), reconnect);
     followAssignments(operator, request.node);
-    xds = operator.open(methodPaths[protocol], withErrorHandling(onResponse));
-    xds.once("metadata", () => logger.info({ protocol }, "connected Envoy to the operator"));
-    xds.write(Buffer.from(toBinary(schema, request)));
+    xds = operator.open(adsMethodPath, withErrorHandling(onResponse));
+    xds.once("metadata", () => logger.info({}, "connected Envoy to the operator"));
+    xds.write(Buffer.from(toBinary(DeltaDiscoveryRequestSchema, request)));
   }
 
   function followAssignments(client: OperatorClient, node: ClientNode): void {

@@ -1,6 +1,6 @@
 import { chmod, mkdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { type ClientNode, createGrpcServer, createJwksMethods, methodPaths, removeStaleSocket } from "../ads/index.ts";
+import { adsMethods, type ClientNode, createGrpcServer, createJwksMethods, removeStaleSocket } from "../ads/index.ts";
 import { createLocalDatabases, createMirrorDatabaseSupply, getFromMirror, moduleMetrics } from "../delivery/index.ts";
 import type { Logger } from "../../core/lib/index.ts";
 import { createModuleStore, type HttpClient } from "../../modules/index.ts";
@@ -61,8 +61,7 @@ export async function startAgent(options: AgentOptions): Promise<Agent> {
   };
   const server = createGrpcServer({
     methods: {
-      [methodPaths.delta]: (call) => openAgentSession(call, "delta", session),
-      [methodPaths.sotw]: (call) => openAgentSession(call, "sotw", session),
+      ...adsMethods((call) => openAgentSession(call, session)),
       ...createJwksMethods((id) => fetchJwksFromOperator(access, id)),
     },
     maxReceiveBytes,

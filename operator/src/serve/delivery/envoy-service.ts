@@ -35,7 +35,7 @@ type EnvoyOptions = {
 const noAssignments: ReadonlyMap<string, Assignment> = new Map();
 
 export function openModuleRelay(client: RelayClient, parts: DeliveryParts, options: EnvoyOptions): Relay {
-  const { proxy, node, protocol } = client;
+  const { proxy, node } = client;
   const { assignments, envoys, watchers } = parts;
   const { clock, conversions, databases, downloadFolder, isUsed } = options;
   const hasAgent = node.clientFeatures.includes(agentFeature);
@@ -44,7 +44,7 @@ export function openModuleRelay(client: RelayClient, parts: DeliveryParts, optio
     envoyVersion: envoyVersionOf(node),
     ...readArchitecture(node.metadata?.["architecture"]),
   };
-  const canProbe = protocol === "delta" && !hasAgent && envoy.architecture === undefined;
+  const canProbe = !hasAgent && envoy.architecture === undefined;
   const archProbe = canProbe ? new ArchitectureProbe(client.send, clock, startReporting) : undefined;
   const hasNativeModule = () => assignments.proxies.get(proxy)?.hasNative === true;
   const hadNativeAtConnect = hasNativeModule();
@@ -92,7 +92,7 @@ export function openModuleRelay(client: RelayClient, parts: DeliveryParts, optio
   return {
     observe: (request) => {
       archProbe?.observe(request);
-      if (isUsed() || protocol === "sotw") relay?.observe(request);
+      if (isUsed()) relay?.observe(request);
     },
     pass: (framed) => {
       if (hasNativeModule()) archProbe?.ask();

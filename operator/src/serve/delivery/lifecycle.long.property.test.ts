@@ -114,7 +114,7 @@ function createEnvoy(name: string) {
 
   async function follow(replica: Delivery, published: Buffer | undefined): Promise<void> {
     if (relay === undefined) {
-      relay = replica.serving.openRelay({ proxy, node, protocol: "delta", send: probe, reconnect: disconnect });
+      relay = replica.serving.openRelay({ proxy, node, send: probe, reconnect: disconnect });
       if (envoy.runs !== "none") request({ initialResourceVersions: { x: "1" } });
     }
     if (published === undefined || got?.equals(published)) return;

@@ -28,7 +28,7 @@ const filter = (name: string, ...modules: string[]) => withFacts("extension", na
 const table = (...modules: string[]) => withFacts("route", "r", { modules });
 
 function subscribed(...names: string[]): ScriptedStream {
-  const client = new ScriptedStream("delta", new ScriptedProxy(), createModuleOrderPolicy);
+  const client = new ScriptedStream(new ScriptedProxy(), createModuleOrderPolicy);
   client.publish(...names.map((name) => filter(name, "m@1")), set("listener", "l"), table());
   client.ask("extension", { subscribe: names });
   assert.deepEqual(client.take(), ["extension a"]);
@@ -130,7 +130,7 @@ describe("The order of modules and routes", () => {
   });
 
   it("puts a new build after its routes when the client reconnects", () => {
-    const client = new ScriptedStream("delta", new ScriptedProxy(), createModuleOrderPolicy);
+    const client = new ScriptedStream(new ScriptedProxy(), createModuleOrderPolicy);
     client.publish(filter("a", "m@2"), table("m@2"));
     client.ask("extension", { subscribe: ["a"], has: { a: "old" } });
     client.ask("route", { subscribe: ["r"], has: { r: "old" } });

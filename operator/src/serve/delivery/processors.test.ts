@@ -86,7 +86,7 @@ describe("modules for Envoys on two processors", () => {
       metadata: { architecture },
     });
     const reconnect = () => void (envoy.reconnects += 1);
-    const relay = delivery.serving.openRelay({ proxy, node, protocol: "delta", send: () => undefined, reconnect });
+    const relay = delivery.serving.openRelay({ proxy, node, send: () => undefined, reconnect });
     const envoy = { reconnects: 0, gets: async () => (await relay.pass(Buffer.alloc(5))).kind };
     return envoy;
   }

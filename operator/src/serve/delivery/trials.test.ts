@@ -158,7 +158,6 @@ describe("the trials of modules", function () {
       delivery.serving.openRelay({
         proxy: "b/gw",
         node: { id: "b/pod", cluster: "b/gw", userAgentVersionType: version, clientFeatures: [], metadata },
-        protocol: "delta",
         send: () => undefined,
         reconnect: () => undefined,
       });

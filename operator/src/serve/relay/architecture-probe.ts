@@ -1,4 +1,4 @@
-// Detects an Envoy's CPU architecture over delta xDS. Envoy does not report it, and a pod cannot read the labels of its
+// Detects an Envoy's CPU architecture over xDS. Envoy does not report it, and a pod cannot read the labels of its
 // node. So a probe, a listener that Envoy always NACKs, asks Envoy to load the dynamic linker of arm64 as a module. On
 // arm64 that file is already loaded, and merely lacks a module's functions. On x86-64 it cannot be opened, even if it
 // exists. No code runs in either case, and the API server is not needed.

@@ -1,14 +1,12 @@
 // Rewrites an encoded xDS response so that it names only the modules and GeoIP databases that one Envoy can load. This
 // file also builds the NACK that we send for that Envoy while a module is missing.
 import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
-import type { Any } from "@bufbuild/protobuf/wkt";
 import {
   DeltaDiscoveryRequestSchema,
+  type DeltaDiscoveryResponse,
   DeltaDiscoveryResponseSchema,
-  DiscoveryRequestSchema,
-  DiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
-import { frameMessage, grpcStatus, substitutedSuffix, unframeMessage, type XdsProtocol } from "../ads/index.ts";
+import { frameMessage, grpcStatus, substitutedSuffix, unframeMessage } from "../ads/index.ts";
 import { type DatabaseKind, messageOf, moduleDownloadPendingError } from "../../core/lib/index.ts";
 import { mayHavePlaceholders } from "./geoip.ts";
 import type { ModuleReference } from "./reference.ts";
@@ -50,10 +48,11 @@ export const isSubstituted = ({ reference, resolution }: ModuleLookup): boolean 
   resolution.kind !== "ready" || resolution.sha256 !== reference.sha256;
 
 /** Throws if the bytes are not a response. */
-export function convertResponse(protocol: XdsProtocol, framed: Buffer, { resolve, pathOf }: EnvoyFiles): Conversion {
+export function convertResponse(framed: Buffer, { resolve, pathOf }: EnvoyFiles): Conversion {
   const lookups: ModuleLookup[] = [];
   const databases: DatabaseLookup[] = [];
-  const { typeUrl, nonce, resources, encode } = decodeResponse(protocol, unframeMessage(framed));
+  const response = decodeResponse(framed);
+  const { typeUrl, nonce, resources } = response;
   const resolveAndRecord: ResolveModule = (reference) => {
     const resolution = resolve(reference);
     lookups.push({ reference, resolution });
@@ -109,44 +108,14 @@ export function convertResponse(protocol: XdsProtocol, framed: Buffer, { resolve
     lookups,
     databases,
     ...(pending && { pending }),
-    framed: isChanged ? frameMessage(encode()) : framed,
+    framed: isChanged ? frameMessage(toBinary(DeltaDiscoveryResponseSchema, response)) : framed,
   };
 }
 
-export type DecodedResponse = {
-  readonly typeUrl: string;
-  readonly nonce: string;
-  readonly resources: readonly { readonly name?: string; readonly resource?: Any | undefined; version: string }[];
-  readonly encode: () => Uint8Array;
-};
+export const decodeResponse = (framed: Buffer): DeltaDiscoveryResponse =>
+  fromBinary(DeltaDiscoveryResponseSchema, unframeMessage(framed));
 
-export function decodeResponse(protocol: XdsProtocol, bytes: Uint8Array): DecodedResponse {
-  if (protocol === "delta") {
-    const delta = fromBinary(DeltaDiscoveryResponseSchema, bytes);
-    return { ...delta, encode: () => toBinary(DeltaDiscoveryResponseSchema, delta) };
-  }
-  const sotwResponse = fromBinary(DiscoveryResponseSchema, bytes);
-  const resources = sotwResponse.resources.map((resource) => ({ resource, version: "" }));
-  return { ...sotwResponse, resources, encode: () => toBinary(DiscoveryResponseSchema, sotwResponse) };
-}
-
-/** What each request repeats in the state-of-the-world protocol: the accepted version and the subscribed names. */
-export type SotwSubscription = { readonly versionInfo: string; readonly resourceNames: string[] };
-
-export function ecdsSubscriptionOf(sotwRequest: Uint8Array): SotwSubscription | undefined {
-  const { typeUrl, versionInfo, resourceNames } = fromBinary(DiscoveryRequestSchema, sotwRequest);
-  return typeUrl === typeUrls.extension ? { versionInfo, resourceNames } : undefined;
-}
-
-export function encodeNack(
-  protocol: XdsProtocol,
-  { typeUrl, nonce, message }: RelayRejection,
-  subscription: SotwSubscription | undefined,
-): Buffer {
+export function encodeNack({ typeUrl, nonce, message }: RelayRejection): Buffer {
   const nack = { typeUrl, responseNonce: nonce, errorDetail: { code: grpcStatus.internal, message } };
-  return Buffer.from(
-    protocol === "delta"
-      ? toBinary(DeltaDiscoveryRequestSchema, create(DeltaDiscoveryRequestSchema, nack))
-      : toBinary(DiscoveryRequestSchema, create(DiscoveryRequestSchema, { ...subscription, ...nack })),
-  );
+  return Buffer.from(toBinary(DeltaDiscoveryRequestSchema, create(DeltaDiscoveryRequestSchema, nack)));
 }

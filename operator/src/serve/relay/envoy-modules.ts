@@ -4,7 +4,7 @@
 // Envoy rejects a whole route table or stage because of one module that it lacks or cannot load, and does not say which
 // part is bad. So each Envoy first gets a probe: a listener with the module, followed by a deliberate mistake. Envoy's
 // error then tells whether the file is missing, broken or good. A probe initializes the module one extra time, works
-// with any image's libraries, and needs delta xDS; other clients get modules unprobed.
+// with any image's libraries.
 //
 // While a file is missing, the relay holds back listeners, filters and routes together, for at most 2 s, or 10 s at
 // startup. If only the stage waited, a removed module would keep running without its routes' settings. Waiting for all

@@ -4,7 +4,7 @@ export { type EnvoyDatabases, mayHavePlaceholders } from "./geoip.ts";
 export type { Assignment, AssignmentFailure } from "./assignment.ts";
 export { Probes } from "./probes.ts";
 export { ArchitectureProbe } from "./architecture-probe.ts";
-export { openEnvoyRelay, withProbes } from "./probing-relay.ts";
+export { openEnvoyRelay } from "./probing-relay.ts";
 export {
   fetchingAssignmentOf,
   formatReference,

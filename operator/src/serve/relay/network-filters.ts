@@ -3,16 +3,20 @@
 import { fromBinary, toBinary } from "@bufbuild/protobuf";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
-import type { DeltaDiscoveryRequest } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
-import { frameMessage, type Relayed, substitutedSuffix, unframeMessage } from "../ads/index.ts";
+import {
+  type DeltaDiscoveryRequest,
+  type DeltaDiscoveryResponse,
+  DeltaDiscoveryResponseSchema,
+} from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
+import { frameMessage, type Relayed, substitutedSuffix } from "../ads/index.ts";
 import { networkGuardMetadataKey, parseExtensionName } from "../../core/ir/index.ts";
 import { fieldOf } from "../../core/lib/index.ts";
-import { type DecodedResponse, decodeResponse, encodeNack } from "./convert.ts";
+import { decodeResponse, encodeNack } from "./convert.ts";
 import type { Probes } from "./probes.ts";
 import { readResponseField, typeUrls } from "./response.ts";
 
 /**
- * Protects the listeners with network extensions on one delta stream.
+ * Protects the listeners with network extensions on one stream.
  *
  * - When Envoy rejects any filter, it opens all listeners that still wait for filters, and these then close every
  *   connection. So while a listener may be waiting, every other filter must pass a probe before it is sent.
@@ -45,7 +49,7 @@ export class NetworkExtensionGate {
   pass(relayed: Relayed): Relayed | Promise<Relayed> {
     if (relayed.kind !== "forward") return relayed;
     const { framed } = relayed;
-    const decode = () => decodeResponse("delta", unframeMessage(framed));
+    const decode = () => decodeResponse(framed);
     const typeUrl = readResponseField(framed, "typeUrl");
     if (typeUrl === typeUrls.extension) return this.#passFilters(decode(), relayed);
     if (typeUrl !== typeUrls.listener) return relayed;
@@ -53,9 +57,9 @@ export class NetworkExtensionGate {
     return this.#substitutedFilters.size === 0 ? relayed : this.#flagSubstitutedListeners(decode());
   }
 
-  #passFilters({ typeUrl, nonce, resources }: DecodedResponse, relayed: Relayed): Relayed | Promise<Relayed> {
+  #passFilters({ typeUrl, nonce, resources }: DeltaDiscoveryResponse, relayed: Relayed): Relayed | Promise<Relayed> {
     const forward = (): Relayed => {
-      for (const { name = "", version } of resources) {
+      for (const { name, version } of resources) {
         this.#awaitedFilters.delete(name);
         if (version.endsWith(substitutedSuffix)) this.#substitutedFilters.add(name);
         else this.#substitutedFilters.delete(name);
@@ -71,11 +75,11 @@ export class NetworkExtensionGate {
     if (typedConfig === undefined) return forward();
     return this.#probes.load(typedConfig).then((message) => {
       if (message === undefined) return forward();
-      return { kind: "reject", request: encodeNack("delta", { kind: "invalid", typeUrl, nonce, message }, undefined) };
+      return { kind: "reject", request: encodeNack({ kind: "invalid", typeUrl, nonce, message }) };
     });
   }
 
-  #flagSubstitutedListeners(response: DecodedResponse): Relayed {
+  #flagSubstitutedListeners(response: DeltaDiscoveryResponse): Relayed {
     for (const entry of response.resources) {
       if (entry.resource === undefined) continue;
       const listener = fromBinary(ListenerSchema, entry.resource.value);
@@ -91,6 +95,6 @@ export class NetworkExtensionGate {
       entry.resource.value = toBinary(ListenerSchema, listener);
       entry.version += substitutedSuffix;
     }
-    return { kind: "forward", framed: frameMessage(response.encode()) };
+    return { kind: "forward", framed: frameMessage(toBinary(DeltaDiscoveryResponseSchema, response)) };
   }
 }

@@ -1,6 +1,5 @@
-// Assembles the relay, which rewrites xDS responses so that they name only the modules that one Envoy can load. On
-// delta streams it first tests each dynamic module with a probe, a listener that Envoy always NACKs.
-import { randomInt } from "node:crypto";
+// Assembles the relay, which rewrites xDS responses so that they name only the modules that one Envoy can load. It
+// first tests each dynamic module with a probe, a listener that Envoy always NACKs.
 import { fromBinary } from "@bufbuild/protobuf";
 import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import type { Clock } from "../../core/lib/index.ts";
@@ -12,7 +11,6 @@ import type { AssignmentFailure } from "./assignment.ts";
 import { Probes } from "./probes.ts";
 import { type ConversionCounters, createModuleRelay, type ModuleRelay } from "./relay.ts";
 import { readResponseField, typeUrls } from "./response.ts";
-import type { ResolveModule } from "./rewrite.ts";
 
 export type EnvoyRelay = Relay & Pick<EnvoyModules, "start" | "refresh">;
 
@@ -28,20 +26,13 @@ type EnvoyRelayOptions = {
 
 /** The relay runs in the operator, or in the agent (Envoy's sidecar). */
 export function openEnvoyRelay(
-  client: Pick<RelayClient, "protocol" | "send" | "reconnect">,
+  client: Pick<RelayClient, "send" | "reconnect">,
   { supply, databases, conversions, clock, report }: EnvoyRelayOptions,
 ): EnvoyRelay {
   const probes = new Probes(client.send);
   const modules = new EnvoyModules(supply, probes, clock, onChange);
-  // Probes need the delta protocol: a state-of-the-world response with only the probe would remove all other listeners.
-  // Without probes, Envoy simply rejects a filter until it has downloaded the file.
-  const canProbe = client.protocol === "delta";
-  const resolveUnprobed: ResolveModule = ({ order: id }) => {
-    const resolution = supply.resolve(id);
-    return resolution.kind === "ready" ? { ...resolution, variant: randomInt(1_000_000_000) } : resolution;
-  };
-  const relay = createModuleRelay(client, canProbe ? modules.resolve : resolveUnprobed, conversions, databases);
-  const outerRelay = canProbe ? withProbes(relay, probes, modules) : relay;
+  const relay = createModuleRelay(client, modules.resolve, conversions, databases);
+  const outerRelay = withProbes(relay, probes, modules);
   const unsubscribe = databases?.onArrival(relay.refresh);
   let isClosed = false;
   function onChange(): void {
@@ -67,20 +58,20 @@ export function openEnvoyRelay(
 
 const orderedTypes: ReadonlySet<string> = new Set(Object.values(typeUrls));
 
-/** Adds probes to the relay of a delta stream. Listeners, filters and routes keep their order while one of them waits. */
-export function withProbes(relay: ModuleRelay, probes: Probes, modules?: EnvoyModules): Omit<Relay, "close"> {
+/** Adds probes to a relay. Listeners, filters and routes keep their order while one of them waits. */
+function withProbes(relay: ModuleRelay, probes: Probes, modules: EnvoyModules): Omit<Relay, "close"> {
   const filters = new NetworkExtensionGate(probes);
   let lastPendingResponse: Promise<unknown> | undefined;
 
   function pass(framed: Buffer): ReturnType<Relay["pass"]> {
     const convert = () => filters.pass(relay.pass(framed));
-    return modules?.prepare(relay.references(framed))?.then(convert) ?? convert();
+    return modules.prepare(relay.references(framed))?.then(convert) ?? convert();
   }
 
   return {
     observe: (bytes) => {
       const request = fromBinary(DeltaDiscoveryRequestSchema, bytes);
-      for (const each of [modules, filters, probes]) each?.observe(request);
+      for (const each of [modules, filters, probes]) each.observe(request);
     },
     pass: (framed) => {
       if (!orderedTypes.has(readResponseField(framed, "typeUrl"))) return { kind: "forward", framed };

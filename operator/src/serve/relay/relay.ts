@@ -5,12 +5,10 @@ import { type DatabaseKind, deepEqual } from "../../core/lib/index.ts";
 import {
   type Conversion,
   convertResponse,
-  ecdsSubscriptionOf,
   encodeNack,
   isSubstituted,
   type ModuleLookup,
   type RelayRejection,
-  type SotwSubscription,
 } from "./convert.ts";
 import { type EnvoyDatabases, mayHavePlaceholders } from "./geoip.ts";
 import type { ModuleReference } from "./reference.ts";
@@ -28,7 +26,6 @@ export type ModuleRelay = {
   readonly references: (framed: Buffer) => readonly ModuleReference[];
   /** Resolves when the databases that a response needs have arrived or are late. Undefined if there is nothing to wait for. */
   readonly arrival: (framed: Buffer) => Promise<unknown> | undefined;
-  readonly observe: (request: Buffer) => void;
   /** Call it when modules or databases have changed: Envoy reconnects if it runs an outdated substitute. */
   readonly refresh: () => void;
 };
@@ -43,7 +40,7 @@ const conversionCache = new WeakMap<Buffer, readonly Conversion[]>();
 const maxPostponements = 6;
 
 export function createModuleRelay(
-  { protocol, reconnect }: Pick<RelayClient, "protocol" | "reconnect">,
+  { reconnect }: Pick<RelayClient, "reconnect">,
   resolve: ResolveModule,
   counters: ConversionCounters,
   databases?: EnvoyDatabases,
@@ -52,12 +49,11 @@ export function createModuleRelay(
   const missingDatabases = new Set<DatabaseKind>();
   /** How often in a row the responses of each type have been postponed. */
   const postponements = new Map<string, number>();
-  let subscription: SotwSubscription | undefined;
   const isCurrent = ({ reference, resolution }: ModuleLookup) => deepEqual(resolve(reference), resolution);
 
   function reject(rejection: RelayRejection): Relayed {
     counters[rejection.kind]++;
-    return { kind: "reject", request: encodeNack(protocol, rejection, subscription) };
+    return { kind: "reject", request: encodeNack(rejection) };
   }
 
   function convert(framed: Buffer): Conversion {
@@ -67,15 +63,12 @@ export function createModuleRelay(
         each.lookups.every(isCurrent) && each.databases.every(({ kind, path }) => databases?.pathOf(kind) === path),
     );
     if (reusable !== undefined) return reusable;
-    const conversion = convertResponse(protocol, framed, { resolve, pathOf: databases?.pathOf });
+    const conversion = convertResponse(framed, { resolve, pathOf: databases?.pathOf });
     conversionCache.set(framed, [...cachedConversions, conversion]);
     return conversion;
   }
 
   return {
-    observe: (request) => {
-      if (protocol === "sotw") subscription = ecdsSubscriptionOf(request) ?? subscription;
-    },
     references: (framed) => convert(framed).lookups.map(({ reference }) => reference),
     arrival: (framed) => {
       if (databases === undefined || !mayHavePlaceholders(framed)) return undefined;

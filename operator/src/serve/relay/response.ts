@@ -14,7 +14,6 @@ export const typeUrls = {
   virtualHost: "type.googleapis.com/envoy.config.route.v3.VirtualHost",
 } as const;
 
-/** Reads a field of a response, in either protocol: both have the same numbers for these fields. */
 export const readResponseField = (framed: Buffer, field: "typeUrl" | "nonce"): string =>
   stringFieldAt(unframeMessage(framed), DeltaDiscoveryResponseSchema.field[field].number);
 

@@ -14,7 +14,7 @@ export type TestContent = {
   readonly vhds?: boolean;
   /** The domain of a virtual host, which must be unique in its table. */
   readonly domain?: string;
-  /** The resource's name, for protocols that do not send it. */
+  /** Distinguishes the contents of resources with different names. */
   readonly name?: string;
   /** Distinguishes contents that are otherwise equal. */
   readonly edition?: number;

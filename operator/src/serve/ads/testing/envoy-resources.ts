@@ -118,11 +118,11 @@ export const tableHost = (table: string, virtualHost: VirtualHost): ResourceChan
 };
 
 /** A bootstrap for an Envoy that gets everything else from this socket. */
-export const bootstrap = (socketPath: string, cluster: string, protocol: "DELTA_GRPC" | "GRPC" = "DELTA_GRPC") => ({
+export const bootstrap = (socketPath: string, cluster: string) => ({
   node: { id: "envoy", cluster },
   dynamic_resources: {
     ads_config: {
-      api_type: protocol,
+      api_type: "DELTA_GRPC",
       transport_api_version: "V3",
       grpc_services: [{ envoy_grpc: { cluster_name: "ads" } }],
     },

@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
-import type { DeltaRequest, SotwRequest, XdsProtocol } from "../request.ts";
+import type { DeltaRequest } from "../request.ts";
 import { byResourceType, type ResourceType, typeTraits } from "../resource-types.ts";
 import { routeTableOf } from "../snapshot.ts";
 import { readContent, type TestContent } from "./content.ts";
 
 export type WireResource = {
   readonly name: string;
-  /** Empty in the state-of-the-world protocol. */
   readonly version: string;
   readonly body: Uint8Array;
 };
@@ -14,8 +13,6 @@ export type WireResource = {
 export type WireResponse = {
   readonly type: ResourceType;
   readonly nonce: string;
-  /** The version of the whole response, in the state-of-the-world protocol only. */
-  readonly version: string;
   readonly resources: readonly WireResource[];
   readonly removed: readonly string[];
 };
@@ -30,8 +27,6 @@ type Interest = {
   /** Names that it waits for. */
   readonly waiting: Set<string>;
   asked: boolean;
-  lastNonce: string;
-  lastVersion: string;
 };
 
 /**
@@ -42,7 +37,6 @@ type Interest = {
  * It also asserts that the server keeps to the protocol and never sends a route to a missing cluster.
  */
 export class FakeEnvoy {
-  readonly protocol: XdsProtocol;
   /** The active configuration. */
   readonly config = byResourceType(() => new Map<string, Held>());
   /** What the client has applied of rejected responses. It does not list these on a new stream. */
@@ -61,8 +55,6 @@ export class FakeEnvoy {
       all: false,
       waiting: new Set(),
       asked: false,
-      lastNonce: "",
-      lastVersion: "",
     }),
   );
   readonly #nonces = new Set<string>();
@@ -77,23 +69,14 @@ export class FakeEnvoy {
   readonly #draining = new Set<string>();
   /** Resources that it unsubscribed from on this stream; a response with them may have been on its way. */
   readonly #forsaken = new Set<string>();
-  /** Whether this stream has had no response yet. */
-  #fresh = true;
-  #send: ((request: DeltaRequest | SotwRequest) => void) | undefined;
-
-  constructor(protocol: XdsProtocol) {
-    this.protocol = protocol;
-  }
+  #send: ((request: DeltaRequest) => void) | undefined;
 
   // ------------------------------------------------------------ connections
 
-  connect(send: (request: DeltaRequest | SotwRequest) => void): void {
+  connect(send: (request: DeltaRequest) => void): void {
     this.#send = send;
     this.#nonces.clear();
-    this.#fresh = true;
     this.#forsaken.clear();
-    // A state-of-the-world client can hang while it waits for removed endpoints, until its own timeout.
-    if (this.protocol === "sotw") this.#warming.clear();
     // The virtual hosts of a table that the client does not claim to have are sent again, even if it claims to have
     // them.
     for (const table of this.#interest.route.names)
@@ -104,7 +87,7 @@ export class FakeEnvoy {
     const asked = (["cluster", "endpoint", "listener", "route", "virtualHost"] as const).filter(
       (type) => this.#interest[type].asked || type === "cluster",
     );
-    for (const type of asked) Object.assign(this.#interest[type], { lastNonce: "", asked: false });
+    for (const type of asked) this.#interest[type].asked = false;
     for (const type of asked) {
       // While clusters are warming it does not subscribe to clusters, nor say which endpoints it waits for.
       if (type === "cluster" && this.#warming.size > 0) {
@@ -131,8 +114,6 @@ export class FakeEnvoy {
       interest.waiting.clear();
       interest.all = false;
       interest.asked = false;
-      interest.lastNonce = "";
-      interest.lastVersion = "";
     }
     this.#warming.clear();
     this.#cold.clear();
@@ -161,7 +142,6 @@ export class FakeEnvoy {
 
   /** Subscribes again to a resource that it has, as Envoy may when several users share a subscription. */
   askAgain(type: ResourceType, name: string): void {
-    if (this.protocol !== "delta") return;
     this.#allowRepeat(type, name);
     this.#ask(type, [name], []);
   }
@@ -178,7 +158,6 @@ export class FakeEnvoy {
     );
     this.#watch(received);
     const response = { ...received, resources: received.resources.filter(({ name }) => this.wants(type, name)) };
-    this.#interest[type].lastNonce = nonce;
     const bad = response.resources.filter((one) => readContent(one.body).bad === true || this.#clashes(response, one));
     // Except for virtual hosts, the good resources of a rejected response are applied.
     const partial = type !== "virtualHost";
@@ -194,7 +173,6 @@ export class FakeEnvoy {
       this.#interest[type].waiting.clear();
     }
     const error = bad.length === 0 ? undefined : `rejected ${type}: ${bad.map(({ name }) => hint(name)).join(", ")}`;
-    this.#fresh = false;
     const answer = () => this.#acknowledge(type, nonce, error);
     if (type === "cluster") this.#heldAcks.push(answer);
     // Release cluster answers first: this response may be what they were waiting for.
@@ -206,12 +184,11 @@ export class FakeEnvoy {
     this.#mayRepeat[type].set(name, (this.#mayRepeat[type].get(name) ?? 0) + 1);
   }
 
-  #watch({ type, nonce, resources, removed, version }: WireResponse): void {
+  #watch({ type, nonce, resources, removed }: WireResponse): void {
     const interest = this.#interest[type];
     assert.ok(nonce !== "" && !this.#nonces.has(nonce), `nonce ${nonce} was used before`);
     this.#nonces.add(nonce);
     assert.ok(interest.asked, `${type} was sent without a subscription`);
-    assert.equal(version !== "", this.protocol === "sotw", "only state-of-the-world responses have a version");
     const names = [...resources.map(({ name }) => name), ...removed];
     assert.equal(new Set(names).size, names.length, `duplicate name in ${names.join(" ")}`);
     for (const { name, version: has, body } of resources) {
@@ -221,14 +198,12 @@ export class FakeEnvoy {
       );
       const key = `${type} ${name} ${Buffer.from(body).toString()}`;
       this.sends.set(key, (this.sends.get(key) ?? 0) + 1);
-      if (this.protocol === "sotw") continue;
       assert.notEqual(has, "", `${name} has no version`);
       if (interest.versions.get(name) !== has) continue;
       const allowed = this.#mayRepeat[type].get(name) ?? 0;
       assert.ok(allowed > 0, `${type} ${name} was sent although the client has it`);
       this.#mayRepeat[type].set(name, allowed - 1);
     }
-    if (this.protocol === "sotw") assert.deepEqual(removed, []);
   }
 
   /** Virtual hosts of one table must not share a domain. */
@@ -245,25 +220,19 @@ export class FakeEnvoy {
   }
 
   #apply({ type, resources, removed }: WireResponse, bad: readonly WireResource[]): void {
-    const config = this.config[type];
-    if (this.protocol === "sotw" && typeTraits[type].wildcard) {
-      const present = new Set(resources.map(({ name }) => name));
-      for (const name of config.keys()) if (!present.has(name)) this.#remove(type, name);
-    }
     for (const name of removed) this.#remove(type, name);
     for (const resource of resources) if (!bad.includes(resource)) this.#add(type, resource);
   }
 
-  #remember({ type, resources, removed, version }: WireResponse): void {
+  #remember({ type, resources, removed }: WireResponse): void {
     const interest = this.#interest[type];
-    interest.lastVersion = version;
     for (const name of [...resources.map((one) => one.name), ...removed]) this.strays.delete(`${type} ${name}`);
     for (const name of removed) {
       interest.versions.delete(name);
       if (typeTraits[type].goneEndsWaiting) interest.waiting.delete(name);
     }
     for (const { name, version: has } of resources) {
-      if (this.protocol === "delta") interest.versions.set(name, has);
+      interest.versions.set(name, has);
       interest.waiting.delete(name);
     }
     interest.waiting.delete("*");
@@ -311,8 +280,7 @@ export class FakeEnvoy {
       this.#warmed(name);
       if (this.#interest.endpoint.names.has(name)) this.#ask("endpoint", [], [name]);
       this.config.endpoint.delete(name);
-      // A state-of-the-world client does not list what it has: on a new stream everything missing is removed at once.
-      if (this.checksRoutes && (this.protocol === "delta" || !this.#fresh))
+      if (this.checksRoutes)
         for (const [user, { content }] of [...this.config.route, ...this.config.virtualHost])
           assert.ok(
             !content.clusters?.includes(name) || this.#isDraining(user),
@@ -389,8 +357,7 @@ export class FakeEnvoy {
     const first = !interest.asked;
     if (typeTraits[type].wildcard && first) {
       interest.all = true;
-      if (interest.versions.size === 0 && interest.lastVersion === "" && type !== "virtualHost")
-        interest.waiting.add("*");
+      if (interest.versions.size === 0 && type !== "virtualHost") interest.waiting.add("*");
     }
     for (const name of subscribe) {
       interest.names.add(name);
@@ -409,45 +376,27 @@ export class FakeEnvoy {
     interest.asked = true;
     const typeUrl = typeTraits[type].typeUrl;
     this.log.push(`-> ${type} +${subscribe.join(" ")} -${unsubscribe.join(" ")}`);
-    this.#send(
-      this.protocol === "delta"
-        ? {
-            typeUrl,
-            subscribe,
-            unsubscribe,
-            initialVersions: first ? new Map(interest.versions) : new Map(),
-            nonce: "",
-            error: undefined,
-          }
-        : this.#sotwRequest(type, undefined),
-    );
+    this.#send({
+      typeUrl,
+      subscribe,
+      unsubscribe,
+      initialVersions: first ? new Map(interest.versions) : new Map(),
+      nonce: "",
+      error: undefined,
+    });
   }
 
   #acknowledge(type: ResourceType, nonce: string, error: string | undefined): void {
     if (this.#send === undefined) return;
     this.log.push(`-> ${type} ${error ?? "ok"}`);
-    this.#send(
-      this.protocol === "delta"
-        ? {
-            typeUrl: typeTraits[type].typeUrl,
-            subscribe: [],
-            unsubscribe: [],
-            initialVersions: new Map(),
-            nonce,
-            error,
-          }
-        : this.#sotwRequest(type, error),
-    );
-  }
-
-  #sotwRequest(type: ResourceType, error: string | undefined): SotwRequest {
-    const interest = this.#interest[type];
-    return {
+    this.#send({
       typeUrl: typeTraits[type].typeUrl,
-      names: [...interest.names],
-      nonce: interest.lastNonce,
+      subscribe: [],
+      unsubscribe: [],
+      initialVersions: new Map(),
+      nonce,
       error,
-    };
+    });
   }
 }
 

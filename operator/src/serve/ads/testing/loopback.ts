@@ -2,29 +2,30 @@ import assert from "node:assert/strict";
 import { silentLogger } from "../../../core/lib/index.ts";
 import { PublicationQueue } from "../publications.ts";
 import { RejectedResources } from "../rejections.ts";
-import type { DeltaRequest, SotwRequest, XdsProtocol } from "../request.ts";
+import type { DeltaRequest } from "../request.ts";
 import type { ResourceChange, XdsResource } from "../resource.ts";
 import { type ResourceType, typeTraits } from "../resource-types.ts";
 import { BisectionCoordinator } from "../searches.ts";
 import { Snapshot } from "../snapshot.ts";
 import { AdsStream } from "../stream.ts";
 import type { ResponseContent } from "../type-session.ts";
-import { versionOfResources } from "../response-encoding.ts";
 import { FakeEnvoy, type WireResponse } from "./fake-envoy.ts";
 import { createManualClock } from "./manual-clock.ts";
 
 export const loopbackGraceMs = 5_000;
+/** Steps have no practical timeout. */
+const stepTimeoutMs = 1e9;
 
 /** A snapshot, a stream and a fake Envoy; the test delivers their messages one by one. */
 export class Loopback {
   readonly snapshot = new Snapshot();
   readonly rejections = new RejectedResources();
   readonly clock = createManualClock();
-  readonly envoy: FakeEnvoy;
+  readonly envoy = new FakeEnvoy();
   readonly accepted: string[] = [];
   readonly rejected: string[] = [];
   readonly toClient: WireResponse[] = [];
-  readonly toServer: (DeltaRequest | SotwRequest)[] = [];
+  readonly toServer: DeltaRequest[] = [];
   #stream: AdsStream | undefined;
   /** How often the client subscribed to a name. */
   readonly #asked = new Map<string, number>();
@@ -33,14 +34,7 @@ export class Loopback {
   readonly #tried = new Set<XdsResource>();
   #serial = 0;
 
-  readonly #stepTimeoutMs: number;
   readonly #publications = new PublicationQueue();
-
-  /** Steps have no practical timeout unless one is given. */
-  constructor(protocol: XdsProtocol = "delta", stepTimeoutMs = 1e9) {
-    this.envoy = new FakeEnvoy(protocol);
-    this.#stepTimeoutMs = stepTimeoutMs;
-  }
 
   /** Publishes changes without running the stream: the test calls `run` later. */
   publish(...changes: readonly ResourceChange[]): void {
@@ -55,15 +49,14 @@ export class Loopback {
     this.disconnect();
     const { snapshot, rejections, clock } = this;
     this.#stream = new AdsStream({
-      protocol: this.envoy.protocol,
       snapshot,
       rejections,
-      searches: new BisectionCoordinator(clock, this.#stepTimeoutMs, () => undefined),
+      searches: new BisectionCoordinator(clock, stepTimeoutMs, () => undefined),
       publications: this.#publications.open(),
       clock,
       logger: silentLogger,
       graceMs: loopbackGraceMs,
-      stepTimeoutMs: this.#stepTimeoutMs,
+      stepTimeoutMs,
       deliver: (content) => this.#deliver(content),
       onAccepted: (type, resources) => this.accepted.push(...resources.map((one) => spell(type, one))),
       onNack: () => undefined,
@@ -89,9 +82,8 @@ export class Loopback {
   stepServer(): boolean {
     const request = this.toServer.shift();
     if (request === undefined) return false;
-    for (const name of "subscribe" in request ? request.subscribe : request.names)
-      this.#asked.set(name, (this.#asked.get(name) ?? 0) + 1);
-    if (request.typeUrl === typeTraits.listener.typeUrl && request.nonce === "" && "subscribe" in request) {
+    for (const name of request.subscribe) this.#asked.set(name, (this.#asked.get(name) ?? 0) + 1);
+    if (request.typeUrl === typeTraits.listener.typeUrl && request.nonce === "") {
       this.#lacksListeners = request.initialVersions.size === 0;
       this.#tried.clear();
     }
@@ -131,7 +123,7 @@ export class Loopback {
     );
   }
 
-  #deliver({ type, form, resources, removed }: ResponseContent): string {
+  #deliver({ type, resources, removed }: ResponseContent): string {
     for (const resource of resources) {
       if (!this.rejections.has(type, resource)) continue;
       // A client that subscribes to a route table must get one, even if it will reject it: once, and in a response of
@@ -148,14 +140,7 @@ export class Loopback {
       this.#asked.set(resource.name, asked - 1);
     }
     const nonce = String(++this.#serial);
-    const delta = form === "delta";
-    this.toClient.push({
-      type,
-      nonce,
-      version: delta ? "" : versionOfResources(resources),
-      resources: resources.map(({ name, version, body }) => ({ name, version: delta ? version : "", body })),
-      removed,
-    });
+    this.toClient.push({ type, nonce, resources, removed });
     return nonce;
   }
 }

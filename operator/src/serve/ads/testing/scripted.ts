@@ -6,7 +6,6 @@ import { type ResourceType, typeTraits } from "../resource-types.ts";
 import { BisectionCoordinator } from "../searches.ts";
 import { Snapshot } from "../snapshot.ts";
 import { AdsStream, type AdsStreamOptions } from "../stream.ts";
-import { type XdsProtocol } from "../request.ts";
 import type { ResponseContent } from "../type-session.ts";
 import { makeResource, type TestContent } from "./content.ts";
 import { createManualClock } from "./manual-clock.ts";
@@ -58,20 +57,13 @@ export class ScriptedStream {
   readonly rejected: string[] = [];
   readonly proxy: ScriptedProxy;
   readonly stream: AdsStream;
-  readonly #protocol: XdsProtocol;
   readonly #nonces = new Map<ResourceType, string>();
   #serial = 0;
 
-  constructor(
-    protocol: XdsProtocol = "delta",
-    proxy = new ScriptedProxy(),
-    openPolicy?: AdsStreamOptions["openPolicy"],
-  ) {
+  constructor(proxy = new ScriptedProxy(), openPolicy?: AdsStreamOptions["openPolicy"]) {
     this.proxy = proxy;
-    this.#protocol = protocol;
     const { snapshot, rejections, searches, publications, clock } = proxy;
     this.stream = new AdsStream({
-      protocol,
       snapshot,
       rejections,
       searches,
@@ -113,22 +105,17 @@ export class ScriptedStream {
     });
   }
 
-  askSotw(type: ResourceType, names: string[], nonce = this.#nonces.get(type) ?? ""): string {
-    return this.#say({ typeUrl: typeTraits[type].typeUrl, names, nonce, error: undefined });
+  ack(type: ResourceType, nonce = this.#nonces.get(type) ?? ""): void {
+    this.#acknowledge(type, nonce, undefined);
   }
 
-  ack(type: ResourceType, nonce = this.#nonces.get(type) ?? "", names: string[] = []): void {
-    this.#acknowledge(type, nonce, undefined, names);
+  nack(type: ResourceType, error = "no"): void {
+    this.#acknowledge(type, this.#nonces.get(type) ?? "", error);
   }
 
-  nack(type: ResourceType, error = "no", names: string[] = []): void {
-    this.#acknowledge(type, this.#nonces.get(type) ?? "", error, names);
-  }
-
-  #acknowledge(type: ResourceType, nonce: string, error: string | undefined, names: string[]): void {
+  #acknowledge(type: ResourceType, nonce: string, error: string | undefined): void {
     const { typeUrl } = typeTraits[type];
-    if (this.#protocol === "sotw") this.#say({ typeUrl, names, nonce, error });
-    else this.#say({ typeUrl, subscribe: [], unsubscribe: [], initialVersions: new Map(), nonce, error });
+    this.#say({ typeUrl, subscribe: [], unsubscribe: [], initialVersions: new Map(), nonce, error });
   }
 
   #say(request: Parameters<AdsStream["receive"]>[0]): string {

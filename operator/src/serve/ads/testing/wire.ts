@@ -2,12 +2,10 @@ import { create, fromBinary, toBinary } from "@bufbuild/protobuf";
 import {
   DeltaDiscoveryRequestSchema,
   DeltaDiscoveryResponseSchema,
-  DiscoveryRequestSchema,
-  DiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { type ClientDuplexStream, Client, credentials, type StatusObject } from "@grpc/grpc-js";
 import assert from "node:assert/strict";
-import { type DeltaRequest, methodPaths, type SotwRequest, type XdsProtocol } from "../request.ts";
+import { adsMethodPath, type DeltaRequest } from "../request.ts";
 import { resourceTypeOfUrl } from "../resource-types.ts";
 import type { FakeEnvoy, WireResponse } from "./fake-envoy.ts";
 
@@ -27,13 +25,13 @@ export class Wire {
 
   constructor(
     address: string,
-    protocol: XdsProtocol,
     onData: (bytes: Buffer) => void,
     security = credentials.createInsecure(),
+    method = adsMethodPath,
   ) {
     // Envoy accepts messages of any size.
     this.#client = new Client(address, security, { "grpc.max_receive_message_length": -1 });
-    this.call = this.#client.makeBidiStreamRequest(methodPaths[protocol], asIs, asIs);
+    this.call = this.#client.makeBidiStreamRequest(method, asIs, asIs);
     this.call.on("data", onData);
     this.call.on("error", () => undefined);
     this.ended = new Promise((done) => this.call.on("status", done));
@@ -48,7 +46,7 @@ export class Wire {
 
 /** Connects a fake Envoy to a server over gRPC. */
 export function connectEnvoy(address: string, envoy: FakeEnvoy, node: WireNode): Wire {
-  const wire = new Wire(address, envoy.protocol, (bytes) => envoy.receive(decodeWireResponse(envoy.protocol, bytes)));
+  const wire = new Wire(address, (bytes) => envoy.receive(decodeWireResponse(bytes)));
   let first = true;
   envoy.connect((request) => {
     wire.call.write(encodeRequest(request, first ? node : undefined));
@@ -57,65 +55,36 @@ export function connectEnvoy(address: string, envoy: FakeEnvoy, node: WireNode):
   return wire;
 }
 
-export function encodeRequest(request: DeltaRequest | SotwRequest, node: WireNode | undefined): Buffer {
+export function encodeRequest(request: DeltaRequest, node: WireNode | undefined): Buffer {
   const agent = node?.version && {
     userAgentVersionType: { case: "userAgentBuildVersion", value: { version: node.version } } as const,
   };
-  const common = {
+  const fields = {
     ...(node === undefined ? {} : { node: { id: node.id, cluster: node.cluster, ...agent } }),
     typeUrl: request.typeUrl,
     responseNonce: request.nonce,
     ...(request.error === undefined ? {} : { errorDetail: { code: 13, message: request.error } }),
+    resourceNamesSubscribe: [...request.subscribe],
+    resourceNamesUnsubscribe: [...request.unsubscribe],
+    initialResourceVersions: Object.fromEntries(request.initialVersions),
   };
-  if ("subscribe" in request)
-    return Buffer.from(
-      toBinary(
-        DeltaDiscoveryRequestSchema,
-        create(DeltaDiscoveryRequestSchema, {
-          ...common,
-          resourceNamesSubscribe: [...request.subscribe],
-          resourceNamesUnsubscribe: [...request.unsubscribe],
-          initialResourceVersions: Object.fromEntries(request.initialVersions),
-        }),
-      ),
-    );
-  const message = create(DiscoveryRequestSchema, { ...common, resourceNames: [...request.names] });
-  return Buffer.from(toBinary(DiscoveryRequestSchema, message));
+  return Buffer.from(toBinary(DeltaDiscoveryRequestSchema, create(DeltaDiscoveryRequestSchema, fields)));
 }
 
 /** Decodes a response and asserts that all type URLs match. */
-export function decodeWireResponse(protocol: XdsProtocol, bytes: Uint8Array): WireResponse {
-  if (protocol === "delta") {
-    const { typeUrl, nonce, resources, removedResources } = fromBinary(DeltaDiscoveryResponseSchema, bytes);
-    for (const { resource } of resources) assert.equal(resource?.typeUrl, typeUrl);
-    return {
-      type: typeOf(typeUrl),
-      nonce,
-      version: "",
-      resources: resources.map(({ name, version, resource }) => ({
-        name,
-        version,
-        body: resource?.value ?? Buffer.of(),
-      })),
-      removed: removedResources,
-    };
-  }
-  const { typeUrl, nonce, versionInfo, resources } = fromBinary(DiscoveryResponseSchema, bytes);
-  for (const resource of resources) assert.equal(resource.typeUrl, typeUrl);
+export function decodeWireResponse(bytes: Uint8Array): WireResponse {
+  const { typeUrl, nonce, resources, removedResources } = fromBinary(DeltaDiscoveryResponseSchema, bytes);
+  for (const { resource } of resources) assert.equal(resource?.typeUrl, typeUrl);
   return {
     type: typeOf(typeUrl),
     nonce,
-    version: versionInfo,
-    resources: resources.map(({ value }) => ({ name: nameIn(value), version: "", body: value })),
-    removed: [],
+    resources: resources.map(({ name, version, resource }) => ({
+      name,
+      version,
+      body: resource?.value ?? Buffer.of(),
+    })),
+    removed: removedResources,
   };
-}
-
-/** In the state-of-the-world protocol only the content has the resource's name. */
-function nameIn(body: Uint8Array): string {
-  const content: unknown = JSON.parse(Buffer.from(body).toString());
-  assert.ok(typeof content === "object" && content !== null && "name" in content && typeof content.name === "string");
-  return content.name;
 }
 
 function typeOf(typeUrl: string) {
