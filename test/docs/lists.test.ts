@@ -74,7 +74,7 @@ describe("the lists of the reference", () => {
 
   it("have the conditions", () => {
     // We set none of these, and only remove them from statuses.
-    const unused = ["Detached", "Ready", "Scheduled"];
+    const unused = ["Detached", "HTTPFilterAffected", "Ready", "Scheduled"];
     assertLists(
       "statuses.md",
       "condition",

@@ -115,7 +115,7 @@ describe("the status of a filter", function () {
 
 describe("a targeted object", function () {
   this.timeout(60_000);
-  const affected = /"gatewright.dev\/HTTPFilterAffected","status":"True"[^}]*team-a\/own/g;
+  const affected = /HTTPFilterAffected","status":"True"[^}]*team-a\/own/g;
   for (const [object, target] of [
     ["HTTPRoute app", onRoute],
     ["Gateway gw", onGateway],

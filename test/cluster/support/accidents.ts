@@ -241,7 +241,7 @@ export function describeAccidents(lab: () => FaultLab): void {
       };
       await restore();
       await only(["403", "500"], "kept.example", async () => {
-        await lab().says("httproute/kept", { HTTPFilterAffected: "True" });
+        await lab().says("httproute/kept", { "gatewright.dev/HTTPFilterAffected": "True" });
         await inSystem("scale", "deployment/gatewright", "--replicas=0");
         await poll("no operator", async () => ((await lab().operators()).length === 0 ? true : undefined));
         await inSystem("delete", crd);

@@ -13,6 +13,7 @@ export const ownConditionTypes: ReadonlySet<string> = new Set([
   "EnvoysBehind",
   "HTTP3",
   "SplitRouteTable",
+  // We never set this one, but stored routes may have it.
   "HTTPFilterAffected",
   "gatewright.dev/HTTPFilterAffected",
   "InsecureFrontendValidationMode",

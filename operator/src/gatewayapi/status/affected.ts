@@ -16,10 +16,11 @@ import type { DesiredCondition, RulesView } from "../views.ts";
 
 const affectedConditionType = "gatewright.dev/HTTPFilterAffected";
 
-const conditionOf = (type: string, sentences: readonly string[]): readonly DesiredCondition[] =>
-  sentences.length === 0 ? [] : [trueCondition(type, "Targeted", formatList([...new Set(sentences)], "; "))];
+const conditionOf = (sentences: readonly string[]): readonly DesiredCondition[] =>
+  sentences.length === 0
+    ? []
+    : [trueCondition(affectedConditionType, "Targeted", formatList([...new Set(sentences)], "; "))];
 
-/** A route also gets the condition without the domain prefix, because an earlier release wrote it that way. */
 export function affectedConditions({ targetedBy = [] }: Pick<RulesView, "targetedBy">): readonly DesiredCondition[] {
   // Guards come first, since only the first few are named.
   const sentences = targetedBy
@@ -28,7 +29,7 @@ export function affectedConditions({ targetedBy = [] }: Pick<RulesView, "targete
       ({ filter, rule, isGuard }) =>
         `HTTPFilter ${filter} ${isGuard ? "guards" : "targets"} ${rule === undefined ? "all rules" : `the rule ${rule}`}`,
     );
-  return ["HTTPFilterAffected", affectedConditionType].flatMap((type) => conditionOf(type, sentences));
+  return conditionOf(sentences);
 }
 
 /**
@@ -42,7 +43,7 @@ export function createEnvoyLagAnnotator(graph: Graph, states: Table<ProxyState>)
   });
   return (gateway: string, conditions: readonly DesiredCondition[]): readonly DesiredCondition[] =>
     conditions.map((each) => {
-      if (!each.type.endsWith("HTTPFilterAffected") || !lagging.get(gateway)) return each;
+      if (each.type !== affectedConditionType || !lagging.get(gateway)) return each;
       const note = `some Envoys of Gateway ${gateway} may lack these filters, as its condition EnvoysBehind says`;
       return { ...each, message: cutMessage(`${each.message}; ${note}`) };
     });
@@ -61,9 +62,6 @@ export function createParentAffectedLookup(
   return (parent, listener) => {
     const selected = listener === undefined ? (selecting?.get(parent) ?? []).map(({ filter }) => filter) : [];
     const all = [...(filtersByTarget.get(keyOfTarget(parent, listener)) ?? []), ...selected].toSorted(compareText);
-    return conditionOf(
-      affectedConditionType,
-      all.map((filter) => `HTTPFilter ${filter} targets it`),
-    );
+    return conditionOf(all.map((filter) => `HTTPFilter ${filter} targets it`));
   };
 }
