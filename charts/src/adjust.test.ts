@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
-import { formerSettings, keepAnnotations } from "@gatewright/crd-types/internal";
+import { keepAnnotations } from "@gatewright/crd-types/internal";
 import { App } from "cdk8s";
-import type { InstallationProps } from "./install-options.ts";
 import { Installation } from "./installation.ts";
 import { commonValues } from "./testing/common-values.ts";
 
@@ -77,39 +76,23 @@ describe("the values that adjust an installation", () => {
       assert.deepEqual(object.metadata.annotations, keepAnnotations);
   });
 
-  it("give the class its settings, on top of those of a new installation", () => {
+  it("give the class its settings, and no others", () => {
     assert.equal(find("GatewayClass").spec.parametersRef.name, "chart-values");
-    assert.deepEqual(find("MeshConfig", "chart-values").spec, {
-      ...formerSettings,
-      proxy: { ...formerSettings.proxy, ...commonValues.meshConfig.proxy },
-      extensionFilters: { ordering: "AsWritten", allowed: [] },
-    });
+    assert.deepEqual(find("MeshConfig", "chart-values").spec, commonValues.meshConfig);
   });
 });
 
 describe("the values for the class", () => {
-  const made = (props: Omit<InstallationProps, "image">) => {
-    const objects = new Installation(new App(), "gatewright", { image: "operator:1", crds: false, ...props }).toJson();
-    const [ofClass, config] = ["GatewayClass", "MeshConfig"].map((name) => objects.find(({ kind }) => kind === name));
-    return { annotations: ofClass?.metadata.annotations, settings: config?.spec };
-  };
+  const objectsWith = (props: object) =>
+    new Installation(new App(), "gatewright", { image: "operator:1", crds: false, ...props }).toJson();
 
-  it("name its defaults only if they are asked to", () => {
-    const [annotations, meshConfig] = [
-      { ...keepAnnotations, "gatewright.dev/defaults": "0.7" },
-      { proxy: { replicas: 3 } },
-    ];
-    assert.deepEqual(made({ defaults: "0.7" }), { annotations, settings: undefined });
-    assert.deepEqual(made({ defaults: "0.7", meshConfig }), { annotations, settings: meshConfig });
-    assert.deepEqual(made({ meshConfig }).annotations, keepAnnotations);
-  });
+  it("choose no defaults", () => assert.throws(() => objectsWith({ defaults: "0.8" }), /unknown field "defaults"/));
 
   it("switch a default off for a null", () => {
-    const meshConfig: object = { proxy: { resources: { limits: null } }, telemetry: { accessLog: null } };
-    assert.deepEqual(made({ meshConfig }).settings, {
-      ...formerSettings,
-      proxy: { drainSeconds: 60, resources: { requests: { memory: "256Mi" }, limits: { memory: "0" } } },
-      telemetry: { accessLog: { enabled: false }, failureDetails: true },
+    const meshConfig = { proxy: { resources: { limits: null } }, telemetry: { accessLog: null } };
+    assert.deepEqual(objectsWith({ meshConfig }).find(({ kind }) => kind === "MeshConfig").spec, {
+      proxy: { resources: { limits: { memory: "0" } } },
+      telemetry: { accessLog: { enabled: false } },
     });
   });
 });

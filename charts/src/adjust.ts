@@ -61,21 +61,10 @@ export type Manifest = {
 
 export function adjust(object: Manifest, values: object): Manifest {
   let adjusted: unknown = object;
-  for (const {
-    value,
-    unless = "",
-    objects,
-    field,
-    key = [],
-    how,
-    nulls,
-    put = valueAt(values, value),
-  } of adjustments) {
+  for (const { value, unless = "", objects, field, how, nulls, put = valueAt(values, value) } of adjustments) {
     const applies = isSet(valueAt(values, value)) && !isSet(valueAt(values, unless));
     if (applies && new RegExp(`^${objects}$`).test(`${object.kind}/${object.metadata.name}`))
-      adjusted = updateAtPath(adjusted, field.split(".").concat(key), (before) =>
-        mergeStrategies[how](before, put, nulls),
-      );
+      adjusted = updateAtPath(adjusted, field.split("."), (before) => mergeStrategies[how](before, put, nulls));
   }
   return { ...object, ...mappingOf(adjusted) };
 }

@@ -1,7 +1,6 @@
 // The types of the chart's values that are patched into the finished manifests. adjustments.ts says where.
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { Container, PodSpec } from "@gatewright/crd-types/core/v1";
-import type { DefaultsName } from "@gatewright/crd-types/internal";
 import type { components } from "./adjustments.ts";
 import type { Merged } from "./mappings.ts";
 
@@ -44,8 +43,6 @@ export type AdjustingValues = WorkloadValues & {
   };
   /** The values for the pods of the mesh and of the rate limit service. */
   readonly components?: { readonly [Key in keyof typeof components]?: ComponentValues };
-  /** The name of the class's defaults, such as `0.8`. Without it, a new class gets the latest, and others keep theirs. */
-  readonly defaults?: DefaultsName;
   /** The settings of the class: the `spec` of its MeshConfig. */
   readonly meshConfig?: MeshConfigSpec;
 };

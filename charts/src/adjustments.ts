@@ -1,6 +1,6 @@
 // Most values of the Helm chart are simply patched into a manifest. This table of patches (adjustments) says where.
 // `adjust.ts` applies it for cdk8s, and `helm/adjust-template.ts` for Helm, so such a value needs only one row.
-import { defaultsAnnotation, formerSettings, switchedOff } from "@gatewright/crd-types/internal";
+import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import { name } from "./operator-options.ts";
 
 export type Adjustment = {
@@ -12,8 +12,6 @@ export type Adjustment = {
   readonly objects: string;
   /** The path of the field. `*` stands for each item of a list. */
   readonly field: string;
-  /** A key of that field, which may have dots. */
-  readonly key?: string;
   /**
    * `merge` merges mappings, replaces lists, and removes a key whose value is null. `fill` adds the keys that a mapping
    * lacks. `append` adds items to a list, and `name` also removes existing items of the same names. `registry` replaces
@@ -79,6 +77,17 @@ const hostNetworkPatch = {
 
 const disruptionBudget = `PodDisruptionBudget/${name}`;
 
+/** The values that switch the default settings off. */
+const switchedOff = {
+  trafficExtensions: { atGateways: false },
+  defaultGateways: { namespaces: ["*"] },
+  proxy: { drainSeconds: 30, resources: { limits: { memory: "0" } } },
+  namespaceBudget: { configuration: "0", bufferedBytes: "0" },
+  clients: { errorPage: false, http2: { streamWindowSize: "512Ki", connectionWindowSize: "4Mi" } },
+  paths: { escapedSlashes: "UnescapeAndRedirect" },
+  telemetry: { accessLog: { enabled: false }, failureDetails: false, dropIdleMetrics: false },
+} as const satisfies MeshConfigSpec;
+
 /** In the order in which they apply. If several `fill` the same key, the first wins. */
 export const adjustments: readonly Adjustment[] = [
   { value: "hostNetwork", objects: operatorDeployment, field: "spec", how: "merge", put: hostNetworkPatch },
@@ -123,23 +132,7 @@ export const adjustments: readonly Adjustment[] = [
     ["podDisruptionBudget.minAvailable", "spec.minAvailable"],
     ["podDisruptionBudget.maxUnavailable", "spec.maxUnavailable"],
   ]),
-  // Without the value `defaults`, the class may be one of 0.6.0, which has these settings only from its MeshConfig.
-  {
-    value: "meshConfig",
-    unless: "defaults",
-    objects: "MeshConfig/.*",
-    field: "spec",
-    how: "merge",
-    put: formerSettings,
-  },
-  // The class's defaults would restore a setting that was merely removed.
+  // The defaults would restore a setting that was merely removed.
   { value: "meshConfig", objects: "MeshConfig/.*", field: "spec", how: "merge", nulls: switchedOff },
-  {
-    value: "defaults",
-    objects: "GatewayClass/.*",
-    field: "metadata.annotations",
-    key: defaultsAnnotation,
-    how: "merge",
-  },
   ...adjustmentsFor(".*", [["commonLabels", "metadata.labels", "fill"]]),
 ];

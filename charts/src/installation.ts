@@ -19,9 +19,9 @@ import { RateLimitService } from "./rate-limit.ts";
 import { UserRoles } from "./user-roles.ts";
 
 /**
- * Everything that installs Gatewright, as one chart: what `gatewright-charts install` prints. Without `meshConfig` or
- * `defaults` it has no GatewayClass, since applying one would remove the fields that the administrator has applied to
- * it. The operator then creates the class.
+ * Everything that installs Gatewright, as one chart: what `gatewright-charts install` prints. Without `meshConfig` it
+ * has no GatewayClass, since applying one would remove the fields that the administrator has applied to it. The
+ * operator then creates the class.
  */
 export class Installation extends Chart {
   constructor(scope: Construct, id: string, props: InstallationProps) {

@@ -51,8 +51,7 @@ export const defaultAffinity = {
 export class Operator extends Chart {
   constructor(scope: Construct, id: string, options: OperatorOptions) {
     super(scope, id);
-    const { namespace, replicas, controllerName, gatewayClass, podDisruptionBudget, defaults, meshConfig }: Options =
-      options;
+    const { namespace, replicas, controllerName, gatewayClass, podDisruptionBudget, meshConfig }: Options = options;
     const metadata = { name, namespace, labels };
     new Service(this, "service", {
       metadata,
@@ -91,7 +90,7 @@ export class Operator extends Chart {
         },
       });
     // With `meshConfig`, the chart `ClassSettings` has the class.
-    const hasClass = !isSet(meshConfig) && (isSet(defaults) || classToCreate(options) === undefined);
+    const hasClass = !isSet(meshConfig) && classToCreate(options) === undefined;
     if (gatewayClass !== undefined && hasClass)
       new GatewayClass(this, "gateway-class", {
         metadata: { name: gatewayClass, labels, annotations: keepAnnotations },
@@ -177,9 +176,9 @@ const operatorContainer = (scope: Construct, options: Options): ContainerProps =
     POD_UID: EnvValue.fromFieldRef(EnvFieldPaths.POD_UID),
   },
   ports: (["ads", "health", "metrics", "webhook"] as const).map((port) => ({ name: port, number: ports[port] })),
-  // The startup probe waits for /readyz. The operator answers /healthz earlier, but may then be too busy translating
-  // all routes to pass a liveness probe.
-  ...httpProbes(ports.health, "/readyz"),
+  // The startup probe waits until the operator is ready, or waits for consent. The operator answers /healthz earlier,
+  // but may then be too busy translating all routes to pass a liveness probe.
+  ...httpProbes(ports.health, "/startedz"),
   securityContext: { capabilities: noCapabilities },
   volumeMounts: [{ volume: Volume.fromEmptyDir(scope, "work", "work"), path: "/tmp" }],
 });

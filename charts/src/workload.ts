@@ -17,7 +17,7 @@ export const startupTiming = (periodSeconds: number) => ({
 });
 
 /** The liveness probe is tolerant: a restarted operator reads everything again, and a node ends its connections. */
-export const httpProbes = (port: number, startedPath: "/healthz" | "/readyz" = "/healthz") => ({
+export const httpProbes = (port: number, startedPath: "/healthz" | "/startedz" = "/healthz") => ({
   startup: Probe.fromHttpGet(startedPath, { port, ...startupTiming(1) }),
   readiness: Probe.fromHttpGet("/readyz", {
     port,

@@ -3,7 +3,6 @@
 import { findKind } from "@gatewright/crd-types";
 import type { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
-import { classesWithoutDefaults } from "./class-defaults.ts";
 import { entriesIn, isNotFinite } from "./json.ts";
 import { hasGeneratedName, resolutionOf } from "./kubernetes-object.ts";
 import { namespaceHint } from "./missing-namespaces.ts";
@@ -29,14 +28,6 @@ export function mistakesOf({ root, objects, settings }: Cluster): readonly Const
   const unservedRedirects = unservedRedirectsAmong(objects);
   return [
     ...misplacedSettings(root),
-    ...classesWithoutDefaults({ objects, settings }).map((own) =>
-      warning(
-        own,
-        "",
-        "class-defaults",
-        `the class is written without the defaults "${settings.defaults}" that the app's settings name, so its Gateways will not have them; give it the option defaults: "${settings.defaults}"`,
-      ),
-    ),
     ...objects.flatMap((object) => [
       ...generatedCallback(object),
       ...unusedPrefix(object),

@@ -1,7 +1,6 @@
 // Runs the checks of `gatewright check` on one cluster of a cdk8s app, together with its surroundings: the objects that
 // other apps put there. Placeholders such as `${DOMAIN}` (late values) are checked with sample values.
 import type { Finding, ObjectId } from "@gatewright/check";
-import { latestDefaults } from "@gatewright/crd-types/internal";
 import { resolutionOf } from "./kubernetes-object.ts";
 import { withSamples, withValues } from "./late-values.ts";
 import { withoutNamespaceErrors } from "./missing-namespaces.ts";
@@ -13,7 +12,6 @@ import { contentOf, idOf, inNamespace, type Input, type Rendered } from "./rende
 import type { Cluster } from "./settings.ts";
 import { bypassedGuards } from "./shared-hosts.ts";
 import { gapsOfSharedRoutes } from "./shared-routes.ts";
-import { isReason } from "./strictness.ts";
 import { contradictionsIn, readSurroundings } from "./surroundings.ts";
 import { asWritten } from "./written.ts";
 
@@ -27,7 +25,7 @@ export type Examination = Input & {
   /**
    * The input for `Exposure` and `RoutingDiff`, which need the original placeholders and the conflicting duplicates.
    */
-  readonly unsettled?: Input;
+  readonly unsettled: Input;
   /** The names of its placeholders, in the order that decides their samples. */
   readonly placeholders: readonly string[];
   /** The findings about the app's objects, and those that they cause in the surroundings. */
@@ -49,23 +47,6 @@ function once<Value>(compute: () => Value): () => Value {
 }
 
 const isError = ({ severity }: Finding): boolean => severity === "error";
-
-/** The warnings that an entry of the named defaults can remove, or turn into an error. */
-const rulesOfDefaults: ReadonlySet<string> = new Set([
-  "dropped-protection",
-  "filter-order",
-  "large-buffer",
-  "missing-metadata",
-  "open-default",
-  "over-budget",
-]);
-
-/**
- * Whether a finding may depend on the class's named defaults. The reason of a condition can depend on any setting of
- * the class; of the many `no-effect` warnings, only one depends on a default.
- */
-const mayDependOnDefaults = ({ severity, rule, message }: Finding): boolean =>
-  severity === "warning" && (rulesOfDefaults.has(rule) || isReason(rule) || message.includes("spec.atGateways"));
 
 /** Whether a step of the checks has crashed, or had too many objects. */
 const isFailure = ({ rule }: Finding): boolean => rule === "internal" || rule === "file";
@@ -242,15 +223,6 @@ export function examine(
       (list) => `these are neither in the app nor in its surroundings, and are assumed to exist and be valid: ${list}`,
     );
   const hasClass = rendered.some((each) => each.object.kind === "GatewayClass" && !servers.isOfOther(each));
-  const assumesDefaults = !hasClass && settings.defaults === undefined;
-  /** What the latest defaults reject gets a warning under older ones, so only such a warning needs a second run. */
-  function defaultsNotes(): readonly Note[] {
-    if (!assumesDefaults || !findings().some(mayDependOnDefaults)) return [];
-    const latest = examine({ ...cluster, settings: { ...settings, defaults: latestDefaults } }, own, placeholders);
-    if (latest.findings().map(contentOf).join() === findings().map(contentOf).join()) return [];
-    const message = `the app has no GatewayClass, so the defaults "none" are assumed; a new installation has "${latestDefaults}", which changes the result; choose with the setting \`defaults\``;
-    return [{ rule: "defaults", message }];
-  }
 
   return {
     cluster,
@@ -265,7 +237,7 @@ export function examine(
     causesOf,
     outside,
     // An app without surroundings has declared each of these objects itself, and needs no reminder.
-    notes: () => [...unchecked(), ...(surroundings === undefined ? [] : assumed()), ...defaultsNotes()],
+    notes: () => [...unchecked(), ...(surroundings === undefined ? [] : assumed())],
     assumptions: () => [
       ...[...unchecked(), ...assumed()].map(({ message }) => message),
       ...(outside().some((id) => id.startsWith("Gateway "))
@@ -276,7 +248,7 @@ export function examine(
       ...(hasClass
         ? []
         : [
-            `the GatewayClass is neither in the app nor in its surroundings, and is assumed to have the default settings "${settings.defaults ?? "none"}"`,
+            "the GatewayClass is neither in the app nor in its surroundings, and is assumed to have the default settings",
           ]),
       ...listed("", namesOf(invalid().filter(isOwn)), (list) => `these are invalid, and are left out: ${list}`).map(
         ({ message }) => message,

@@ -283,12 +283,9 @@ describe("the findings of an app", () => {
       assert.match(findings[0]?.message ?? "", message);
     });
 
-  it("say which filter to move, if the app's class runs filters as they are written", () => {
+  it("say which filter to move, if a list cannot run as it is written", () => {
     const { app, shop, filter } = createShop();
-    const metadata = { namespace: "gatewright-system" };
-    const settings = new gw.MeshConfig(shop, "settings", { metadata, extensionFilters: { ordering: "AsWritten" } });
-    const className = new gw.GatewayClass(shop, "class", { settings });
-    const parents = [new gw.Gateway(shop, "web", { className, listeners: { http: gw.Listener.http() } })];
+    const parents = [new gw.Gateway(shop, "web", { listeners: { http: gw.Listener.http() } })];
     const filters = [
       gw.Filter.redirect({ scheme: "https" }),
       filter(gw.FilterConfig.rbac({ policies: [{ name: "all" }] })),

@@ -1,4 +1,3 @@
-import { type DefaultsName, defaultsAnnotation } from "@gatewright/crd-types/internal";
 import type { Construct } from "constructs";
 import * as api from "./generated/gateway-class.ts";
 import type * as inputs from "./generated/inputs/gateway/v1.ts";
@@ -17,11 +16,6 @@ export type GatewayClassOptions = CommonOptions & {
    * @default - the operator's defaults
    */
   readonly settings?: Target<NonNullable<inputs.GatewayClassSpec["parametersRef"]>>;
-  /**
-   * The name of the set of defaults for everything that `settings` does not set. A new installation has `0.8`.
-   * @default - the class keeps the name that it has, if any
-   */
-  readonly defaults?: DefaultsName;
   readonly description?: string;
 };
 
@@ -38,17 +32,8 @@ const specOf = ({
 /** A class of Gateways with common settings. Pass it to a Gateway as `className`. */
 export class GatewayClass extends api.GatewayClass {
   constructor(scope: Construct, id: string, props: GatewayClassOptions | api.GatewayClassInput = {}) {
-    requireKnown<GatewayClassOptions>(pathOf(scope, id), props, [
-      "controllerName",
-      "settings",
-      "defaults",
-      "description",
-    ]);
+    requireKnown<GatewayClassOptions>(pathOf(scope, id), props, ["controllerName", "settings", "description"]);
     super(scope, id, objectOf(props, specOf));
-    if ("defaults" in props && props.defaults !== undefined)
-      this.metadata.addAnnotation(defaultsAnnotation, props.defaults);
-    // Earlier releases took only a raw `spec`, and did not validate it. So that such apps keep working, the construct
-    // turns validation on only if it is given options instead.
-    if (props.spec === undefined) validateAtSynth(this);
+    validateAtSynth(this);
   }
 }

@@ -32,9 +32,7 @@ export class ListenerSet extends api.ListenerSet {
     }));
     super(scope, id, object);
     this.#spec = object.spec;
-    // Earlier releases took only a raw `spec`, and did not validate it. So that such apps keep working, the construct
-    // turns validation on only if it is given options instead.
-    if (props.spec === undefined) validateAtSynth(this);
+    validateAtSynth(this);
   }
 
   /** Adds a listener, and returns a reference to it for the `parents` of routes. */

@@ -26,6 +26,22 @@ function createStages() {
   return { app, ...stages };
 }
 
+describe("the option `defaults`", () => {
+  const defaults: object = { defaults: "0.8" };
+  const spec = { controllerName: "gatewright.dev/gateway-controller" };
+  const synth = (settings: object, ofClass: object) => {
+    const app = strictApp(settings);
+    new gw.GatewayClass(chartIn(app, "shop"), "class", { ...named("edge"), ...ofClass });
+    return app.synthYaml();
+  };
+
+  it("is refused as a setting and by a class, also beside a plain spec", () => {
+    assert.throws(() => synth(defaults, {}), /gatewright.dev\/check: unknown option defaults/);
+    assert.throws(() => synth({}, defaults), /shop\/class: unknown option defaults/);
+    assert.throws(() => synth({ strict: false }, { ...defaults, spec }), /defaults/);
+  });
+});
+
 describe("an app for several clusters", () => {
   it("fails with the way to name them, if it names none", () => {
     const app = Testing.app();

@@ -1,6 +1,5 @@
 // An app's settings for its clusters, and which of its objects are deployed to which cluster.
 import type { CheckOptions } from "@gatewright/check";
-import { defaultsNames, isDefaultsName } from "@gatewright/crd-types/internal";
 import { ApiObject } from "cdk8s";
 import { Construct, type IConstruct } from "constructs";
 import { knownOptions, requireList } from "./options.ts";
@@ -44,7 +43,6 @@ const known = [
   "isComplete",
   "channel",
   "gatewayClass",
-  "defaults",
   "controllerName",
   "rootNamespace",
   "values",
@@ -56,8 +54,6 @@ const known = [
 function requireSettings(caller: string, settings: ClusterSettings): ClusterSettings {
   knownOptions(caller, settings, known);
   for (const name of lists) requireList<unknown>(name, settings[name] ?? []);
-  if (settings.defaults !== undefined && !isDefaultsName(settings.defaults))
-    throw new TypeError(`${caller}: defaults must be one of ${JSON.stringify(defaultsNames)}`);
   const bare = settings.otherGateways?.find((key) => !/^[^/]+\/[^/]+$/.test(key));
   if (bare !== undefined) throw new TypeError(`${caller}: otherGateways: write ${bare} as namespace/name`);
   return settings;

@@ -37,7 +37,7 @@ for (const [name, middleware] of Object.entries(all)) {
 }
 app.synth();
 
-const gateway = spawn("gatewright", ["standalone", app.outdir, "--defaults", "0.8"], { stdio: "inherit" });
+const gateway = spawn("gatewright", ["standalone", app.outdir], { stdio: "inherit" });
 gateway.on("exit", (code) => process.exit(code ?? 1));
 // The terminal sends Ctrl-C to the Gateway too. The servers stay until it has ended.
 process.on("SIGINT", () => undefined).on("SIGTERM", () => gateway.kill());

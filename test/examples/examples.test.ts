@@ -19,7 +19,7 @@ async function whileServing(folder: string, work: () => Promise<unknown>): Promi
     void end.promise.then(listener);
     return () => undefined;
   };
-  const args = ["standalone", folder, "--defaults=0.8", "--drain-seconds=0", `--envoy=${await envoyBinary()}`];
+  const args = ["standalone", folder, "--drain-seconds=0", `--envoy=${await envoyBinary()}`];
   const serving = runCli(args, { ...captureIo(), onEndRequest });
   try {
     await work();
@@ -46,7 +46,7 @@ describe("the examples in standalone mode", function () {
       if (name === "native-module") needProgram("cc");
       const folder = path.join(reader.folder, "examples", name);
       const checked = captureIo();
-      await runCli(["check", "--complete", "--channel=standard", "--defaults=0.8", folder], checked);
+      await runCli(["check", "--complete", "--channel=standard", folder], checked);
       assert.equal(checked.written(), "", checked.complaints());
 
       const blocks = await localBlocks(`examples/${name}/README.md`);

@@ -26,8 +26,6 @@ const cases: Readonly<Record<string, object>> = {
   "no disruption budget": { podDisruptionBudget: { enabled: false } },
   "a budget for one replica": { replicas: 1, podDisruptionBudget: { enabled: true, maxUnavailable: 0 } },
   "settings without a class": { gatewayClass: "", meshConfig: { requireGuards: true } },
-  "named defaults": { defaults: "0.7" },
-  "named defaults with settings": { defaults: "0.7", meshConfig: { proxy: { replicas: 3 } } },
   "settings that are removed": {
     meshConfig: { proxy: { resources: { limits: null } }, telemetry: { accessLog: null }, clients: null, cache: null },
   },

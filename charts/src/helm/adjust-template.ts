@@ -55,12 +55,12 @@ const helperTemplates = `{{- define "gatewright.value" }}
   {{- range $text := regexSplit "(?m)^---$" (include (last .) $root) -1 }}
     {{- with $object := fromYaml $text }}
       {{- if .Error }}{{ fail .Error }}{{ end }}
+      {{- include "gatewright.keepStored" (list $root $object) }}
       {{- range $root.Files.Get "adjustments.json" | fromJsonArray }}
         {{- if regexMatch (print "^" .objects "$") (print $object.kind "/" $object.metadata.name) }}
           {{- $value := include "gatewright.value" (list $root.Values .value) }}
           {{- if and $value (not (include "gatewright.value" (list $root.Values (get . "unless")))) }}
             {{- $put := .put | default (first (fromJsonArray $value)) }}
-            {{- if .key }}{{ $put = dict .key $put }}{{ end }}
             {{- include "gatewright.put" (dict "in" $object "path" (splitList "." .field) "how" .how "value" $put "nulls" .nulls) }}
           {{- end }}
         {{- end }}

@@ -24,6 +24,7 @@ import { helmTemplateOf, placeholderOptions } from "./template.ts";
 import { helmValueDefinitions, parentValues, requiredValues } from "./values.ts";
 import { meshGuard } from "./mesh-guard.ts";
 import { settingsGuard } from "./settings-guard.ts";
+import { storedSettingsFiles, storedValueSchemas } from "./stored-settings.ts";
 
 export type HelmChartOptions = { readonly version: string; readonly image: string };
 
@@ -182,6 +183,7 @@ function commonFiles(app: App, image: string): readonly File[] {
       ([name, text]) => [`templates/${name}.yaml`, wrapWithAdjustments(name, text)] as const,
     ),
     ...adjustmentFiles,
+    ...storedSettingsFiles,
     ["templates/mesh-guard.yaml", meshGuard],
     ["templates/settings-guard.yaml", settingsGuard],
     ["templates/NOTES.txt", installNotes],
@@ -225,6 +227,7 @@ const valuesSchema = (image: string) => ({
   required: requiredValues,
   properties: {
     ...parentValues,
+    ...storedValueSchemas,
     // Helm adds a key for each subchart to the values, so the schema must allow those keys.
     ...Object.fromEntries(
       subcharts.map((name) => [

@@ -1,6 +1,6 @@
 // A Helm template that fails a release which would drop the GatewayClass's MeshConfig, or not apply `meshConfig`.
-import { formerSettings } from "@gatewright/crd-types/internal";
 import { chartMeshConfigName } from "../class-settings.ts";
+import { formerSettingsDict } from "./stored-settings.ts";
 
 const fail = (message: string, values: string) => `{{- fail (printf ${JSON.stringify(message)} ${values}) }}`;
 
@@ -16,7 +16,7 @@ ${fail("GatewayClass %s has its settings from the value meshConfig. Repeat that 
 {{- else if and $.Values.meshConfig $.Release.IsInstall }}
 ${fail("GatewayClass %s exists with other settings. Install without the value meshConfig, and add it by an upgrade.", "$class")}
 {{- else if and $.Values.meshConfig $name }}
-{{- $initial := fromJson ${JSON.stringify(JSON.stringify(formerSettings))} }}
+{{- $initial := ${formerSettingsDict} }}
 {{- range $field, $value := (lookup "config.aether.io/v1" "MeshConfig" $.Release.Namespace $name).spec }}
 {{- if not (or (hasKey $.Values.meshConfig $field) (eq (toJson $value) (toJson (get $initial $field)))) }}
 ${fail("The value meshConfig would replace MeshConfig %s, and lacks its field %s. Copy that field into the value.", "$name $field")}

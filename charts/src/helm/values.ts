@@ -1,5 +1,4 @@
 // Declares the values of the Helm chart, each with its default, description and JSON schema.
-import { defaultsNames } from "@gatewright/crd-types/internal";
 import type { Schema } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { components } from "../adjustments.ts";
@@ -110,10 +109,6 @@ export const helmValueDefinitions = (image: string) =>
       description: "The GatewayClass to create; empty: none",
       schema: stringSchema({ pattern: `^(${domainPattern})?$` }),
     },
-    defaults: emptyByDefault(
-      stringSchema({ enum: ["", ...defaultsNames] }),
-      'The name of that class\'s defaults, such as "0.8". Empty: a new class gets the latest, and an existing one keeps its own',
-    ),
     meshConfig: emptyByDefault(
       schemas.MeshConfig.properties?.["spec"] ?? anyObject,
       "The settings of that class and its Envoys: the spec of a MeshConfig, such as {proxy: {replicas: 2}}",

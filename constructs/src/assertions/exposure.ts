@@ -1,7 +1,7 @@
 import { type Allowed, type Exposure as Answer, exposeObjects } from "@gatewright/check";
 import type { IConstruct } from "constructs";
 import { requireList } from "../options.ts";
-import { renderValidApp, withLateValues } from "./valid-app.ts";
+import { examineValidApp, withLateValues } from "./valid-app.ts";
 
 /** Every host, path and port that an app serves, with its backends and guards, as `gatewright exposure` lists them. */
 export class Exposure {
@@ -10,8 +10,8 @@ export class Exposure {
    * errors in that cluster.
    */
   static of(scope: IConstruct): Exposure {
-    const examination = renderValidApp("Exposure.of", scope);
-    const { rendered, options } = examination.unsettled ?? examination;
+    const examination = examineValidApp("Exposure.of", scope);
+    const { rendered, options } = examination.unsettled;
     const ask: Exposure["ask"] = (allowed) => {
       const answer = exposeObjects(rendered, { ...options, ...(allowed && { allowed }) });
       return { ...answer, text: withLateValues(answer.text, examination) };

@@ -1,6 +1,5 @@
 import { type Change, type ChangeKind, type Diff, diffObjects } from "@gatewright/check";
 import type { IConstruct } from "constructs";
-import { withStatedDefaults } from "../class-defaults.ts";
 import { examine } from "../examine.ts";
 import { manifestsIn } from "../surroundings.ts";
 import { asWritten } from "../written.ts";
@@ -37,8 +36,7 @@ export class RoutingDiff {
       ? manifestsIn(before).map((object, index) => ({ name: `before[${index}]`, object }))
       : asWritten(cluster);
     const earlier = examine(cluster, objects, later.placeholders);
-    const old = withStatedDefaults(withStatedDefaults(earlier.unsettled ?? earlier, cluster), later.cluster);
-    const now = withStatedDefaults(later.unsettled ?? later, later.cluster, old.rendered);
+    const [old, now] = [earlier.unsettled, later.unsettled];
     const options = { ...now.options, samples: { ...old.options.samples, ...now.options.samples } };
     const diff = diffObjects(withNamesOf(later.cluster, cluster, old.rendered), now.rendered, options);
     return new RoutingDiff({ ...diff, text: withLateValues(diff.text, earlier, later) });

@@ -10,7 +10,7 @@ import { objectsIn } from "../settings.ts";
 import type { Referable } from "../shapes.ts";
 import { type AppObjects, indexObjects } from "./app-objects.ts";
 import { RoutedRequest } from "./routed-request.ts";
-import { renderValidApp, withLateValues } from "./valid-app.ts";
+import { examineValidApp, withLateValues } from "./valid-app.ts";
 
 export type RequestOptions = Omit<Request, "url" | "gateway"> & {
   /**
@@ -30,7 +30,7 @@ export class Routing {
    * errors in that cluster that would fail its synthesis.
    */
   static of(scope: IConstruct): Routing {
-    const examination = renderValidApp("Routing.of", scope);
+    const examination = examineValidApp("Routing.of", scope);
     const { cluster, rendered, options } = examination;
     const snapshot = () => JSON.stringify(objectsIn(scope.node.root).map(render));
     const first = snapshot();

@@ -1,22 +1,11 @@
 // Renders and checks a cdk8s app for the test assertions (`Routing`, `Exposure`, `RoutingDiff`), and throws on errors.
 import { Construct, type IConstruct } from "constructs";
-import { withStatedDefaults } from "../class-defaults.ts";
 import { type Examination, examine } from "../examine.ts";
 import { describeProblem, problemsIn } from "../findings.ts";
 import { clusterOf } from "../settings.ts";
 
 /** The app-wide warnings that mean that the checks could not examine the app. */
 const fatalRules = new Set(["internal", "duplicate-object"]);
-
-/** As `examineValidApp`, but each class of the app has only the defaults that it states. */
-export function renderValidApp(caller: string, scope: IConstruct): Examination {
-  const examination = examineValidApp(caller, scope);
-  const { cluster, unsettled } = examination;
-  return {
-    ...withStatedDefaults(examination, cluster),
-    ...(unsettled && { unsettled: withStatedDefaults(unsettled, cluster) }),
-  };
-}
 
 /**
  * Renders the whole cluster that `scope` is deployed to. Throws if it has errors, or if the checks could not examine

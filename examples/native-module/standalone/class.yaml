@@ -1,7 +1,7 @@
 # For standalone mode: native modules are off until the settings of the GatewayClass enable them.
 apiVersion: gateway.networking.k8s.io/v1
 kind: GatewayClass
-metadata: {name: gatewright, annotations: {gatewright.dev/defaults: "0.8"}}
+metadata: {name: gatewright}
 spec:
   controllerName: gatewright.dev/gateway-controller
   parametersRef: {group: config.aether.io, kind: MeshConfig, namespace: gatewright-system, name: default}
