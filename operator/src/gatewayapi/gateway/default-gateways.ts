@@ -19,7 +19,8 @@ export function defaultGatewayConditions(
   if (namespaces.includes("*") || namespaces.includes(namespace))
     return [trueCondition(type, "Accepted", "routes with useDefaultGateways attach to it")];
   const message = `GatewayClass ${spec.gatewayClassName} allows no default Gateway in namespace ${namespace}; add it to spec.defaultGateways.namespaces of the class's MeshConfig`;
-  return [falseCondition(type, { reason: "NotAllowed", field: "spec.defaultScope", message })];
+  const subject = { kind: "GatewayClass", key: spec.gatewayClassName, trouble: "not-allowed" } as const;
+  return [falseCondition(type, { reason: "NotAllowed", field: "spec.defaultScope", subject, message })];
 }
 
 /** The keys of our default Gateways, by scope. */

@@ -72,8 +72,8 @@ describe("check: default Gateways", () => {
     ]);
   }
 
-  it("warns while the class does not say who may have one", () =>
-    assert.deepEqual(findings([gateway({ defaultScope: "All" })]), ["warning open-default gw"]));
+  it("only warns if the files lack the class's MeshConfig, which may allow it", () =>
+    assert.deepEqual(findings([gateway({ defaultScope: "All" })]), ["warning NotAllowed gw"]));
 
   it("rejects one in a namespace that the class does not list", () =>
     assert.deepEqual([allowing("a"), allowing("*"), allowing("b")], [[], [], ["error NotAllowed gw"]]));
