@@ -70,22 +70,19 @@ import {
  */
 export type GuardEffect = "guards" | "restricts" | "unknown" | "changes" | "skipped" | "refuses";
 
-/**
- * An effect, with the assumptions that it depends on. A guard with a false assumption only `restricts`. Released
- * programs know the assumptions as `premises`.
- */
-export type Judgement = { readonly effect: GuardEffect; readonly premises?: readonly Assumption[] };
+/** An effect, with the assumptions that it depends on. A guard with a false assumption only `restricts`. */
+export type Judgement = { readonly effect: GuardEffect; readonly assumptions?: readonly Assumption[] };
 
 /** Hardly any client sends the requests of an `isUnusual` case, so the other cases are shown as if it did not exist. */
 export type EffectCase = DescribedCondition & Judgement & { readonly isUnusual?: boolean };
 
 /** Adds assumptions to a judgement that says unauthenticated clients are blocked. */
 export function withAssumptions<J extends Judgement>(added: readonly Assumption[], judgement: J): J {
-  const { effect, premises: own = [] } = judgement;
+  const { effect, assumptions: own = [] } = judgement;
   if (added.length === 0 || (effect !== "guards" && effect !== "refuses")) return judgement;
-  const premises = [...new Set([...own, ...added])];
-  const fails = effect === "guards" && premises.some(({ isFalse }) => isFalse);
-  return { ...judgement, premises, effect: fails ? "restricts" : effect };
+  const assumptions = [...new Set([...own, ...added])];
+  const fails = effect === "guards" && assumptions.some(({ isFalse }) => isFalse);
+  return { ...judgement, assumptions, effect: fails ? "restricts" : effect };
 }
 
 /** What the effects of a filter depend on, besides its configuration. */
@@ -120,8 +117,8 @@ export const casesForAllRequests = (judgement: Judgement): readonly EffectCase[]
 
 export const unconditionalEffect = (effect: GuardEffect): readonly EffectCase[] => casesForAllRequests({ effect });
 
-const guardAssuming = (premises: readonly Assumption[]): Judgement =>
-  withAssumptions<Judgement>(premises, { effect: "guards" });
+const guardAssuming = (assumptions: readonly Assumption[]): Judgement =>
+  withAssumptions<Judgement>(assumptions, { effect: "guards" });
 
 /** The judgement on code that has the `guardLabel`. */
 export const declaredGuardJudgement = guardAssuming([codeRefusesAnonymous]);
@@ -150,8 +147,8 @@ export function guardEffectsOf(filter: RequestFilter, context: GuardContext): Gu
   effectsCache.set(cacheKey, variants.set(id, own));
   const ranges = except.flatMap(({ clients = [] }) => clients.map(formatRange)).filter((range) => !isWideRange(range));
   if (ranges.length === 0) return own;
-  const premises = assumptionsOfAddresses("request", ranges, context.network);
-  return { ...own, cases: own.cases.map((each) => withAssumptions(premises, each)) };
+  const assumptions = assumptionsOfAddresses("request", ranges, context.network);
+  return { ...own, cases: own.cases.map((each) => withAssumptions(assumptions, each)) };
 }
 
 /** The effects of a filter's configuration alone. */
@@ -226,12 +223,12 @@ function effectsOfRbac(filter: RequestFilter, context: GuardContext): GuardEffec
   const forgeable = admittedAddresses(authoredRules)
     .map(({ source, ranges }) => ({
       source,
-      premises: assumptionsOfAddresses(source, ranges, context.network),
+      assumptions: assumptionsOfAddresses(source, ranges, context.network),
     }))
-    .filter(({ premises }) => premises.length > 0);
-  const byAddress = forgeable.flatMap(({ premises }, index) => {
+    .filter(({ assumptions }) => assumptions.length > 0);
+  const byAddress = forgeable.flatMap(({ assumptions }, index) => {
     const forged = forgeable.slice(0, index + 1).map(({ source }) => source);
-    return casesOf("clever stranger", "guards", forged).map((each) => withAssumptions(premises, each));
+    return casesOf("clever stranger", "guards", forged).map((each) => withAssumptions(assumptions, each));
   });
   const cases = [
     ...casesOf("someone", "refuses"),
@@ -296,8 +293,8 @@ export function judgeAddressList(
   const refusesRest = action === "allow" || ranges.filter(({ prefixLength }) => prefixLength === 0).length === 2;
   if (!refusesRest || admitted.some(isWideRange)) return { effect: "restricts" };
   if (admitted.length === 0) return guardAssuming([]);
-  const premises = assumptionsOfAddresses(isUdp ? "socket" : "connection", admitted, network);
-  return guardAssuming(isUdp ? [...premises, noSpoofedDatagrams] : premises);
+  const assumptions = assumptionsOfAddresses(isUdp ? "socket" : "connection", admitted, network);
+  return guardAssuming(isUdp ? [...assumptions, noSpoofedDatagrams] : assumptions);
 }
 
 export const judgeClientValidation = ({ accept }: ClientValidation): Judgement => ({

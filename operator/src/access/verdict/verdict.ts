@@ -26,16 +26,16 @@ export type AccessVerdict<J extends Judgement> = {
    * The guards that block unauthenticated clients only if their assumptions hold. Empty if some guard blocks them
    * unconditionally.
    */
-  readonly doubted: readonly (J & { readonly premises: readonly Assumption[] })[];
+  readonly doubted: readonly (J & { readonly assumptions: readonly Assumption[] })[];
 };
 
 /** Whether an unauthenticated client passes all checks of a request: those of its connection, and its filters. */
 export function accessVerdictOf<J extends Judgement>(passed: readonly J[]): AccessVerdict<J> {
   const guards = passed.filter(({ effect }) => effect === "guards");
-  const isCertain = guards.some(({ premises }) => premises === undefined);
+  const isCertain = guards.some(({ assumptions }) => assumptions === undefined);
   const doubted = isCertain
     ? []
-    : passed.flatMap((each) => (each.premises ? [{ ...each, premises: each.premises }] : []));
+    : passed.flatMap((each) => (each.assumptions ? [{ ...each, assumptions: each.assumptions }] : []));
   if (guards.length > 0) return { access: "guarded", doubted };
   return { access: passed.some(({ effect }) => effect === "unknown") ? "unknown" : "open", doubted };
 }
@@ -137,7 +137,7 @@ export function weakestEffect(
     const applies = each.shown !== corsPreflightCondition && holdsForMatch(each.shown, match);
     if (applies === false) continue;
     if (each.effect !== "guards" && each.effect !== "refuses") return each;
-    weakest = withAssumptions(each.premises ?? [], weakest);
+    weakest = withAssumptions(each.assumptions ?? [], weakest);
     if (applies) break;
   }
   return weakest;

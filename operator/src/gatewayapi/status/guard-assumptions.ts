@@ -42,8 +42,8 @@ export function createAssumptionWarnings(
       const found = guarded.flatMap((parent) =>
         (guards?.accessAt(route, parent, networkAt(parent.gateway)) ?? [])
           .flatMap(({ passages = [] }) => passages.flatMap(({ doubted }) => doubted))
-          .flatMap(({ filter, premises }) =>
-            premises.flatMap(({ warning }): AssumptionWarning | [] =>
+          .flatMap(({ filter, assumptions }) =>
+            assumptions.flatMap(({ warning }): AssumptionWarning | [] =>
               warning && filter?.origin?.kind !== "TrafficExtension"
                 ? { filter: keyOfOrigin(filter?.origin), ...warning }
                 : [],

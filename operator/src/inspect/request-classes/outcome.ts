@@ -63,13 +63,13 @@ export const shareAccess = ({ filters }: TrafficShare): ClientAccess => accessVe
 
 /** The assumptions on which the guards of a share depend. */
 export const guardAssumptions = ({ filters }: TrafficShare): readonly string[] =>
-  accessVerdictOf(filters).doubted.flatMap(({ effect, premises }) =>
-    effect === "guards" ? premises.map(({ text }) => text) : [],
+  accessVerdictOf(filters).doubted.flatMap(({ effect, assumptions }) =>
+    effect === "guards" ? assumptions.map(({ text }) => text) : [],
   );
 
 /** Whether we cannot tell what a filter does, even if its author has declared it a guard. */
-export const isOpaqueProgram = ({ effect, premises = [] }: AppliedFilter): boolean =>
-  effect === "unknown" || premises.includes(codeRefusesAnonymous);
+export const isOpaqueProgram = ({ effect, assumptions = [] }: AppliedFilter): boolean =>
+  effect === "unknown" || assumptions.includes(codeRefusesAnonymous);
 
 export const guardsOf = ({ filters }: TrafficShare): readonly AppliedFilter[] =>
   filters.filter(({ isGuard }) => isGuard);

@@ -44,9 +44,9 @@ const reasonsByEffect: Readonly<Record<string, string>> = {
 };
 
 /** These texts name no object. A rate limit needs no reason, since nobody mistakes it for authentication. */
-function openAccessReasons({ effect, premises = [], type }: AppliedFilter): readonly string[] {
+function openAccessReasons({ effect, assumptions = [], type }: AppliedFilter): readonly string[] {
   if (effect !== "restricts") return [];
-  const failed = premises.flatMap(({ isFalse, warning }) => (isFalse && warning ? warning.message : []));
+  const failed = assumptions.flatMap(({ isFalse, warning }) => (isFalse && warning ? warning.message : []));
   return failed.length > 0 ? failed : [reasonsByEffect[type] ?? []].flat();
 }
 

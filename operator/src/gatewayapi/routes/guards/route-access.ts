@@ -265,13 +265,13 @@ function classifyAccess(passages: readonly BackendVerdict[], isDeclared: boolean
 }
 
 /** Tells a rule's author why a filter does not count as a guard. */
-function notAGuardReasons({ filter, effect, premises }: PassedCheck): readonly string[] {
+function notAGuardReasons({ filter, effect, assumptions }: PassedCheck): readonly string[] {
   if (filter === undefined && effect === "unknown")
     return [`a TrafficExtension counts only if it fails closed, and has the label ${guardLabel}: "true"`];
   if (filter === undefined || effect === "changes") return [];
   const { origin } = filter;
   const title = origin ? `${origin.kind} ${keyOfOrigin(origin)}` : shortNameOf(filter.filter);
-  if (premises) return [`${title} admits an address that any client can forge`];
+  if (assumptions) return [`${title} admits an address that any client can forge`];
   if (effect !== "unknown") return [`${title} admits unauthenticated clients`];
   return [
     `${title} may admit unauthenticated clients${traitsOf(filter).runsCode ? `, and lacks the label ${guardLabel}` : ""}`,
