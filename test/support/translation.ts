@@ -1,13 +1,9 @@
 import { kinds } from "@gatewright/crd-types";
 import { applyDefaults, unknownFields, validate } from "@gatewright/crd-types/schema";
 import { schemas } from "@gatewright/crd-types/schemas";
-import {
-  type ExtensionCheck,
-  type Placement,
-  proxyKeyOf,
-  type TranslationInputs,
-} from "../../operator/src/gatewayapi/index.ts";
+import { type ExtensionCheck, type Placement, type TranslationInputs } from "../../operator/src/gatewayapi/index.ts";
 import type { ProxyState, RejectedConfig, Unavailability } from "../../operator/src/gatewayapi/inputs.ts";
+import { configurationOf } from "../../operator/src/core/ir/index.ts";
 import { createGraph, deepEqual, type Graph, type SourceTable } from "../../operator/src/core/lib/index.ts";
 import { overlaySchemaOf } from "../../operator/src/cluster/source/checks/index.ts";
 import {
@@ -83,8 +79,8 @@ export function createWorld<T extends object>(
       graph.settle();
     },
     place: (gatewayKey, placement = {}) => {
-      sources.placements.set(proxyKeyOf(gatewayKey), { ...placed("192.0.2.1"), ...placement });
-      sources.proxyStates.set(proxyKeyOf(gatewayKey), { kind: "ready" });
+      sources.placements.set(configurationOf(gatewayKey), { ...placed("192.0.2.1"), ...placement });
+      sources.proxyStates.set(configurationOf(gatewayKey), { kind: "ready" });
       graph.settle();
     },
   };

@@ -18,7 +18,6 @@ export {
   type EnvoyFault,
   type EnvoyFaults,
   type ExtensionCheck,
-  type InEffect,
   type MeshNodes,
   objectVersionOf,
   ownerQuarantineKey,
@@ -35,7 +34,6 @@ export {
   type Unavailability,
   type UnservedRule,
 } from "./inputs.ts";
-export { classOfServedGateway, meshConfigWithoutDefaults } from "./classes.ts";
 export {
   addressRequest,
   assumedAddresses,
@@ -69,8 +67,6 @@ export {
   routesRejectionKey,
   tlsTextOf,
 } from "./rejections.ts";
-export { configurationOf as proxyKeyOf, type ExtensionProblem, type ExtensionSpec } from "../core/ir/index.ts";
-/** The name that `configurationOf` had in release 0.1, kept for programs that use it. */
 export {
   describeBackend,
   formatBackendName,
@@ -141,7 +137,7 @@ export {
   type StuckReason,
 } from "./status/index.ts";
 export { targetedServices } from "./refs/index.ts";
-export { createTranslation, type InspectedTranslation, type Translation } from "./translate.ts";
+export { createTranslation, type Translation } from "./translate.ts";
 export type {
   AttachmentView,
   DesiredCondition,

@@ -72,8 +72,8 @@ import type { FilterView, GatewaySide, GuardRequirement, RulesView, TelemetryVie
 export type RouteSide = TranslatedRouteTables & {
   readonly extensions: TranslatedExtensions;
   readonly failover: Failover;
-  readonly budgets?: Budgets;
-  readonly guards?: RequiredGuards;
+  readonly budgets: Budgets;
+  readonly guards: RequiredGuards;
   readonly enrolledPods: EnrolledPods;
   readonly receivers: Receivers;
   /** Keyed by Service key. */

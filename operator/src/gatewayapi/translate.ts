@@ -55,11 +55,8 @@ export type Translation = {
   readonly extensionPlans: ExtensionPlans;
   /** The identity providers whose keys must be fetched, by the namespace of the HTTPFilters that use them. */
   readonly providerOrders: Table<readonly ProviderFetchSpec[]>;
-  /**
-   * The GeoIP databases to fetch, by the name of the class. It is optional because programs written for earlier
-   * releases build a `Translation` without it.
-   */
-  readonly databaseOrders?: Table<readonly WantedDatabase[]>;
+  /** The GeoIP databases to fetch, by the name of the class. */
+  readonly databaseOrders: Table<readonly WantedDatabase[]>;
   readonly sitesSelectedBy: TranslatedExtensions["selectedBy"];
   /** Keyed by `statusKey`. */
   readonly statuses: Table<DesiredStatus>;
@@ -84,15 +81,12 @@ export type Translation = {
   readonly filters: Table<FilterView>;
   /** Keyed by Gateway key. */
   readonly classFilters: Table<ClassFilters>;
-  /**
-   * The client settings of each Gateway, by its key, unless all settings have their defaults. It is optional because
-   * programs of earlier releases build a translation without it.
-   */
-  readonly clientSettings?: Table<ClientSettings>;
+  /** The client settings of each Gateway, by its key, unless all settings have their defaults. */
+  readonly clientSettings: Table<ClientSettings>;
   /** The parameters of each Gateway that names some, by its key. */
-  readonly parameters?: Table<GatewayParameters>;
+  readonly parameters: Table<GatewayParameters>;
   /** Which namespaces may use which hosts. */
-  readonly hostShares?: HostShares;
+  readonly hostShares: HostShares;
   /** Keyed by BackendTLSPolicy key. */
   readonly tlsPolicies: Table<BackendTlsView>;
   /** The mesh's settings. Read them with `meshSettingsOf`. */
@@ -103,27 +97,20 @@ export type Translation = {
   /** Keyed by name; only ours. */
   readonly xmeshes: Table<XMeshView>;
   /** Which rules have guards, and which fail closed for lack of one. */
-  readonly guards?: RequiredGuards;
+  readonly guards: RequiredGuards;
   /** What becomes of a route's rules at a parent, and why some fail closed. */
-  readonly rulesAt?: ServedRules["rulesAt"];
-  readonly closedRules?: ServedRules["closedRules"];
+  readonly rulesAt: ServedRules["rulesAt"];
+  readonly closedRules: ServedRules["closedRules"];
   /** What the routes of each namespace cost, and which do not fit. */
-  readonly budgets?: Budgets;
-  /** The TLS Secrets in use, by key. This and the next are optional for programs that build a `Translation`. */
-  readonly certificates?: Table<CertificateView>;
+  readonly budgets: Budgets;
+  /** The TLS Secrets in use, by key. */
+  readonly certificates: Table<CertificateView>;
   /** The CA certificates of each object in use, by a key such as `ConfigMap infra/ca`. */
-  readonly authorityDates?: Authorities["dates"];
-  readonly listDates?: Authorities["listDates"];
+  readonly authorityDates: Authorities["dates"];
+  readonly listDates: Authorities["listDates"];
   /** The times at which statuses change without an edit, in milliseconds. */
   readonly deadlines: Table<number>;
 };
-
-/**
- * The tables that `check` and `explain` read. Those for mTLS are not required, because programs written for earlier
- * releases build this value without them.
- */
-export type InspectedTranslation = Omit<Translation, "enrolments" | "meshNodes"> &
-  Partial<Pick<Translation, "enrolments">>;
 
 /** Creates the tables. Work happens when the graph settles, and only for entries whose inputs changed. */
 export function createTranslation(graph: Graph, inputs: TranslationInputs): Translation {
@@ -133,8 +120,7 @@ export function createTranslation(graph: Graph, inputs: TranslationInputs): Tran
   const { classFilters, clientSettings, clientCertificates, backendLimits, xmeshes } = gatewaySide;
   const inFlightSettings = createInFlightSettings(graph, gatewaySide.proxies);
   const routes = createRouteSide(graph, inputs, { ...gatewaySide, inFlightSettings });
-  const { rules, filters, virtualHosts, clusters, endpoints } = routes;
-  const guards = routes.guards && { guards: routes.guards };
+  const { rules, filters, virtualHosts, clusters, endpoints, guards, budgets } = routes;
   // Listeners come after rules, because their filter chains contain the backends of TCP, TLS and UDP routes.
   const listeners = createListeners(graph, inputs, {
     gateways,
@@ -143,8 +129,8 @@ export function createTranslation(graph: Graph, inputs: TranslationInputs): Tran
     clientCertificates,
     attachments,
     rules,
-    ...guards,
-    ...(routes.budgets && { standInsAt: routes.budgets.standInsAt }),
+    guards,
+    standInsAt: budgets.standInsAt,
     borders: gatewaySide.borders,
     telemetry,
   });
@@ -245,8 +231,8 @@ export function createTranslation(graph: Graph, inputs: TranslationInputs): Tran
     enrolments,
     meshNodes: createMeshNodes(graph, inputs, enrolments, routes.enrolledPods),
     xmeshes,
-    ...guards,
-    ...(routes.budgets && { budgets: routes.budgets }),
+    guards,
+    budgets,
     certificates: gatewaySide.certificates,
     authorityDates: gatewaySide.authorityDates,
     listDates: gatewaySide.listDates,

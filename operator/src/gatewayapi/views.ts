@@ -2,7 +2,6 @@
 // Kubernetes object. A guard is a filter that must fail closed, such as authentication or authorization.
 import type { ReportedBackendKind } from "./backend-objects.ts";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
-import type { DefaultsName } from "@gatewright/crd-types/internal";
 import type { HTTPRouteRule, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import type { Condition, LabelSelector } from "@gatewright/crd-types/meta/v1";
 import type {
@@ -49,13 +48,11 @@ export type ClassView = {
   readonly accepted: boolean;
   /** Whether the class's settings apply: it is accepted, or was before its parameters became invalid. */
   readonly isInEffect: boolean;
-  /** Its settings, with its named defaults. They have no name if the class refers to no MeshConfig. */
+  /** Its settings, with the defaults. They have no name if the class refers to no MeshConfig. */
   readonly mesh?: MeshConfig;
-  /** Set if the class has named defaults. */
-  readonly defaults?: DefaultsName;
-  /** For a class with named defaults, its MeshConfig without them. */
+  /** Its MeshConfig, without the defaults. */
   readonly stated?: MeshConfig;
-  /** Set for the class of a new installation, until the operator has given it its annotation and its reference. */
+  /** Set for the class of a new installation, until the operator has given it its reference. */
   readonly isNew?: true;
 };
 
@@ -440,8 +437,7 @@ export type ProviderUse = {
   readonly field: string;
   /** The provider's name, in a filter that has several providers. */
   readonly name?: string | undefined;
-  /** What to fetch. The field keeps this name because a release exports it. */
-  readonly order: ProviderFetchSpec;
+  readonly fetchSpec: ProviderFetchSpec;
   readonly backend?: { readonly key: string; readonly cluster: Cluster };
   /** Where Envoy itself fetches the keys while no operator responds: at `backend`, or else at the host of the URL. */
   readonly fallback?: { readonly key: string; readonly cluster: Cluster; readonly url: string };

@@ -3,8 +3,8 @@ import { type Ir, parseVirtualHostKey } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import { createFilterLayout, type LimitInstance, limitInstancesOfHost, withSmallClientTable } from "./filters/index.ts";
 
-/** The limits of a route table, by its key. Only released programs pass `isEarlier`: see `compat/xds.ts`. */
-export type TableLimits = (routeTable: string, isEarlier?: boolean) => readonly LimitInstance[];
+/** The limits of a route table, by its key. */
+export type TableLimits = (routeTable: string) => readonly LimitInstance[];
 
 const limitKey = (host: string, { place, counter }: LimitInstance): string =>
   `${parseVirtualHostKey(host).routeTable} ${place} ${counter}`;

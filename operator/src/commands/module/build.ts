@@ -28,12 +28,12 @@ const staticLinkHints: Readonly<Record<string, string>> = {
 
 /** Reads a module's file without loading its code. */
 export async function readModuleBuild(file: string): Promise<ModuleBuild> {
-  const { expectWasm, readNativeModule, envoyOfAbi } = await loadAuthoring();
+  const { assertWasm, readNativeModule, annotationVersionForAbi } = await loadAuthoring();
   const bytes = await readFile(file);
   const content = { bytes, sha256: hash("sha256", bytes) };
   try {
     if (file.endsWith(".wasm")) {
-      await expectWasm(file);
+      await assertWasm(file);
       // Wasm runs on any CPU architecture. Its image is labelled amd64, because that is the platform for which Istio
       // pulls plugins.
       return { ...content, form: "wasm", architecture: "amd64", missing: [], warnings: [] };
@@ -49,7 +49,14 @@ export async function readModuleBuild(file: string): Promise<ModuleBuild> {
       glibcMinor > imageGlibcMinor
         ? [`${file} needs glibc 2.${glibcMinor}, which may be newer than that of Envoy's image: build on Debian 12`]
         : [];
-    return { ...content, form: "dynamicModule", architecture, envoyVersion: envoyOfAbi(abiVersion), missing, warnings };
+    return {
+      ...content,
+      form: "dynamicModule",
+      architecture,
+      envoyVersion: annotationVersionForAbi(abiVersion),
+      missing,
+      warnings,
+    };
   } catch (error) {
     throw error instanceof ModuleFault ? new InputError(`${file}: ${error.message}`) : error;
   }

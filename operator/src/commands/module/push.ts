@@ -24,9 +24,9 @@ export type PushModuleOptions = ExtensionOptions & {
 /** Pushes one build, or one for each CPU architecture. Returns the TrafficExtension that runs them, as YAML. */
 export async function pushModule(image: string, files: readonly string[], options: PushModuleOptions): Promise<string> {
   const { env, report, caFile, insecure: isInsecure } = options;
-  const { packImage, parseReference, pushImage, versionAnnotation } = await loadAuthoring();
+  const { packImage, parseImageReference, pushImage, envoyVersionAnnotation } = await loadAuthoring();
   const target = image.replace(/^oci:\/\//, "");
-  const stem = parseReference(target).repository.split("/").at(-1);
+  const stem = parseImageReference(target).repository.split("/").at(-1);
   const sign = options.key === undefined ? undefined : await createImageSigner(options.key, env);
   const builds = await Promise.all(files.map(readModuleBuild));
   const { form, sha256 } = validateAndPickFirst(builds);
@@ -34,10 +34,10 @@ export async function pushModule(image: string, files: readonly string[], option
   const buildExtension = await readExtensionManifest(files[0] ?? "", form, options);
 
   const { metadata } = buildExtension({ url: target, sha256 });
-  const declaredVersion = options.envoyVersion ?? textOf(fieldOf(metadata["annotations"], versionAnnotation));
+  const declaredVersion = options.envoyVersion ?? textOf(fieldOf(metadata["annotations"], envoyVersionAnnotation));
   const packed = await (form === "wasm"
     ? packImage("plugin.wasm", builds, {})
-    : packImage(`lib${stem}.so`, builds, { [versionAnnotation]: resolveEnvoyVersion(builds, declaredVersion) }));
+    : packImage(`lib${stem}.so`, builds, { [envoyVersionAnnotation]: resolveEnvoyVersion(builds, declaredVersion) }));
   const authorities = caFile === undefined ? [] : [await readFile(caFile, "utf8")];
   await pushImage(target, packed, { env, authorities, isInsecure, ...(sign && { sign }) });
 

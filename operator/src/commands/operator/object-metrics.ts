@@ -4,7 +4,7 @@ import type { MetricDefinition } from "../../core/telemetry/index.ts";
 import { type DesiredStatus, statusKey } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 
-type ObjectMetricSources = Pick<Reconciler, "statuses" | "bugs"> & { readonly translation?: Reconciler["translation"] };
+type ObjectMetricSources = Pick<Reconciler, "statuses"> & Partial<Pick<Reconciler, "bugs" | "translation">>;
 
 export const objectMetrics = (tables: ObjectMetricSources): readonly MetricDefinition[] => [
   notServedMetric(tables),

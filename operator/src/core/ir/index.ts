@@ -38,12 +38,10 @@ export {
   parseConfigurationKey,
 } from "./configuration.ts";
 export { configurationTraits } from "./configuration-traits.ts";
-/** `ProxyKey` is the name that release 0.1 had for this type, kept for programs that use it. */
 export {
   configurationOfNodeCluster,
   discoveryModeOf,
   isFastPathTableName,
-  isLegacyRouteTableName,
   listenerKey,
   listenerName,
   nodeClusterOf,
@@ -56,7 +54,6 @@ export {
   routeTableKey,
   routeTableKeyOf,
   routeTableName,
-  supportsSharedFilterLists,
   virtualHostKey,
   virtualHostKeyOf,
   virtualHostName,

@@ -102,14 +102,13 @@ describe("createGraph()", () => {
     assert.deepEqual([entries(lines), graph.computations()], [[["b", "b: THREE"]], 3]);
   });
 
-  it("compares by content, except in the released derive()", () => {
+  it("compares by content", () => {
     const graph = createGraph();
     const words = graph.source<string>("words");
     const options = { keysOf: [words], compute: (key: string) => [words.get(key)?.length] };
     const tables = [
       graph.map("mapped", { from: words, compute: (word) => [word.length] }),
       graph.join("joined", options),
-      graph.derive("released", options),
     ];
     words.set("a", "one");
     graph.settle();
@@ -118,7 +117,7 @@ describe("createGraph()", () => {
     graph.settle();
     assert.deepEqual(
       changes.map((each) => each.take().size),
-      [0, 0, 1],
+      [0, 0],
     );
   });
 

@@ -102,8 +102,6 @@ export type Graph = {
   readonly map: <V, From>(name: string, options: MapOptions<V, From>) => Table<V>;
   /** Derives a table from the keys of others. */
   readonly join: <V>(name: string, options: DerivedOptions<V>) => Table<V>;
-  /** Like `join`, but compares by identity by default. Only for programs that were written against a release. */
-  readonly derive: <V>(name: string, options: DerivedOptions<V>) => Table<V>;
   /** Groups the keys of `table` by the names that `bucketsOf` returns. The sets are live: do not keep them. */
   readonly index: <V>(
     name: string,
@@ -417,7 +415,6 @@ export function createGraph(options: GraphOptions = {}): Graph {
     source,
     map,
     join,
-    derive: (name, { equal = Object.is, ...rest }) => join(name, { ...rest, equal }),
     index,
     deferrable: (create) => {
       isDeferrable = true;

@@ -45,8 +45,6 @@ export type ServerRef = {
   readonly transport?: "http" | "grpc";
   /** Set for a server of error pages, whose responses go to clients. */
   readonly purpose?: "errorPages";
-  /** @deprecated Use `purpose`. Programs of earlier releases read it. */
-  readonly isForClients?: true;
 };
 
 export type TypedForm<

@@ -69,9 +69,8 @@ export type WorkloadSources = {
   readonly proxies: Table<Proxy, GatewayKey>;
   readonly mesh: Table<MeshView>;
   readonly attachments: Table<AttachmentView>;
-  /** These two are optional, because programs written for earlier releases lack them. */
-  readonly serviceExtensions?: ServiceExtensions;
-  readonly serviceUses?: Table<readonly ServiceUse[]>;
+  readonly serviceExtensions: ServiceExtensions;
+  readonly serviceUses: Table<readonly ServiceUse[]>;
 };
 
 export function createWorkloads(
@@ -79,13 +78,14 @@ export function createWorkloads(
   { store, settings }: TranslationInputs,
   { classes, proxies, mesh, attachments, serviceExtensions, serviceUses: uses }: WorkloadSources,
 ): Table<ExtensionWorkload> {
-  const servicesOf =
-    uses && graph.index("extendedServicesOfGateways", uses, (all) => [...new Set(all.map(({ gateway }) => gateway))]);
+  const servicesOf = graph.index("extendedServicesOfGateways", uses, (all) => [
+    ...new Set(all.map(({ gateway }) => gateway)),
+  ]);
 
   function servicesAt(gateway: string, policy: ExtensionPolicy): readonly ServiceAtGateway[] {
-    return [...(servicesOf?.get(gateway) ?? [])].toSorted().flatMap((service) => {
-      const own = (uses?.get(service) ?? []).filter((use) => use.gateway === gateway && use.hasRequests);
-      const extensions = (serviceExtensions?.atGateways.get(service) ?? [])
+    return [...(servicesOf.get(gateway) ?? [])].toSorted().flatMap((service) => {
+      const own = (uses.get(service) ?? []).filter((use) => use.gateway === gateway && use.hasRequests);
+      const extensions = (serviceExtensions.atGateways.get(service) ?? [])
         .filter(({ isStated }) => isStated || policy.trafficExtensions?.atGateways)
         .map(({ key, ports }) => {
           const matched = own.filter((use) => ports.some(({ port }) => port === use.port));

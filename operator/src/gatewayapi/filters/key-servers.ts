@@ -12,12 +12,12 @@ import { translateUrlServer } from "./url-server.ts";
 
 /** Adds the fallback URL. If Envoy may not call it, the HTTPFilter `filter` stays valid without one. */
 export function withJwksFallback(filter: string, use: ProviderUse, inputs: FilterInputs): ProviderUse {
-  const { field, order, backend } = use;
-  const url = inputs.providers?.get(providerStateKey(order))?.provider?.keysUrl;
+  const { field, fetchSpec, backend } = use;
+  const url = inputs.providers?.get(providerStateKey(fetchSpec))?.provider?.keysUrl;
   if (url === undefined) return use;
   if (backend !== undefined) return { ...use, fallback: { ...backend, url } };
-  const key = urlBackendKey(order.id);
-  const cluster = translateUrlServer(filter, { field, url, authorities: order.authorities }, inputs, key);
+  const key = urlBackendKey(fetchSpec.id);
+  const cluster = translateUrlServer(filter, { field, url, authorities: fetchSpec.authorities }, inputs, key);
   return "reason" in cluster ? { ...use, noFallback: cluster.message } : { ...use, fallback: { key, cluster, url } };
 }
 

@@ -1,5 +1,5 @@
 // Resolves the identity providers of `jwt` and `oidc` filters, lists the JWKS that the operator must fetch, and limits
-// them for each namespace. The `order` of a use is its request for that fetch.
+// them for each namespace.
 import { hash } from "node:crypto";
 import { type HTTPFilter, HTTPFilterReasonKeysUnavailable } from "@gatewright/crd-types/config/v1";
 import {
@@ -43,7 +43,7 @@ export function withProviders(
     const use = resolveProviderUse(ref, field, values, sources);
     if (use !== undefined) uses.push(use);
     if (use === undefined || sources.states === undefined) return placeholderProvider(ref);
-    const state = sources.states.get(providerStateKey(use.order)) ?? {};
+    const state = sources.states.get(providerStateKey(use.fetchSpec)) ?? {};
     const { authorizationEndpoint, tokenEndpoint } = state.provider ?? {};
     if (state.provider && ref.needsEndpoints && !(authorizationEndpoint && tokenEndpoint)) {
       const message = "the discovery document has no valid authorization_endpoint and token_endpoint";
@@ -55,7 +55,7 @@ export function withProviders(
       missingKeyProblems.push({
         reason: HTTPFilterReasonKeysUnavailable,
         field,
-        message: describeJwksFailure(use.order, state),
+        message: describeJwksFailure(use.fetchSpec, state),
       });
       if (missingKeyProblems.length >= (ref.among ?? 1)) values.problems.push(...missingKeyProblems);
     }
@@ -118,7 +118,7 @@ function resolveProviderUse(
     ...(authorities !== undefined && { authorities }),
     ...jwksRefreshTimesOf(ref),
   };
-  return { field, name: ref.name, order: desired, ...(backend && { backend }) };
+  return { field, name: ref.name, fetchSpec: desired, ...(backend && { backend }) };
 }
 
 /** Why the keys are missing or old. */
@@ -155,14 +155,14 @@ export function createDesiredProviders(
 ): Table<readonly ProviderFetchSpec[]> {
   const fetching = graph.index("fetchingFilters", filters, namespaceIfFetching);
 
-  function withServers({ order, backend }: ProviderUse): ProviderFetchSpec {
-    if (backend === undefined) return order;
+  function withServers({ fetchSpec, backend }: ProviderUse): ProviderFetchSpec {
+    if (backend === undefined) return fetchSpec;
     const { name, origin, tls, endpoints: source } = backend.cluster;
     const servers =
       source.kind === "dns"
         ? [{ address: source.hostname, port: source.port }]
         : (endpoints.get(name)?.addresses ?? []).filter(({ isDraining }) => isDraining !== true);
-    return { ...order, backend: { service: `${origin.namespace}/${origin.name}`, servers, ...(tls && { tls }) } };
+    return { ...fetchSpec, backend: { service: `${origin.namespace}/${origin.name}`, servers, ...(tls && { tls }) } };
   }
 
   return graph.map("wantedProviders", {
@@ -196,7 +196,7 @@ export function enforceProviderQuota(
       let ids = new Set<string>();
       const overQuota: string[] = [];
       for (const key of keysOldestFirst(objects, keys)) {
-        const more = new Set([...ids, ...providersOf(translatedFilters.get(key)).map(({ order }) => order.id)]);
+        const more = new Set([...ids, ...providersOf(translatedFilters.get(key)).map(({ fetchSpec }) => fetchSpec.id)]);
         if (more.size > maxProviders) overQuota.push(key);
         else ids = more;
       }
@@ -218,7 +218,7 @@ export function enforceProviderQuota(
       }
       const paced = uses.map((use) => ({
         ...use,
-        order: { ...use.order, refreshMs: Math.max(use.order.refreshMs, quota.minPauseMs) },
+        fetchSpec: { ...use.fetchSpec, refreshMs: Math.max(use.fetchSpec.refreshMs, quota.minPauseMs) },
       }));
       return { ...view, providers: paced };
     },

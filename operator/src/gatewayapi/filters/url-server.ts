@@ -116,7 +116,10 @@ export const createUrlCaDeadlines = (
       if (view.kind !== "valid") return undefined;
       const servers = [
         { cluster: view.urlCluster, own: serverUrlOf(view)?.authorities },
-        ...providersOf(view).map(({ fallback, order }) => ({ cluster: fallback?.cluster, own: order.authorities })),
+        ...providersOf(view).map(({ fallback, fetchSpec }) => ({
+          cluster: fallback?.cluster,
+          own: fetchSpec.authorities,
+        })),
       ].filter(({ cluster }) => cluster?.tls?.authorities.kind === "bundle");
       if (servers.length === 0) return undefined;
       const bundles = servers.map(

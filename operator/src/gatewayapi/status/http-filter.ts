@@ -382,15 +382,15 @@ function keysFreshConditions(view: FilterView, states: TranslationInputs["provid
   const uses = providersOf(view);
   if (states === undefined || uses.length === 0) return [];
   const problem = joinProblems(
-    uses.flatMap(({ field, order }): readonly Problem[] => {
-      const state = states.get(providerStateKey(order)) ?? {};
+    uses.flatMap(({ field, fetchSpec }): readonly Problem[] => {
+      const state = states.get(providerStateKey(fetchSpec)) ?? {};
       if (state.provider !== undefined && state.failure === undefined) return [];
       const reason = state.provider === undefined ? HTTPFilterReasonKeysUnavailable : HTTPFilterReasonFetchFailed;
-      return [{ reason, field, message: describeJwksFailure(order, state) }];
+      return [{ reason, field, message: describeJwksFailure(fetchSpec, state) }];
     }),
   );
   if (problem !== undefined) return [falseCondition(HTTPFilterConditionKeysFresh, problem)];
-  const seconds = Math.max(...uses.map(({ order }) => order.refreshMs)) / 1_000;
+  const seconds = Math.max(...uses.map(({ fetchSpec }) => fetchSpec.refreshMs)) / 1_000;
   const [why] = uses.flatMap(({ noFallback }) => noFallback ?? []);
   const gap = why === undefined ? "" : `; a new key needs a running operator, because ${why}`;
   const message = `the keys are fetched every ${seconds} s${gap}`;

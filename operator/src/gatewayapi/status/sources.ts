@@ -1,5 +1,6 @@
 import type { ChainLimit, ClientSettings, Cluster, Listener, Proxy, VirtualHost } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
+import type { ServedHosts } from "../attach/index.ts";
 import type { BackendReports } from "../backends/index.ts";
 import type { Budgets } from "../budgets/index.ts";
 import type { TranslatedExtensions } from "../extensions/index.ts";
@@ -32,6 +33,7 @@ export type StatusSources = {
   readonly serviceFilters: Table<ServiceFilters>;
   /** Keyed by `parentKey`. */
   readonly listenerGroups: Table<ListenerGroup>;
+  readonly served: ServedHosts;
   readonly backendsOfRoute: Table<readonly string[]>;
   readonly tlsPolicies: Table<BackendTlsView>;
   readonly gateways: Table<GatewayView>;
@@ -41,11 +43,11 @@ export type StatusSources = {
   /** Keyed by the key of a route table. */
   readonly http3: Table<Http3View>;
   /** Keyed by the key of a route table. */
-  readonly splitViews?: Table<SplitView>;
-  readonly httpsTables?: HttpsTables;
-  readonly smallLimitTables?: Table<true>;
+  readonly splitViews: Table<SplitView>;
+  readonly httpsTables: HttpsTables;
+  readonly smallLimitTables: Table<true>;
   /** Keyed by the key of a route table. */
-  readonly chainLimits?: Table<ChainLimit>;
+  readonly chainLimits: Table<ChainLimit>;
   readonly mesh: Table<MeshView>;
   readonly xmeshes: Table<XMeshView>;
   readonly overlapsOf: OverlapsOf;
@@ -53,20 +55,20 @@ export type StatusSources = {
   readonly virtualHosts: Table<VirtualHost>;
   readonly attachments: Table<AttachmentView>;
   readonly backendLimits: Table<BackendLimits>;
-  readonly clientSettings?: Table<ClientSettings>;
+  readonly clientSettings: Table<ClientSettings>;
   readonly servicePolicies: ServicePolicies;
-  readonly clusters?: Table<Cluster>;
-  readonly inFlight?: InFlightLimits;
-  readonly failover?: Failover;
-  readonly budgets?: Budgets;
-  readonly guards?: RequiredGuards;
-  readonly enrolments?: Enrolments;
-  readonly enrolledPods?: EnrolledPods;
+  readonly clusters: Table<Cluster>;
+  readonly inFlight: InFlightLimits;
+  readonly failover: Failover;
+  readonly budgets: Budgets;
+  readonly guards: RequiredGuards;
+  readonly enrolments: Enrolments;
+  readonly enrolledPods: EnrolledPods;
   readonly backendTraffic: BackendTrafficPolicies;
-  readonly backendReports?: BackendReports;
+  readonly backendReports: BackendReports;
   readonly rules: Table<RulesView>;
-  readonly filterTargets?: FilterTargets;
-  readonly grants?: Grants;
-  readonly rateLimitService?: RateLimitService;
+  readonly filterTargets: FilterTargets;
+  readonly grants: Grants;
+  readonly rateLimitService: RateLimitService;
   readonly telemetry: Table<TelemetryView>;
 };

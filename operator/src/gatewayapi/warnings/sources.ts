@@ -10,12 +10,11 @@ export type WarningSources = {
   readonly attachments: Table<AttachmentView>;
   readonly classes: Table<ClassView>;
   readonly rules: Table<RulesView>;
-  /** Optional, because programs written for earlier releases build these sources without it. */
-  readonly served?: ServedHosts;
+  readonly served: ServedHosts;
   /** Keyed by `parentKey`. */
   readonly listenerGroups: Table<ListenerGroup>;
-  readonly proxies?: Table<Proxy>;
-  readonly telemetry?: Table<TelemetryView>;
-  readonly clientSettings?: Table<ClientSettings>;
-  readonly guards?: RequiredGuards;
+  readonly proxies: Table<Proxy>;
+  readonly telemetry: Table<TelemetryView>;
+  readonly clientSettings: Table<ClientSettings>;
+  readonly guards: RequiredGuards;
 };

@@ -5,7 +5,6 @@ import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1
 import type { VirtualHost } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { type Store, storeKeyOf } from "../../core/store/index.ts";
-import { createServedHosts } from "../attach/index.ts";
 import { parseParentKey } from "../listener-parents.ts";
 import type { Problem } from "../problem.ts";
 import { parseRouteKey } from "../route-objects.ts";
@@ -93,7 +92,7 @@ export function createWarnings(
 
   const ofPruning = createPruningWarnings(graph, store);
   const ofLogins = createLoginWarnings(graph, store, sources);
-  const served = sources.served ?? createServedHosts(graph, sources.listenerGroups);
+  const { served } = sources;
   const ofHostnames = createHostnameWarnings(sources.listenerGroups, served);
   const ofListenerGuards = createListenerGuardWarnings(graph, sources.listenerGroups, served);
   const ofRules = createRuleWarnings(graph, store);

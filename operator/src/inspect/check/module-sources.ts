@@ -49,9 +49,9 @@ export function reportPlainHttpSources({ store: { objects }, filters }: Translat
     for (const [kind, database] of geoIpDatabasesOf(objects.MeshConfig.get(key)))
       report("MeshConfig", key, databaseField(kind), database, [fetch]);
   for (const key of filters.keys())
-    for (const { field, order, backend } of providersOf(filters.get(key))) {
-      const message = backend === undefined && jwksUrlWarning(order.keysUrl ?? order.issuer ?? "", policies);
-      const at = `${field}.${order.keysUrl === undefined ? "issuer" : "keysURL"}`;
+    for (const { field, fetchSpec, backend } of providersOf(filters.get(key))) {
+      const message = backend === undefined && jwksUrlWarning(fetchSpec.keysUrl ?? fetchSpec.issuer ?? "", policies);
+      const at = `${field}.${fetchSpec.keysUrl === undefined ? "issuer" : "keysURL"}`;
       if (message)
         reporter.report({ kind: "HTTPFilter", key, field: at, rule: "plain-http", severity: "warning", message });
     }

@@ -4,7 +4,7 @@ import {
   type Bug,
   createBugContainment,
   createTranslation,
-  type InspectedTranslation,
+  type Translation,
   type Placement,
   type ProxyState,
   type RejectedConfig,
@@ -16,7 +16,7 @@ import { type Change, createStore, type Store, type StoredKind } from "../../cor
 import { assumedModule, type ModuleState } from "../../modules/index.ts";
 import { checkExtension, createResourceCloser, createXdsTables, type XdsTables } from "../../xds/index.ts";
 
-export type Translated = InspectedTranslation & {
+export type Translated = Translation & {
   readonly store: Store;
   readonly settings?: TranslationSettings;
   readonly xds: XdsTables;

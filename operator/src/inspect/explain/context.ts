@@ -1,5 +1,5 @@
 // What `gatewright explain` works on: the tables of a finished translation, and which objects the user may see.
-import type { InspectedTranslation } from "../../gatewayapi/index.ts";
+import type { Translation } from "../../gatewayapi/index.ts";
 import { type Origin, resourceUseKey } from "../../core/ir/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import type { XdsTables } from "../../xds/index.ts";
@@ -7,7 +7,7 @@ import { namespaceOf, type ObjectFieldRef } from "../overview/index.ts";
 import type { StepSource } from "./explanation.ts";
 import type { SentResources } from "./replay/index.ts";
 
-export type TranslationTables = InspectedTranslation & { readonly store: Store; readonly xds: XdsTables };
+export type TranslationTables = Translation & { readonly store: Store; readonly xds: XdsTables };
 
 export type ExplainOptions = {
   /** `file:line` of an object or one of its fields. */

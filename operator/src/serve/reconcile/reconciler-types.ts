@@ -1,6 +1,5 @@
 // The interface of the reconciler, the loop that turns Kubernetes objects into xDS resources and statuses. A round is
 // one pass of that loop, and a table is its cache of one step's results, by key.
-import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type {
   Bug,
   DesiredStatus,
@@ -12,7 +11,6 @@ import type {
   Translation,
   TranslationSettings,
   Unavailability,
-  UsableCertificate,
 } from "../../gatewayapi/index.ts";
 import type { ConfigurationKey, GatewayKey, Ir, NodeReport } from "../../core/ir/index.ts";
 import type { Clock, Graph, GraphOptions, InspectedTable, Logger, Sensitive, Table } from "../../core/lib/index.ts";
@@ -107,20 +105,14 @@ export type Reconciler = {
   readonly adopt: (replica: string, rejections: readonly SharedRejection[] | undefined) => void;
   /** Takes over the quarantined objects of a replica that has ended; they stay left out until they change. */
   readonly inherit: (replica: string) => void;
-  /** The last known good inputs. Optional, since programs for earlier releases build a reconciler without it. */
-  readonly memory?: Pick<LastKnownGoodStore, "restore" | "watch"> & Pick<LastKnownGoodStore["table"], "get">;
-  /** This method and the next are the released forms of `memory.restore`. */
-  readonly recall: (
-    owner: { readonly kind: "GatewayClass" | "XMesh"; readonly name: string },
-    config: MeshConfig,
-  ) => void;
-  readonly recallCertificate?: (key: string, certificate: UsableCertificate) => void;
+  /** The last known good inputs. */
+  readonly memory: Pick<LastKnownGoodStore, "restore" | "watch"> & Pick<LastKnownGoodStore["table"], "get">;
   /** Resolves when everything so far is translated and published. */
   readonly settled: () => Promise<void>;
   /** Calls `listener` after each round. Returns a function that unsubscribes. */
   readonly onRound: (listener: (round: Round) => void) => () => void;
   /** The steps of translation that throw now. */
-  readonly bugs?: () => readonly Bug[];
+  readonly bugs: () => readonly Bug[];
   /** How often derived functions have run, as a measure of work. */
   readonly computations: () => number;
   /** All tables, for debugging. Call it within `read`. Their values contain secrets. */

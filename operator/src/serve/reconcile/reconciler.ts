@@ -70,9 +70,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     options.providers && createFeed(providerFeedSource(options.providers, translation), sources.providers, enqueue);
   const { databases } = options.modules ?? {};
   const databaseFeed =
-    databases &&
-    translation.databaseOrders &&
-    createFeed(databaseFeedSource(databases, translation.databaseOrders), sources.databases, enqueue);
+    databases && createFeed(databaseFeedSource(databases, translation.databaseOrders), sources.databases, enqueue);
   const statisticsFeeds = options.readStatistics
     ? [
         createLuaViolationFeed(ir, sources.stoppedScripts, options.readStatistics, { clock, enqueue }),

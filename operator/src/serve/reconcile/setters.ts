@@ -18,8 +18,6 @@ type Setters = Pick<
   | "adopt"
   | "inherit"
   | "memory"
-  | "recall"
-  | "recallCertificate"
 >;
 
 /**
@@ -78,7 +76,5 @@ export function createSetters(
     adopt: (replica, replicaRejections) => enqueue(() => rejections.adopt(replica, replicaRejections)),
     inherit: (replica) => enqueue(() => rejections.inherit(replica)),
     memory: { get: memory.table.get, watch: memory.watch, restore },
-    recall: ({ kind, name }, config) => restore({ kind, key: name, config }),
-    recallCertificate: (key, certificate) => restore({ kind: "Secret", key, certificate }),
   };
 }

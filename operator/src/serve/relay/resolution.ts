@@ -20,8 +20,6 @@ export type ReadyFile = Pick<ReadyModule, "kind" | "sha256" | "acceptsRouteConfi
   readonly path: string;
   /** Where Envoy keeps what it downloads. Undefined if it reads `path` instead. */
   readonly downloadFolder: string | undefined;
-  /** @deprecated Resolve to `previous`. With it, a route table's own instance keeps the settings that it has accepted, if any. */
-  readonly rejectsSettings?: { readonly accepted: NativeBuild | undefined };
   /**
    * A number that changes the filter's bytes, so that Envoy loads it anew. Envoy 1.40 accepts a filter unchecked if it
    * equals the previous one, even if it rejected that one for a missing download.

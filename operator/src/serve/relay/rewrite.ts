@@ -188,11 +188,8 @@ function rewriteModuleUse(use: ModuleUse, resolve: ResolveModule): RewriteOutcom
   if (resolution.kind === "previous") return rewrittenFilter(resolution.build, resolve);
   if (resolution.kind !== "ready")
     return buildFailStrategyFilter(usage, resolution.kind === "failed" && resolution.failOpen);
-  const { rejectsSettings, ...file } = resolution;
-  if (usage === "table" && rejectsSettings !== undefined)
-    return rejectsSettings.accepted ? rewrittenFilter(rejectsSettings.accepted, () => file, true) : "unusable";
-  const specifier = localSource(use, file);
-  if (specifier === undefined) return redirectDownload(remote, reference, file);
+  const specifier = localSource(use, resolution);
+  if (specifier === undefined) return redirectDownload(remote, reference, resolution);
   source.specifier = { case: "local", value: create(DataSourceSchema, { specifier }) };
   return "changed";
 }

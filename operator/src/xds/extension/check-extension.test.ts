@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { create, type JsonObject } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { messageToJson } from "../../core/proto/index.ts";
-import { checkExtension, defaultFilters, knownFilters } from "./index.ts";
+import { checkExtension, defaultExtensionFilters, knownFilters } from "./index.ts";
 import { goodCases, refusedCases } from "./testing/cases.ts";
 
 const everything = [...knownFilters.keys()];
@@ -63,7 +63,8 @@ describe("checkExtension()", () => {
 
   describe("the allow-list", () => {
     it("has safe filters by default", () => {
-      for (const name of [h2m, mutation, rbac, "envoy.filters.http.csrf"]) assert.ok(defaultFilters.includes(name));
+      for (const name of [h2m, mutation, rbac, "envoy.filters.http.csrf"])
+        assert.ok(defaultExtensionFilters.includes(name));
       const buffer = goodCases.filter(({ filter }) => filter === "envoy.filters.http.buffer");
       assert.ok(buffer.length > 0);
       for (const spec of buffer) {

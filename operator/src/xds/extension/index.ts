@@ -2,7 +2,7 @@ export { checkExtension } from "./check-extension.ts";
 export { withoutCredentials } from "./credentials.ts";
 export { deprecatedFields } from "./deprecated-fields.ts";
 export {
-  defaultExtensionFilters as defaultFilters,
+  defaultExtensionFilters,
   type KnownFilter,
   knownFilters,
 } from "../../filters/index.ts";

@@ -22,8 +22,6 @@ import { everyPath } from "./route-init.ts";
  * changed.
  */
 type RoutesOutline = {
-  /** Whether no filter can make Envoy select the route again. Released programs can read it. */
-  readonly keepsRoute: boolean;
   /** The index of the route that a shared list can replace; -1 if there is none. */
   readonly methodRoute: number;
   /** Whether the last route is a catch-all that no request reaches. */
@@ -49,7 +47,6 @@ const everyRequest = create(RouteMatchSchema, everyPath);
  * instead. But if a filter can make Envoy select the route again, only the route sees the request's final method.
  */
 const outlineRoutes = ({ routes, typedPerFilterConfig }: VirtualHost, keepsRoute: boolean): RoutesOutline => ({
-  keepsRoute,
   methodRoute: keepsRoute ? routes.findIndex(({ name }) => name === methodCaseRouteName) : -1,
   endsInVain: routes.at(-1)?.name === catchAllRouteName && deepEqual(routes.at(-2)?.match, everyRequest),
   hasListOfRules: listFilterName in typedPerFilterConfig,
