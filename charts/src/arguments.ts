@@ -46,7 +46,7 @@ Options of install:
 Options of release:
   --image IMAGE            the operator's image (required)
   --version VERSION        the Helm chart's version (default the tag of the image)
-  --output FOLDER          the folder; files of an earlier release in it are replaced (default release)
+  --output FOLDER          the folder; a release in it is replaced (default release)
 
 Options of schemas:
   --output FOLDER          the folder (default schemas)

@@ -1,6 +1,6 @@
 /** @module @gatewright/charts */
 
-export { type Channel, channels, Crds, ExtensionCrds, GatewayApiCrds, type Overlay, overlays } from "./crds.ts";
+export { type Channel, Crds, ExtensionCrds, GatewayApiCrds, type Overlay } from "./crds.ts";
 export type { InstallationProps } from "./install-options.ts";
 export { Installation } from "./installation.ts";
 export { MeshNodes } from "./mesh-nodes.ts";
@@ -10,13 +10,7 @@ export { Operator } from "./operator.ts";
 export { OperatorDashboard } from "./operator-dashboard.ts";
 export { OperatorGuard } from "./operator-guard.ts";
 export { type OperatorOptions } from "./operator-options.ts";
-export {
-  operatorCreatedKinds as madeKinds,
-  MeshRoleBinding,
-  OperatorRoles,
-  readKinds,
-  kindsWithWrittenStatus as reportedKinds,
-} from "./operator-roles.ts";
+export { MeshRoleBinding, OperatorRoles } from "./operator-roles.ts";
 export { type MonitoringOptions, OperatorAlerts, OperatorServiceMonitor } from "./operator-monitoring.ts";
 export { MeshNetworkPolicy, OperatorNetworkPolicy } from "./operator-network-policy.ts";
 export { OperatorWebhook } from "./operator-webhook.ts";

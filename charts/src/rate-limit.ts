@@ -97,8 +97,7 @@ export class RateLimitService extends Chart {
       replicas: 1,
       // The old Valkey keeps serving its open connections while new pods of the rate limit service start.
       minReadySeconds: 20,
-      // The Service must not select the store of an earlier release, which has no password and fails connections that
-      // send one.
+      // During an upgrade, the Service must not select a store without a password, which fails connections that send one.
       marks: { "gatewright.dev/password": "required" },
       port: { name: "valkey", port: storePort },
       container: {

@@ -6,21 +6,19 @@ import { buildReleaseFiles, writeRelease } from "./release.ts";
 
 const chartWith = (template: string) =>
   new Map([
-    ["gatewright/Chart.yaml", ""],
-    [`gatewright/templates/${template}`, ""],
+    ["gatewright-chart/Chart.yaml", ""],
+    [`gatewright-chart/templates/${template}`, ""],
   ]);
 
 describe("buildReleaseFiles()", () => {
-  it("leaves the GatewayClass to the operator, except in Helm's charts", () => {
+  it("leaves the GatewayClass to the operator, except in Helm's chart", () => {
     const files = buildReleaseFiles({ version: "1.0.0", image: "operator" });
     const having = (pattern: RegExp) => [...files].flatMap(([name, text]) => (pattern.test(text) ? name : []));
     assert.deepEqual(having(/^kind: GatewayClass$/m), [
       "gatewright-chart/templates/operator.yaml",
       "gatewright-chart/templates/class-settings.yaml",
-      "gatewright/templates/operator.yaml",
-      "gatewright/templates/class-settings.yaml",
     ]);
-    assert.deepEqual(having(/--gateway-class=gatewright/), ["install.yaml"]);
+    assert.deepEqual(having(/--gateway-class=gatewright-chart/), ["install.yaml"]);
     assert.match(
       files.get("base.yaml") ?? "",
       /kind: Namespace\nmetadata:\n {2}annotations:\n.*Delete=false\n.*prune: disabled/,
@@ -35,18 +33,18 @@ describe("buildReleaseFiles()", () => {
 describe("writeRelease()", () => {
   let folder: string;
   beforeEach(() => (folder = temporaryFolder("release")));
-  const files = () => readdirSync(join(folder, "gatewright"), { recursive: true, encoding: "utf8" }).toSorted();
+  const files = () => readdirSync(join(folder, "gatewright-chart"), { recursive: true, encoding: "utf8" }).toSorted();
 
-  it("replaces the templates of an earlier release, and keeps the user's values", () => {
+  it("replaces the templates that the folder has, and keeps the user's values", () => {
     writeRelease(folder, chartWith("old.yaml"));
-    writeFileSync(join(folder, "gatewright/values-prod.yaml"), "");
+    writeFileSync(join(folder, "gatewright-chart/values-prod.yaml"), "");
     writeRelease(folder, chartWith("new.yaml"));
     assert.deepEqual(files(), ["Chart.yaml", "templates", "templates/new.yaml", "values-prod.yaml"]);
   });
 
   it("leaves another folder of the chart's name alone", () => {
-    mkdirSync(join(folder, "gatewright/crds"), { recursive: true });
-    assert.throws(() => writeRelease(folder, chartWith("new.yaml")), /gatewright exists and is not a Helm chart/);
+    mkdirSync(join(folder, "gatewright-chart/crds"), { recursive: true });
+    assert.throws(() => writeRelease(folder, chartWith("new.yaml")), /gatewright-chart exists and is not a Helm chart/);
     assert.deepEqual(files(), ["crds"]);
   });
 });

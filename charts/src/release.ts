@@ -1,10 +1,10 @@
-// Writes the files of a release: YAML for kubectl, the Helm charts, and health checks for Argo CD and Flux.
+// Writes the files of a release: YAML for kubectl, the Helm chart, and health checks for Argo CD and Flux.
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { App, type Chart, Yaml } from "cdk8s";
 import { ExtensionCrds, GatewayApiCrds } from "./crds.ts";
 import { healthChecks } from "./health-checks.ts";
-import { chartFolders, helmCharts, subcharts } from "./helm/helm-chart.ts";
+import { chartFolder, helmChart, subcharts } from "./helm/helm-chart.ts";
 import { Installation } from "./installation.ts";
 
 export type ReleaseOptions = { readonly version: string; readonly image: string };
@@ -27,23 +27,18 @@ export function buildReleaseFiles({ version, image }: ReleaseOptions): ReadonlyM
     ["base.yaml", Yaml.stringify(...objects.filter(({ kind }) => keptKinds.has(kind)))],
     ["install.yaml", Yaml.stringify(...objects.filter(({ kind }) => !keptKinds.has(kind)))],
     ...healthChecks(),
-    ...helmCharts({ version, image }),
+    ...helmChart({ version, image }),
   ]);
 }
 
-/**
- * Replaces an earlier release. Throws if a chart's folder exists but holds no Helm chart, as when `gatewright` is a
- * checkout of this repository.
- */
+/** Replaces the release in a folder. Throws if the chart's folder exists but holds no Helm chart. */
 export function writeRelease(folder: string, files: ReadonlyMap<string, string>): void {
-  const charts = chartFolders.map((name) => path.join(folder, name));
-  for (const chart of charts)
-    if (existsSync(chart) && !existsSync(path.join(chart, "Chart.yaml")))
-      throw new Error(`${chart} exists and is not a Helm chart; choose another folder`);
-  // Remove the old files first, or Helm would install those that only the earlier release has.
-  for (const chart of charts)
-    for (const part of [...subcharts.map((name) => `charts/${name}`), "crds", "templates"])
-      rmSync(path.join(chart, part), { recursive: true, force: true });
+  const chart = path.join(folder, chartFolder);
+  if (existsSync(chart) && !existsSync(path.join(chart, "Chart.yaml")))
+    throw new Error(`${chart} exists and is not a Helm chart; choose another folder`);
+  // Remove the old files first, or Helm would install those that the new chart lacks.
+  for (const part of [...subcharts.map((name) => `charts/${name}`), "templates"])
+    rmSync(path.join(chart, part), { recursive: true, force: true });
   writeFiles(folder, files);
 }
 

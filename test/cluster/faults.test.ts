@@ -1,7 +1,7 @@
 // Injects faults around an operator in a real cluster, one at a time, while a Gateway gets constant traffic. Unaffected
 // requests must never fail, and after each fault changes must be served and reported again.
 import assert from "node:assert/strict";
-import { formerSettings } from "@gatewright/crd-types/internal";
+import { formerSettings } from "../../charts/src/helm/stored-settings.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { bareManifest, filterRef } from "../support/manifest.ts";

@@ -2,7 +2,7 @@
 // `npm run conformance -- --prepare` does that.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { App, type Chart, Yaml } from "cdk8s";
 import { parseAllDocuments, stringify } from "yaml";
@@ -128,7 +128,7 @@ describe("the Helm chart", function () {
   };
 
   it("has nothing that helm lint finds", () => {
-    const { status, stdout, stderr } = helm("lint", "--strict", "gatewright-chart", "gatewright");
+    const { status, stdout, stderr } = helm("lint", "--strict", "gatewright-chart");
     assert.equal(status, 0, stdout + stderr);
     assert.doesNotMatch(stdout, /\[(WARNING|ERROR)\]/);
   });
@@ -184,7 +184,6 @@ describe("the Helm chart", function () {
 
   it("has only our CRDs, and no guard, with sharedCrds=false", () => {
     assert.deepEqual(printedCrds("--set=sharedCrds=false"), ownCrds());
-    assert.match(helm("template", "edge", "gatewright", "--set=sharedCrds=false").stderr, /use gatewright-chart/);
   });
 
   it("gives Flux, which would overwrite them, no shared CRDs with the values of the guide", () => {
@@ -197,13 +196,6 @@ describe("the Helm chart", function () {
   it("refuses a Kubernetes that is too old, and accepts the versions of platforms", () => {
     assert.match(helm("template", "edge", "gatewright-chart", "--kube-version=1.30.14").stderr, />=1\.31/);
     assert.equal(helm("template", "edge", "gatewright-chart", "--kube-version=1.31.0-eks-2d5f260").status, 0);
-  });
-
-  it("has a deprecated copy with the same objects and the earlier paths", () => {
-    const { stdout, stderr } = helm("template", "edge", "gatewright");
-    assert.equal(stdout, helm("template", "edge", "gatewright-chart").stdout);
-    assert.match(stderr, /deprecated/);
-    assert.ok(existsSync(path.join(folder, "gatewright/crds/httpfilters.config.aether.io.yaml")));
   });
 
   it("prints an example that can be pasted into a shell", () => {

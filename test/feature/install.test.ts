@@ -1,16 +1,9 @@
 // What the installer lets the operator do is what the operator does.
 import assert from "node:assert/strict";
-import {
-  madeKinds,
-  Operator,
-  OperatorGuard,
-  OperatorRoles,
-  OperatorWebhook,
-  readKinds,
-  reportedKinds,
-} from "@gatewright/charts";
+import { Operator, OperatorGuard, OperatorRoles, OperatorWebhook } from "@gatewright/charts";
 import { kinds } from "@gatewright/crd-types";
 import { Testing } from "cdk8s";
+import { kindsWithWrittenStatus, operatorCreatedKinds, readKinds } from "../../charts/src/operator-roles.ts";
 import { webhookConfigurationName, webhookService } from "../../operator/src/serve/admission/index.ts";
 import type { DesiredStatus } from "../../operator/src/gatewayapi/index.ts";
 import { infraKinds } from "../../operator/src/cluster/infra/index.ts";
@@ -67,11 +60,11 @@ const read = ["get", "list", "watch"];
 describe("the installer", () => {
   it("names the kinds that the operator reads, and those that it makes", () => {
     assert.deepEqual(readKinds.toSorted(), Object.keys(storedKinds).toSorted());
-    assert.deepEqual(madeKinds.toSorted(), infraKinds.map(({ kind }) => kind).toSorted());
+    assert.deepEqual(operatorCreatedKinds.toSorted(), infraKinds.map(({ kind }) => kind).toSorted());
     const made = Object.fromEntries(
       infraKinds.map(({ kind, group, version, plural }) => [kind, { group, version, plural }]),
     );
-    for (const name of madeKinds) {
+    for (const name of operatorCreatedKinds) {
       const { group, version, plural } = kinds[name];
       assert.deepEqual(made[name], { group, version, plural });
     }
@@ -100,13 +93,13 @@ describe("the installer", () => {
       XBackendTrafficPolicy: true,
       XTelemetryPolicy: true,
     };
-    assert.deepEqual(reportedKinds.toSorted(), Object.keys(reported).toSorted());
+    assert.deepEqual(kindsWithWrittenStatus.toSorted(), Object.keys(reported).toSorted());
   });
 
   it("lets the operator do in all namespaces what it must, and nothing else", () => {
     const expected = [
       ...grants(read, ...pathsOf([...new Set([...Object.keys(storedKinds), ...infraKinds.map(({ kind }) => kind)])])),
-      ...grants(["patch"], ...pathsOf(reportedKinds, "/status")),
+      ...grants(["patch"], ...pathsOf(kindsWithWrittenStatus, "/status")),
       ...grants(["create", "patch"], "events.k8s.io/events"),
       ...grants(["create", "delete", "patch"], ...pathsOf(infraKinds.map(({ kind }) => kind))),
       ...grants(["patch"], ...pathsOf(["GatewayClass"])),

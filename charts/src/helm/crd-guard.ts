@@ -11,8 +11,7 @@
 // or a Job in place of `crds/` cannot see `--include-crds` and `--skip-crds`, so pipelines would begin to replace or to
 // prune CRDs. A `resourceVersion` that never matches would also fail for identical CRDs.
 //
-// `helm lint` accepts only CRDs in `crds/`, so the guard is in a subchart; `--with-subcharts` still complains. Users'
-// scripts read `release/gatewright/crds/`, so that chart stays, and the one with the guard has a new folder.
+// `helm lint` accepts only CRDs in `crds/`, so the guard is in a subchart; `--with-subcharts` still complains.
 import { stringify } from "yaml";
 import { versionCondition } from "../version-condition.ts";
 

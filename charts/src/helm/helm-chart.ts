@@ -1,4 +1,4 @@
-// Generates the files of the released Helm charts from the cdk8s charts: templates, values, schema and CRDs.
+// Generates the files of the Helm chart from the cdk8s charts: templates, values, schema and CRDs.
 import { supportedReleases } from "@gatewright/crd-types";
 import { App, type Chart } from "cdk8s";
 import { stringify } from "yaml";
@@ -18,7 +18,6 @@ import { Operator } from "../operator.ts";
 import { RateLimitService } from "../rate-limit.ts";
 import { UserRoles } from "../user-roles.ts";
 import { adjustmentFiles, wrapWithAdjustments } from "./adjust-template.ts";
-import { channelCheck } from "./channel-check.ts";
 import { crdGuard, crdGuardRemoval, type Manifest, withGuardAnnotation } from "./crd-guard.ts";
 import { helmTemplateOf, placeholderOptions } from "./template.ts";
 import { helmValueDefinitions, parentValues, requiredValues } from "./values.ts";
@@ -30,36 +29,9 @@ export type HelmChartOptions = { readonly version: string; readonly image: strin
 
 type File = readonly [path: string, text: string];
 
-type ChartCrds = { readonly own: readonly Manifest[]; readonly shared: readonly Manifest[] };
+export const chartFolder = "gatewright-chart";
 
 export const subcharts = ["shared-crds", "crds"] as const;
-
-/** The files in which our two Helm charts differ, by each chart's folder. crd-guard.ts says why there are two. */
-const filesByChartFolder: Readonly<Record<string, (version: string, crds: ChartCrds) => readonly File[]>> = {
-  "gatewright-chart": (version, { own, shared }) => [
-    // Helm installs the subcharts in this order, so our CRDs are not left behind if it fails at a shared one.
-    chartFile(version, {
-      dependencies: [
-        { name: "shared-crds", version, condition: "sharedCrds" },
-        { name: "crds", version },
-      ],
-    }),
-    ["templates/crd-guard-removal.yaml", crdGuardRemoval],
-    // The CRDs and their guard are in subcharts, because `helm lint` would reject the guard in the chart's own `crds/`.
-    ...subcharts.map((name): File => [`charts/${name}/Chart.yaml`, stringify({ apiVersion: "v2", name, version })]),
-    crdFile(crdGuard, "charts/shared-crds/crds/0-"),
-    ...shared.map((crd) => crdFile(withGuardAnnotation(crd), "charts/shared-crds/crds/")),
-    ...own.map((crd) => crdFile(crd, "charts/crds/crds/")),
-  ],
-  // The earlier layout of the chart, which stays because existing scripts use its paths.
-  gatewright: (version, { own, shared }) => [
-    chartFile(version, { deprecated: true }),
-    ["templates/channel-check.yaml", channelCheck],
-    ...[...own, ...shared].map((crd) => crdFile(crd, "crds/")),
-  ],
-};
-
-export const chartFolders: readonly string[] = Object.keys(filesByChartFolder);
 
 type SynthesizedObject = {
   readonly kind: string;
@@ -98,22 +70,29 @@ function templateOfChart(chart: Chart, condition?: string, byKind = conditionsBy
   return wrapInIf(condition, objects.join(""));
 }
 
-export function helmCharts({ version, image }: HelmChartOptions): readonly File[] {
+export function helmChart({ version, image }: HelmChartOptions): readonly File[] {
   const app = new App();
-  const common = commonFiles(app, image);
-  const crds: ChartCrds = {
-    own: new Crds(app, "crds", "none").toJson(),
-    shared: [new GatewayApiCrds(app, "gateway-api-crds", "standard"), new ExtensionCrds(app, "extension-crds")].flatMap(
-      (chart) => chart.toJson(),
-    ),
-  };
-  return Object.entries(filesByChartFolder).flatMap(([folder, layout]) =>
-    [...layout(version, crds), ...common].map(([name, text]): File => [`${folder}/${name}`, text]),
-  );
+  const files = [chartFile(version), ...crdFiles(app, version), ...templateFiles(app, image)];
+  return files.map(([name, text]) => [`${chartFolder}/${name}`, text]);
+}
+
+/** The CRDs and their guard are in subcharts, because `helm lint` would reject the guard in the chart's own `crds/`. */
+function crdFiles(app: App, version: string): readonly File[] {
+  const own = new Crds(app, "crds", "none").toJson();
+  const shared = [new GatewayApiCrds(app, "gateway-api-crds", "standard"), new ExtensionCrds(app, "extension-crds")];
+  return [
+    ["templates/crd-guard-removal.yaml", crdGuardRemoval],
+    ...subcharts.map((name): File => [`charts/${name}/Chart.yaml`, stringify({ apiVersion: "v2", name, version })]),
+    crdFile(crdGuard, "charts/shared-crds/crds/0-"),
+    ...shared
+      .flatMap((chart) => chart.toJson())
+      .map((crd) => crdFile(withGuardAnnotation(crd), "charts/shared-crds/crds/")),
+    ...own.map((crd) => crdFile(crd, "charts/crds/crds/")),
+  ];
 }
 
 /** The objects of the cdk8s charts, templated with Helm values. */
-function commonFiles(app: App, image: string): readonly File[] {
+function templateFiles(app: App, image: string): readonly File[] {
   const isLimited = "(or .Values.watchNamespaces .Values.watchNamespaceLabel)";
   const { watchNamespaces: _, watchNamespaceLabel: __, ...unlimited } = placeholderOptions;
   const templates: Readonly<Record<string, string>> = {
@@ -199,7 +178,7 @@ const crdFile = (object: Manifest, prefix: string): File => [
   stringify(object, { lineWidth: 0 }),
 ];
 
-const chartFile = (version: string, fields: object): File => [
+const chartFile = (version: string): File => [
   "Chart.yaml",
   stringify({
     apiVersion: "v2",
@@ -210,7 +189,11 @@ const chartFile = (version: string, fields: object): File => [
     appVersion: version,
     kubeVersion: `>=${supportedReleases.kubernetes.oldest}.0-0`,
     keywords: ["gateway-api", "envoy", "ingress"],
-    ...fields,
+    // Helm installs the subcharts in this order, so our CRDs are not left behind if it fails at a shared one.
+    dependencies: [
+      { name: "shared-crds", version, condition: "sharedCrds" },
+      { name: "crds", version },
+    ],
   }),
 ];
 

@@ -30,7 +30,7 @@ export async function buildRelease(options: BuildOptions): Promise<void> {
   const { folder, version } = options;
   releaseNotesOf(version);
   if (existsSync(folder) && readdirSync(folder).length > 0 && !existsSync(releaseAssetPath(folder)))
-    throw new ReleaseError(`${folder} is neither empty nor an earlier release; choose another folder`);
+    throw new ReleaseError(`${folder} is neither empty nor a release; choose another folder`);
   for (const part of [releaseAssetPath(folder), ociLayoutPath(folder)]) rmSync(part, { recursive: true, force: true });
   mkdirSync(releaseAssetPath(folder), { recursive: true });
   report("building the image");
