@@ -69,7 +69,7 @@ describe("constructs of the overlay", () => {
     assert.equal(BackendTlsPolicy.apiVersion, constructs.BackendTlsPolicy.apiVersion);
     const { validation, ...others } = spec;
     const [hostname, clusterTrustBundleRef] = [validation.hostname, validation.clusterTrustBundleRef];
-    // @ts-expect-error as released, a policy has no such field
+    // @ts-expect-error without the overlay, a policy has no such field
     constructs.BackendTlsPolicy.manifest({ spec: { ...others, validation: { hostname, clusterTrustBundleRef } } });
   });
 });

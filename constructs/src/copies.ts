@@ -1,5 +1,6 @@
 // Deep-copies the options of constructs, and tracks later edits of the originals. Otherwise an app that reuses a list
-// could remove an auth filter from an earlier rule. Only later additions take effect: released apps rely on them.
+// could remove an auth filter from an earlier rule. Later additions take effect, or a guard that is pushed
+// onto a list would vanish.
 import { isPlain, mapParts, partsOf } from "./json.ts";
 import { isLate } from "./options.ts";
 import { isNamedObject, withOriginOf } from "./origins.ts";

@@ -72,7 +72,7 @@ describe("constructs for edge settings", () => {
     assert.deepEqual(policy([{ name: "spare", port: 80 }]), { targetRefs, failover: [{ name: "spare", port: 80 }] });
     assert.throws(() => policy([{ name: "spare" }]), /only an XBackend needs no port/);
     const backendCredential = { header: { valueFrom: { name: "app", key: "token" } } };
-    const filter = gw.EnvoyFilter.backendCredential(backendCredential);
+    const filter = gw.FilterConfig.backendCredential(backendCredential);
     assert.deepEqual(
       specOf((chart) => new gw.HttpFilter(chart, "f", { filter, targets })),
       { backendCredential, targetRefs },
@@ -121,22 +121,25 @@ describe("constructs for edge settings", () => {
   });
 
   it("writes typed forms, and rejects a wrong one at synth", () => {
-    const form = (filter: gw.EnvoyFilter) => specOf((chart) => new gw.HttpFilter(chart, "f", { filter }));
+    const form = (filter: gw.FilterConfig) => specOf((chart) => new gw.HttpFilter(chart, "f", { filter }));
     const backendRef = gw.Backend.fromServiceName("login", { port: 80 });
-    assert.deepEqual(form(gw.EnvoyFilter.forwardAuth({ backendRef })), { forwardAuth: { backendRef } });
-    assert.deepEqual(form(gw.EnvoyFilter.directResponse({ status: 410 })), { directResponse: { status: 410 } });
-    assert.throws(() => form(gw.EnvoyFilter.directResponse({ status: 204, body: "a" })), /cannot have a body/);
-    assert.deepEqual(form(gw.EnvoyFilter.cache()), { cache: {} });
-    assert.throws(() => form(gw.EnvoyFilter.cache({ defaultTTL: "1 day" })), /defaultTTL/);
-    assert.deepEqual(form(gw.EnvoyFilter.geoIP({ asnHeader: "x-asn" })), { geoIP: { asnHeader: "x-asn" } });
-    assert.throws(() => form(gw.EnvoyFilter.geoIP({})), /geoIP/);
-    assert.deepEqual(form(gw.EnvoyFilter.compression()), { compression: {} });
-    assert.throws(() => form(gw.EnvoyFilter.pathRewrite({ pattern: "/", replacement: "/$1" })), /has no capture group/);
+    assert.deepEqual(form(gw.FilterConfig.forwardAuth({ backendRef })), { forwardAuth: { backendRef } });
+    assert.deepEqual(form(gw.FilterConfig.directResponse({ status: 410 })), { directResponse: { status: 410 } });
+    assert.throws(() => form(gw.FilterConfig.directResponse({ status: 204, body: "a" })), /cannot have a body/);
+    assert.deepEqual(form(gw.FilterConfig.cache()), { cache: {} });
+    assert.throws(() => form(gw.FilterConfig.cache({ defaultTTL: "1 day" })), /defaultTTL/);
+    assert.deepEqual(form(gw.FilterConfig.geoIP({ asnHeader: "x-asn" })), { geoIP: { asnHeader: "x-asn" } });
+    assert.throws(() => form(gw.FilterConfig.geoIP({})), /geoIP/);
+    assert.deepEqual(form(gw.FilterConfig.compression()), { compression: {} });
+    assert.throws(
+      () => form(gw.FilterConfig.pathRewrite({ pattern: "/", replacement: "/$1" })),
+      /has no capture group/,
+    );
   });
 
   it("writes filters with servers and scripts, and rejects wrong ones at synth", () => {
-    const form = (filter: gw.EnvoyFilter) => specOf((chart) => new gw.HttpFilter(chart, "f", { filter }));
-    const { externalProcessor, globalRateLimit, lua, of } = gw.EnvoyFilter;
+    const form = (filter: gw.FilterConfig) => specOf((chart) => new gw.HttpFilter(chart, "f", { filter }));
+    const { externalProcessor, globalRateLimit, lua, of } = gw.FilterConfig;
     const backendRef = gw.Backend.fromServiceName("server", { port: 80 });
     const inlineCode = "function envoy_on_request() end";
     assert.deepEqual(form(externalProcessor({ backendRef })), { externalProcessor: { backendRef } });

@@ -5,7 +5,7 @@ import * as kplus from "cdk8s-plus-28";
 import { Findings } from "./assertions.ts";
 import * as gw from "./index.ts";
 
-function createShop(settings?: gw.CheckSettings) {
+function createShop(settings?: gw.ClusterSettings) {
   const app = Testing.app();
   if (settings) app.node.setContext("gatewright.dev/check", settings);
   const shop = new Chart(app, "shop", { namespace: "shop" });
@@ -295,7 +295,7 @@ describe("the findings of an app", () => {
   });
 
   it("are only warnings in an app of generated constructs, unless it is strict", () => {
-    const synth = (settings?: gw.CheckSettings, port = 99_999) => {
+    const synth = (settings?: gw.ClusterSettings, port = 99_999) => {
       const { app, shop, cart } = createShop(settings);
       const parentRefs = [gw.Gateway.fromName("web")];
       new gw.api.HttpRoute(shop, "site", {

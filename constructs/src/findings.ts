@@ -1,7 +1,7 @@
 // Collects the errors and warnings of a cdk8s app, from `gatewright check` and from our own lints, attaches each to its
 // construct, and drops those that the app has suppressed with `acknowledge`.
 import type { Finding } from "@gatewright/check";
-import { acknowledgedBy, withRenamedRules } from "@gatewright/crd-types/internal";
+import { acknowledgedBy } from "@gatewright/crd-types/internal";
 import { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
 import { type ConstructProblem, missingValues, mistakesOf, unquotedNumbers } from "./app-mistakes.ts";
@@ -14,7 +14,6 @@ import { hintForNamedPort } from "./ports.ts";
 import { render } from "./rendered.ts";
 import type { Problem } from "./resolve.ts";
 import { type Cluster, clusterNameOf } from "./settings.ts";
-import { failsWith } from "./strictness.ts";
 import { asWritten, unwrittenObjects } from "./written.ts";
 
 const acknowledged = new WeakMap<IConstruct, Set<string>>();
@@ -24,7 +23,7 @@ const acknowledged = new WeakMap<IConstruct, Set<string>>();
  * ends with the name of its rule, such as `[no-effect]`.
  */
 export function acknowledge(construct: IConstruct, ...rules: readonly [string, ...string[]]): void {
-  acknowledged.set(construct, new Set([...(acknowledged.get(construct) ?? []), ...withRenamedRules(rules)]));
+  acknowledged.set(construct, new Set([...(acknowledged.get(construct) ?? []), ...rules]));
 }
 
 const isReported = ({ construct, rule }: Pick<ConstructProblem, "construct" | "rule">): boolean =>
@@ -131,6 +130,8 @@ export type Report = {
   readonly notes: readonly string[];
 };
 
+const hasStrictSetting = ({ settings: { strict } }: Cluster): boolean => strict === true || strict === "all";
+
 /** Checks each of these clusters of an app. What several clusters have in common is reported once. */
 export function reportOn(clusters: readonly Cluster[]): Report {
   const results = clusters.map((cluster) => ({ cluster, ...problemsIn(cluster) }));
@@ -139,7 +140,7 @@ export function reportOn(clusters: readonly Cluster[]): Report {
   const problems = [...alike.values()].flatMap((group) => {
     const problem = (group.find((each) => each.problem.severity === "error") ?? group[0])?.problem;
     if (problem === undefined) return [];
-    const isStrict = group.some((each) => failsWith(each.cluster.settings, each.problem));
+    const isStrict = group.some(({ cluster }) => hasStrictSetting(cluster));
     const names = new Set(group.map(({ cluster }) => cluster.name));
     if (clusterNameOf(problem.construct) !== undefined || names.size === clusters.length)
       return { ...problem, isStrict };
@@ -148,7 +149,7 @@ export function reportOn(clusters: readonly Cluster[]): Report {
     return { ...problem, isStrict, message: `in the cluster ${[...names].join(", ")}: ${problem.message}` };
   });
   const [first] = clusters;
-  const fails = (problem: Problem) => clusters.some(({ settings }) => failsWith(settings, problem));
+  const isStrict = clusters.some(hasStrictSetting);
   const canBeWritten = first !== undefined && results.every(({ examination }) => examination !== undefined);
   const fileProblems = (canBeWritten ? [...mistakesOfOutput(first.root), ...unwrittenObjects(first.root)] : [])
     .filter(isReported)
@@ -159,7 +160,7 @@ export function reportOn(clusters: readonly Cluster[]): Report {
       .map(({ rule, message }) => `${name === undefined ? "" : `in the cluster ${name}, `}${message} [${rule}]`),
   );
   return {
-    problems: [...problems, ...fileProblems.map((problem) => ({ ...problem, isStrict: fails(problem) }))],
+    problems: [...problems, ...fileProblems.map((problem) => ({ ...problem, isStrict }))],
     notes: [...notes, ...clusters.flatMap(({ objects }) => objects.flatMap(laterEdits))],
   };
 }

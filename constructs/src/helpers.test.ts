@@ -55,7 +55,7 @@ describe("duration()", () => {
   });
 });
 
-describe("EnvoyFilter.of with YAML", () => {
+describe("FilterConfig.of with YAML", () => {
   const type = "type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBACPerRoute";
   const fields =
     "rbac: {rules: {action: DENY, policies: {a: {permissions: [{any: true}], principals: [{any: true}]}}}}";
@@ -74,8 +74,8 @@ describe("EnvoyFilter.of with YAML", () => {
       `http_filters: [{name: envoy.filters.http.rbac, typed_config: ${config}}, ${router}]`,
       `typed_per_filter_config:\n  envoy.filters.http.rbac: ${config}`,
     ])
-      assert.deepEqual(gw.EnvoyFilter.of(text), expected, text);
-    assert.deepEqual(gw.EnvoyFilter.of(RBACPerRouteSchema, fields), expected);
+      assert.deepEqual(gw.FilterConfig.of(text), expected, text);
+    assert.deepEqual(gw.FilterConfig.of(RBACPerRouteSchema, fields), expected);
   });
 
   it("drops nothing silently", () => {
@@ -86,9 +86,9 @@ describe("EnvoyFilter.of with YAML", () => {
       [fields, /no "@type"/],
       ["a: [", /FilterConfig.of: .*line 1/],
     ] as const)
-      assert.throws(() => gw.EnvoyFilter.of(text), message);
+      assert.throws(() => gw.FilterConfig.of(text), message);
     const app = Testing.app();
-    const filter = gw.EnvoyFilter.of(config.replace("action", "acton"));
+    const filter = gw.FilterConfig.of(config.replace("action", "acton"));
     new gw.HttpFilter(new Chart(app, "shop", { namespace: "shop" }), "guard", { filter });
     assert.throws(() => app.synthYaml(), /acton/);
   });

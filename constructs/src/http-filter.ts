@@ -17,12 +17,10 @@ type TargetRef = NonNullable<inputs.HTTPFilterSpec["targetRefs"]>[number];
 type OfTargetKind = Pick<Extract<TargetRef, NamedObject>, "kindOfTarget">;
 type FilterTarget = Target<TargetRef | (ParentReference & OfTargetKind)>;
 
-type Config = Pick<inputs.HTTPFilterSpec, keyof FilterForm>;
-
 export type HttpFilterOptions = CommonOptions &
   Pick<inputs.HTTPFilterSpec, Placement> & {
     /** What the filter does. The factories of `FilterConfig` create it. */
-    readonly filter: Config & { readonly oidc?: { readonly clientID: string } };
+    readonly filter: Pick<inputs.HTTPFilterSpec, keyof FilterForm>;
     /**
      * Applies the filter to all requests to these objects of the same namespace, such as Gateways, listeners, routes or Services.
      * @default - only the rules and listeners that have it among their `filters`
@@ -35,27 +33,23 @@ export type HttpFilterOptions = CommonOptions &
     readonly except?: readonly (Exception | (HTTPRouteMatch & Omit<Exception, "path">))[];
   };
 
-/**
- * Released programs read `clientID` from the options as a string, so the type keeps it. The construct also accepts an
- * `oidc` without it.
- */
-type Options = Omit<HttpFilterOptions, "filter"> & { readonly filter: Config };
-
 const known = ["filter", "targets", ...placementFields.filter((field) => field !== "targetRefs")] as const;
 
 /** Applies an Envoy HTTP filter to the requests of rules, Gateways or Services. */
 export class HttpFilter extends api.HttpFilter {
   readonly #spec: Mutable<inputs.HTTPFilterSpec>;
 
-  constructor(scope: Construct, id: string, props: Options | api.HttpFilterInput) {
-    requireKnown<Options>(pathOf(scope, id), props, known);
-    const object = objectOf<inputs.HTTPFilterSpec, Options>(props, ({ filter, targets, except, ...placement }) =>
-      whenKnown(filter, (config) => ({
-        ...config,
-        ...placement,
-        ...(except !== undefined && { except: listOf("except", except, exceptionOf) }),
-        ...(targets !== undefined && { targetRefs: listOf("targets", targets, targetOf) }),
-      })),
+  constructor(scope: Construct, id: string, props: HttpFilterOptions | api.HttpFilterInput) {
+    requireKnown<HttpFilterOptions>(pathOf(scope, id), props, known);
+    const object = objectOf<inputs.HTTPFilterSpec, HttpFilterOptions>(
+      props,
+      ({ filter, targets, except, ...placement }) =>
+        whenKnown(filter, (config) => ({
+          ...config,
+          ...placement,
+          ...(except !== undefined && { except: listOf("except", except, exceptionOf) }),
+          ...(targets !== undefined && { targetRefs: listOf("targets", targets, targetOf) }),
+        })),
     );
     super(scope, id, object);
     this.#spec = object.spec;

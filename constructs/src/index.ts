@@ -8,7 +8,6 @@ export * as api from "./api.ts";
 export { Backend, type BackendOptions, type ServiceLike } from "./backend.ts";
 export { BackendTlsPolicy, type BackendTlsPolicyOptions, Trust } from "./backend-tls-policy.ts";
 export { duration } from "./duration.ts";
-export { EnvoyFilter } from "./envoy-filter.ts";
 export { FilterConfig } from "./filter-config.ts";
 export { Filter, type HeaderChanges } from "./filter.ts";
 export { acknowledge } from "./findings.ts";
@@ -29,11 +28,7 @@ export { grant, ReferenceGrant, type ReferenceGrantOptions } from "./reference-g
 export type { LocalReference } from "./references.ts";
 export type { Parent, RouteOptions, RuleOptions } from "./route.ts";
 export { ServicePolicy, type ServicePolicyOptions } from "./service-policy.ts";
-export {
-  type CheckSettings,
-  type ClusterSettings,
-  setCluster,
-} from "./settings.ts";
+export { type ClusterSettings, setCluster } from "./settings.ts";
 export type { NamedObject } from "./shapes.ts";
 export type { CommonOptions } from "./spec.ts";
 export { TcpRoute, type TcpRouteOptions } from "./tcp-route.ts";

@@ -4,7 +4,7 @@ import { Exposure, Findings, Routing } from "./assertions.ts";
 import * as gw from "./index.ts";
 import { chartIn, login, named, printedBy, serve, strictApp } from "./testing/apps.ts";
 
-function createShop(settings: gw.CheckSettings = {}, namespace = "shop") {
+function createShop(settings: gw.ClusterSettings = {}, namespace = "shop") {
   const app = strictApp(settings);
   const chart = chartIn(app, namespace, "shop");
   const gateway = new gw.Gateway(chart, "web", {

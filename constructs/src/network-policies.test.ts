@@ -164,7 +164,7 @@ describe("NetworkPolicies in an app", () => {
     );
   });
 
-  it('fail only `strict: "all"`', () => {
+  it("fail a strict synthesis", () => {
     for (const strict of [true, "all"]) {
       const app = Testing.app();
       app.node.setContext("gatewright.dev/check", { strict });
@@ -172,8 +172,7 @@ describe("NetworkPolicies in an app", () => {
       const backends = [new kplus.Deployment(shop, "front", { containers, isolate: true }).exposeViaService()];
       const parents = [gw.Gateway.fromGatewayName("web", { namespace: "edge" })];
       new gw.HttpRoute(shop, "site", { parents, rules: [{ backends }] });
-      if (strict === true) app.synthYaml();
-      else assert.throws(() => app.synthYaml(), /keeps the Envoys of Gateway edge\/web .*\[network-policy\]/);
+      assert.throws(() => app.synthYaml(), /keeps the Envoys of Gateway edge\/web .*\[network-policy\]/);
     }
   });
 });

@@ -87,7 +87,7 @@ const helpers: Readonly<Record<string, () => Objects>> = {
   ),
   tlsOptions: () => withListener(call(gw.Listener.https, { certificates, tlsOptions: stray })),
   "a certificate": () => withListener(call(gw.Listener.https, { certificates: [{ name: "tls", ...stray }] })),
-  "a typed form": () => ({ HttpFilter: { filter: call(gw.EnvoyFilter.bodyLimit, { maxSize: "1Mi", ...stray }) } }),
+  "a typed form": () => ({ HttpFilter: { filter: call(gw.FilterConfig.bodyLimit, { maxSize: "1Mi", ...stray }) } }),
   ...Object.fromEntries(
     Object.entries({
       "its options": [{}, stray],
@@ -96,8 +96,8 @@ const helpers: Readonly<Record<string, () => Objects>> = {
       "the case of a oneof": [policy({ identifier: { case: "stray", value: true } })],
       "the value of a oneof": [policy({ identifier: { case: "notId", value: stray } })],
     }).map(([where, args]) => [
-      `EnvoyFilter.of: ${where}`,
-      () => ({ HttpFilter: { filter: call(gw.EnvoyFilter.of, RBACPerRouteSchema, ...args) } }),
+      `FilterConfig.of: ${where}`,
+      () => ({ HttpFilter: { filter: call(gw.FilterConfig.of, RBACPerRouteSchema, ...args) } }),
     ]),
   ),
 };
@@ -130,7 +130,7 @@ describe("options that nobody has checked", () => {
   it("are tried for every construct that has options", () =>
     assert.deepEqual(
       [...Object.keys(gw.api), "HttpsRedirect"]
-        .filter((name) => Reflect.get(gw, name) !== Reflect.get(gw.api, name) && name !== "EnvoyFilter")
+        .filter((name) => Reflect.get(gw, name) !== Reflect.get(gw.api, name))
         .toSorted(),
       Object.keys(valid).toSorted(),
     ));
@@ -169,7 +169,7 @@ describe("options that nobody has checked", () => {
     synth({
       Gateway: { metadata: { name: "web" }, listeners: { http } },
       HttpRoute: { parents, hostnames: ["shop.example"], rules: [{ backends }] },
-      HttpFilter: { targets, filter: gw.EnvoyFilter.oidc(oidc) },
+      HttpFilter: { targets, filter: gw.FilterConfig.oidc(oidc) },
     });
     for (const expected of [/issuer: is the URL of the discovery/, /only over HTTPS/])
       assert.match(warnings.join(""), expected);

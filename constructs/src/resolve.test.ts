@@ -411,9 +411,4 @@ describe("FilterConfig", () => {
     assert.throws(() => gw.FilterConfig.of(RBACPerRouteSchema, { rbac: { rules: { action: "DENIED" } } }), /DENIED/);
     assert.throws(() => gw.FilterConfig.of(HTTPFaultSchema, { delay: { fixed_delay: "1m" as never } }), /"1m"/);
   });
-
-  it("leaves the name EnvoyFilter to the kind, which still has the factories", () => {
-    assert.deepEqual(gw.EnvoyFilter.cache(), gw.FilterConfig.cache());
-    assert.equal(new gw.EnvoyFilter(Testing.chart(), "patch", { spec: { configPatches: [] } }).kind, "EnvoyFilter");
-  });
 });

@@ -4,7 +4,7 @@
 // The shapes are generated from the Go types, so a new reference, duration or size needs no wrapper. References are
 // recognized by Kubernetes' naming conventions and by a short table, since we cannot add markers to upstream types.
 // Without shapes, we would not know which kinds a field accepts. The types of crd-types stay narrow, because the
-// operator and released programs expect strings. The compiler knows only the kinds of our constructs; others are
+// operator expects strings. The compiler knows only the kinds of our constructs; others are
 // checked at run time. What we know about a factory's reference is tied to that very object, so a copy of it counts as
 // written by hand.
 import { Duration, Size } from "cdk8s";

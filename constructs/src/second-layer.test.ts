@@ -76,14 +76,14 @@ describe("high-level constructs", () => {
   it("have a factory for every typed form of an HTTPFilter", () => {
     const keysFrom = { name: "keys" };
     const filters = {
-      apiKeyAuth: gw.EnvoyFilter.apiKeyAuth({ keysFrom }),
-      basicAuth: gw.EnvoyFilter.basicAuth({ usersFrom: keysFrom }),
-      headerMutation: gw.EnvoyFilter.headerMutation({ request: { set: [{ name: "x-a", value: "b" }] } }),
-      headerToMetadata: gw.EnvoyFilter.headerToMetadata({ header: "x-tenant", metadataKey: "tenant" }),
-      jwt: gw.EnvoyFilter.jwt({ providers: [{ name: "idp", issuer: "i", keysFrom: { ...keysFrom, key: "jwks" } }] }),
-      localRateLimit: gw.EnvoyFilter.localRateLimit({ requests: 10, per: "1m" }),
-      oidc: gw.EnvoyFilter.oidc({ issuer: "https://id.example", clientID: "app", clientSecretFrom: keysFrom }),
-      rbac: gw.EnvoyFilter.rbac({ policies: [{ name: "all" }] }),
+      apiKeyAuth: gw.FilterConfig.apiKeyAuth({ keysFrom }),
+      basicAuth: gw.FilterConfig.basicAuth({ usersFrom: keysFrom }),
+      headerMutation: gw.FilterConfig.headerMutation({ request: { set: [{ name: "x-a", value: "b" }] } }),
+      headerToMetadata: gw.FilterConfig.headerToMetadata({ header: "x-tenant", metadataKey: "tenant" }),
+      jwt: gw.FilterConfig.jwt({ providers: [{ name: "idp", issuer: "i", keysFrom: { ...keysFrom, key: "jwks" } }] }),
+      localRateLimit: gw.FilterConfig.localRateLimit({ requests: 10, per: "1m" }),
+      oidc: gw.FilterConfig.oidc({ issuer: "https://id.example", clientID: "app", clientSecretFrom: keysFrom }),
+      rbac: gw.FilterConfig.rbac({ policies: [{ name: "all" }] }),
     };
     for (const [field, filter] of Object.entries(filters)) {
       new gw.HttpFilter(chart, field, { filter });
@@ -148,7 +148,7 @@ describe("high-level constructs", () => {
     new gw.TlsRoute(chart, "by-name", { parents: [tls], hostnames: ["db.example.com"], backends: [db] });
     new gw.TcpRoute(chart, "all", { parents: [tcp], backends: [db] });
     const headers = new gw.HttpFilter(chart, "headers", {
-      filter: gw.EnvoyFilter.headerToMetadata({ header: "x-tenant", metadataKey: "tenant" }),
+      filter: gw.FilterConfig.headerToMetadata({ header: "x-tenant", metadataKey: "tenant" }),
       targets: [db],
     });
     new gw.HttpRoute(chart, "site", {

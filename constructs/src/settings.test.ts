@@ -103,7 +103,7 @@ describe("an app for several clusters", () => {
 });
 
 describe("a chart without a namespace", () => {
-  function createTeam(settings: gw.CheckSettings) {
+  function createTeam(settings: gw.ClusterSettings) {
     const app = strictApp(settings);
     const edge = chartIn(app, "edge");
     const gateway = new gw.Gateway(edge, "web", { listeners: { http: gw.Listener.http({ admit: ["shop"] }) } });

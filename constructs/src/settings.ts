@@ -10,10 +10,7 @@ const clusterKey = "gatewright.dev/cluster";
 
 /** The value of the context key `gatewright.dev/check`, which describes the app's cluster. */
 export type ClusterSettings = Omit<CheckOptions, "existing" | "samples" | "values"> & {
-  /**
-   * With `"all"`, each warning that is not acknowledged fails the synthesis. With `true`, only the warnings that
-   * existed in 0.4.0 do, so that an upgrade does not break the app.
-   */
+  /** With `true` or `"all"`, each warning that is not acknowledged fails the synthesis. */
   readonly strict?: boolean | "all";
   /**
    * What other apps put into the cluster: files or folders of manifests, manifest objects, or the other apps or their
@@ -33,9 +30,6 @@ export type ClusterSettings = Omit<CheckOptions, "existing" | "samples" | "value
   /** The Gateways outside of the app that other controllers serve, each as `namespace/name`. */
   readonly otherGateways?: readonly string[];
 };
-
-/** `ClusterSettings` for programs that read `strict` as a Boolean. */
-export type CheckSettings = Omit<ClusterSettings, "strict"> & { readonly strict?: boolean };
 
 const lists = ["surroundings", "otherClasses", "otherGateways", "accept"] as const;
 const known = [

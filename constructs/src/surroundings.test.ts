@@ -19,7 +19,7 @@ function createPlatform(except = [gw.Match.prefix("/open")]) {
   return { app, edge, gateway };
 }
 
-function createTeam(settings: gw.CheckSettings, namespace = "shop") {
+function createTeam(settings: gw.ClusterSettings, namespace = "shop") {
   const app = strictApp(settings);
   const chart = chartIn(app, namespace);
   const delay = { fixed_delay: "1s", percentage: { numerator: 10 } } as const;
@@ -168,7 +168,7 @@ describe("a team's app", () => {
 });
 
 describe("an app that names another team's namespace", () => {
-  function exceptRoute(settings: gw.CheckSettings, namespace = "shop") {
+  function exceptRoute(settings: gw.ClusterSettings, namespace = "shop") {
     const app = strictApp(settings);
     const edge = chartIn(app, "edge");
     const gateway = new gw.Gateway(edge, "web", {
@@ -211,7 +211,7 @@ describe("an app that names another team's namespace", () => {
 });
 
 describe("an app with the routes of another controller", () => {
-  function migrate(settings: gw.CheckSettings, parentIn: (chart: Chart) => gw.Parent) {
+  function migrate(settings: gw.ClusterSettings, parentIn: (chart: Chart) => gw.Parent) {
     const app = strictApp(settings);
     const shop = chartIn(app, "shop");
     const strip = new ApiObject(shop, "strip", { apiVersion: "traefik.io/v1alpha1", kind: "Middleware" });
@@ -258,7 +258,7 @@ describe("an app with the routes of another controller", () => {
   });
 
   it("can have a policy of the Gateway API for a kind of that controller, but none of ours", () => {
-    function secure(settings: gw.CheckSettings) {
+    function secure(settings: gw.ClusterSettings) {
       const app = strictApp(settings);
       const shop = chartIn(app, "shop");
       const bucket = new ApiObject(shop, "bucket", { apiVersion: "gateway.envoyproxy.io/v1alpha1", kind: "Backend" });

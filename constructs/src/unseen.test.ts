@@ -7,7 +7,7 @@ import { Exposure, Findings, Routing, RoutingDiff } from "./assertions.ts";
 import * as gw from "./index.ts";
 import { chartIn, login, named, printedBy, serve, strictApp } from "./testing/apps.ts";
 
-function createShop(host: string, settings: gw.CheckSettings = {}, Kind = Chart) {
+function createShop(host: string, settings: gw.ClusterSettings = {}, Kind = Chart) {
   const app = strictApp(settings);
   const chart = new Kind(app, "shop", { namespace: "shop" });
   const parents = [new gw.Gateway(chart, "web", { listeners: { http: gw.Listener.http({ hostname: "*.shop.io" }) } })];

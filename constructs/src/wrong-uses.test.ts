@@ -189,7 +189,9 @@ const refusedAtSynth: readonly (readonly [string, (shop: Shop) => unknown, strin
     ({ other, filtering }) =>
       filtering(
         gw.Filter.extension(
-          new gw.HttpFilter(other, "f", { filter: gw.EnvoyFilter.headerToMetadata({ header: "a", metadataKey: "a" }) }),
+          new gw.HttpFilter(other, "f", {
+            filter: gw.FilterConfig.headerToMetadata({ header: "a", metadataKey: "a" }),
+          }),
         ),
       ),
     "[shop/site] spec.rules[0].filters[0].extensionRef: HTTPFilter other-f-c8447418 is in namespace other, and can only be referenced from that namespace",
@@ -273,20 +275,20 @@ const refusedAtSynth: readonly (readonly [string, (shop: Shop) => unknown, strin
   [
     "a configuration that Envoy refuses",
     ({ chart }) =>
-      new gw.HttpFilter(chart, "f", { filter: gw.EnvoyFilter.of(ConfigSchema, { requestRules: [{ header: "" }] }) }),
+      new gw.HttpFilter(chart, "f", { filter: gw.FilterConfig.of(ConfigSchema, { requestRules: [{ header: "" }] }) }),
     "[shop/f] spec.typedConfig.requestRules[0]: needs onHeaderPresent or onHeaderMissing",
   ],
   [
     "a filter that Envoy has not",
     ({ chart }) =>
-      new gw.HttpFilter(chart, "f", { filter: gw.EnvoyFilter.of(RBACPerRouteSchema, {}, { name: "rbac" }) }),
+      new gw.HttpFilter(chart, "f", { filter: gw.FilterConfig.of(RBACPerRouteSchema, {}, { name: "rbac" }) }),
     '[shop/f] spec.filter: "rbac" cannot be used by an HTTPFilter;',
   ],
   [
     "a filter for a misspelt listener",
     ({ chart }) => {
       const { name } = new gw.Gateway(chart, "edge", { listeners: { http: gw.Listener.http() } });
-      const filter = gw.EnvoyFilter.localRateLimit({ requests: 1 });
+      const filter = gw.FilterConfig.localRateLimit({ requests: 1 });
       new gw.HttpFilter(chart, "f", { filter, targets: [gw.Gateway.fromGatewayName(name, { listener: "htp" })] });
     },
     "[shop/f] spec.targetRefs[0].sectionName: Gateway shop/shop-edge-c83db885 has no listener named htp; it has listener http",
@@ -295,13 +297,13 @@ const refusedAtSynth: readonly (readonly [string, (shop: Shop) => unknown, strin
     "a filter for a listener of another namespace",
     ({ chart, other }) => {
       const listener = new gw.Gateway(other, "edge").addListener("http", gw.Listener.http());
-      new gw.HttpFilter(chart, "f", { filter: gw.EnvoyFilter.localRateLimit({ requests: 1 }), targets: [listener] });
+      new gw.HttpFilter(chart, "f", { filter: gw.FilterConfig.localRateLimit({ requests: 1 }), targets: [listener] });
     },
     "[shop/f] spec.targetRefs[0]: Gateway other-edge-c8fe33dc is in namespace other, and can only be referenced from that namespace",
   ],
   [
     "a filter without rules",
-    ({ chart }) => new gw.HttpFilter(chart, "f", { filter: gw.EnvoyFilter.headerToMetadata() }),
+    ({ chart }) => new gw.HttpFilter(chart, "f", { filter: gw.FilterConfig.headerToMetadata() }),
     "[shop/f] spec.headerToMetadata.rules: Invalid value: 0: spec.headerToMetadata.rules in body should have at least 1 items",
   ],
   [
@@ -309,8 +311,8 @@ const refusedAtSynth: readonly (readonly [string, (shop: Shop) => unknown, strin
     ({ chart }) =>
       new gw.HttpFilter(chart, "f", {
         filter: {
-          ...gw.EnvoyFilter.rbac({ policies: [{ name: "all" }] }),
-          ...gw.EnvoyFilter.localRateLimit({ requests: 1 }),
+          ...gw.FilterConfig.rbac({ policies: [{ name: "all" }] }),
+          ...gw.FilterConfig.localRateLimit({ requests: 1 }),
         },
       }),
     "[shop/f] spec: Invalid value: exactly one form is needed: filter with typedConfig, or one of apiKeyAuth, backendCredential, basicAuth, bodyLimit, cache, compression, directResponse, errorPages, externalProcessor, forwardAuth, geoIP, globalRateLimit, headerMutation, headerToMetadata, idleTimeout, jwt, localRateLimit, lua, moduleOverride, oidc, pathRewrite and rbac",
@@ -392,20 +394,9 @@ export const refusedByTheCompiler: readonly ((shop: Shop) => unknown)[] = [
   // @ts-expect-error the policy must say whose certificate it wants
   ({ chart, cart }) => new gw.BackendTlsPolicy(chart, "p", { targets: [cart] }),
   // @ts-expect-error Envoy's message has no such field
-  () => gw.EnvoyFilter.of(ConfigSchema, { requestRule: [] }),
+  () => gw.FilterConfig.of(ConfigSchema, { requestRule: [] }),
   // @ts-expect-error a filter must say what it does
   ({ chart }) => new gw.HttpFilter(chart, "f", { targets: [] }),
   // @ts-expect-error only these scopes are there
   ({ chart }) => new gw.HttpFilter(chart, "f", { filter: {}, scope: "gateway" }),
-];
-
-// The compiler must accept these. Programs read `clientID` as a string, and a login can still lack it.
-export const acceptedByTheCompiler: readonly ((shop: Shop) => unknown)[] = [
-  () => (options: gw.HttpFilterOptions) => options.filter.oidc?.clientID.startsWith("internal-"),
-  ({ chart }) => {
-    const oidc = { issuer: "https://id.example.com", clientIDFrom: gw.Secret.fromName("client") };
-    new gw.HttpFilter(chart, "a", { filter: gw.FilterConfig.oidc(oidc) });
-    new gw.HttpFilter(chart, "b", { filter: { oidc } });
-    new gw.api.HttpFilter(chart, "c", { spec: { oidc } });
-  },
 ];

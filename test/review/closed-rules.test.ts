@@ -1,7 +1,6 @@
 // Each report gives the cause that closed a rule. test/e2e/laws/reports.property.test.ts tries the common causes at
 // random; these are the cases that it does not draw.
 import assert from "node:assert/strict";
-import { failsWith } from "../../constructs/src/strictness.ts";
 import { redactExposureEntry } from "../../operator/src/inspect/dashboard/exposure.ts";
 import { listExposureEntries } from "../../operator/src/inspect/review/index.ts";
 import { filterRef, manifestText } from "../support/manifest.ts";
@@ -51,19 +50,13 @@ describe("the cause of a closed rule", () => {
     assert.ok(askAbout(await tablesOf(text), "httproute/shop").steps.some((step) => step.text.includes(cause)));
   });
 
-  it("stays acknowledged under the rule that it had in 0.7.0", () => {
-    const annotations = { "gatewright.dev/acknowledge": "no-effect" };
-    assert.deepEqual(rulesOn("EnvoyFilter", site(withModules) + invalidOverride({ annotations })), []);
-  });
-
-  it("fails a strict app only where 0.7.0 had a warning", () => {
-    const failing = findingsOf(site(withModules) + invalidOverride()).filter(
-      (each) => each.rule === "closed-rule" && failsWith({ strict: true }, each),
-    );
-    assert.deepEqual(
-      failing.map(({ kind }) => kind),
-      ["EnvoyFilter"],
-    );
+  it("is acknowledged only by its own name", () => {
+    const countWith = (rule: string) =>
+      rulesOn(
+        "EnvoyFilter",
+        site(withModules) + invalidOverride({ annotations: { "gatewright.dev/acknowledge": rule } }),
+      ).length;
+    assert.deepEqual(["closed-rule", "no-effect"].map(countWith), [0, 1]);
   });
 
   it("is a guard without claims too, where the rule is closed for another reason", () => {

@@ -2,8 +2,7 @@
 // configures one kind of filter. The opaque form has raw Envoy configuration instead.
 import { CodegenError } from "../step.ts";
 import { createTypeLookup } from "./emit-inputs.ts";
-import type { ApiModel, TypeRef } from "./model.ts";
-import { releasedFieldOf } from "./released-fields.ts";
+import type { ApiModel } from "./model.ts";
 import { constant, importFrom, importTypes, multilineLiteral, type SourceStatement, typeAlias } from "./source.ts";
 import { docsOf, literal } from "./text.ts";
 
@@ -20,13 +19,6 @@ function filterFormFields({ schemas }: ApiModel): ReadonlySet<string> {
   return new Set(rule[1]?.match(/(?<=self\.)\w+/g));
 }
 
-/** The type of an input that has another field in place of one that was released as required. */
-function variantInputType(type: TypeRef, input: string): string | undefined {
-  const released = type.kind === "named" ? releasedFieldOf(type.module, type.name) : undefined;
-  if (released === undefined || released.isOptionalInput) return undefined;
-  return `(Omit<${input}, ${literal(released.field)}> & Required<Pick<${input}, ${literal(released.instead)}>>)`;
-}
-
 export function emitFilterForms(model: ApiModel): readonly SourceStatement[] {
   const types = createTypeLookup(model);
   const formFields = filterFormFields(model);
@@ -38,11 +30,8 @@ export function emitFilterForms(model: ApiModel): readonly SourceStatement[] {
     .map(({ name, doc, type }) => {
       const members = types.fieldsOf(type);
       const fallback = members.length > 0 && members.every(({ optional }) => optional) ? " = {}" : "";
-      const input = `NonNullable<inputs.HTTPFilterSpec[${literal(name)}]>`;
-      const variant = variantInputType(type, input);
-      const parameter = `${name}: ${input}${variant ? ` | ${variant}` : ""}${fallback}`;
-      const value = variant ? `${name}: ${name} as ${input}` : name;
-      const body = `toPlain(${literal(`FilterConfig.${name}`)}, inputs.HTTPFilterSpec, { ${value} })`;
+      const parameter = `${name}: NonNullable<inputs.HTTPFilterSpec[${literal(name)}]>${fallback}`;
+      const body = `toPlain(${literal(`FilterConfig.${name}`)}, inputs.HTTPFilterSpec, { ${name} })`;
       return `/** ${docsOf(doc).join("").replaceAll("\n", "\n * ")} */\n${name}: (${parameter}): FilterForm => ${body}`;
     });
   return [

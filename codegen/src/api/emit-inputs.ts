@@ -4,7 +4,6 @@
 import { defaultTag, importAliasOf, importModule } from "./emit-module.ts";
 import type { ApiModel, ApiType, StructMember, TypeRef } from "./model.ts";
 import { kindNamedByField, referencedKindsOf } from "./reference-kinds.ts";
-import { releasedFieldOf } from "./released-fields.ts";
 import {
   constant,
   importFrom,
@@ -92,24 +91,16 @@ export function emitInputs(model: ApiModel, sourcesPath: string): EmittedInputs 
     const apiType = apiTypeName(ref.module, ref);
     const fields = widenedFields.map(({ field, input }) => `${propertyName(field.name)}: ${input.shape}`).join(", ");
     const shape = `{ form: "struct", fields: { ${fields} }${members.length > 0 ? `, members: ${JSON.stringify(members)}` : ""} }`;
-    const released = releasedFieldOf(ref.module, ref.name);
-    const [optional, required] = released?.isOptionalInput ? [released.field] : [undefined, released?.field];
-    const retyped = [
-      ...widenedFields.map(({ field, input }) => ({ field, type: input.type })),
-      ...all
-        .filter(({ name }) => name === optional)
-        .map((field) => ({ field, type: `${apiType}[${literal(field.name)}]` })),
-    ];
-    const properties = retyped.map(({ field, type }) => ({
-      ...property(field.name, type),
-      hasQuestionToken: field.optional && field.name !== required,
+    const properties = widenedFields.map(({ field, input }) => ({
+      ...property(field.name, input.type),
+      hasQuestionToken: field.optional,
       docs: docsOf(firstParagraphOf(field.doc), field.default === undefined ? [] : [defaultTag(field.default)]),
     }));
     statements.set(ref.module, [
       ...(statements.get(ref.module) ?? []),
       {
         ...interfaceOf(ref.name, properties, firstParagraphOf(types.get(ref)?.doc)),
-        extends: [`Omit<${apiType}, ${unionOf(retyped.map(({ field }) => field.name))}>`],
+        extends: [`Omit<${apiType}, ${unionOf(widenedFields.map(({ field }) => field.name))}>`],
       },
       constant(ref.name, shape, "", `shapes.Struct<${ref.name}, ${apiType}>`),
     ]);

@@ -9,7 +9,6 @@ import { emitModule } from "./emit-module.ts";
 import { emitSchemas } from "./emit-schemas.ts";
 import { emitShapes } from "./emit-inputs.ts";
 import type { ApiModel, CustomResourceDefinition } from "./model.ts";
-import { withReleasedFields } from "./released-fields.ts";
 import { printSource, type SourceStatement } from "./source.ts";
 
 /**
@@ -18,7 +17,7 @@ import { printSource, type SourceStatement } from "./source.ts";
  */
 export const emitApi = (model: ApiModel, overlay?: ApiModel): ReadonlyMap<string, string> => {
   const files = new Map<string, readonly SourceStatement[]>();
-  for (const module of model.modules) files.set(`${module.name}.ts`, emitModule(withReleasedFields(module)));
+  for (const module of model.modules) files.set(`${module.name}.ts`, emitModule(module));
   for (const module of overlay?.modules ?? []) {
     // A module that both models have is written only once. The overlay adds no constants, so they are not repeated.
     if (!files.has(`${module.name}.ts`)) files.set(`${module.name}.ts`, emitModule({ ...module, constants: [] }));

@@ -1,6 +1,6 @@
 // Code that our packages share, as for placeholders and installations. It is no API: any release may change it.
 export * from "./defaults.ts";
-export { acknowledgeAnnotation, acknowledgedBy, withRenamedRules } from "./acknowledged.ts";
+export { acknowledgeAnnotation, acknowledgedBy } from "./acknowledged.ts";
 export { entriesIn, isWithin } from "./entries.ts";
 export * from "./gitops.ts";
 export * from "./placeholders.ts";

@@ -19,9 +19,10 @@ const knownNames: ReadonlySet<string> = new Set([
   // The reasons of conditions that are warnings where the files do not show the whole cluster.
   ..."ClaimsUnknown NoMatchingListenerHostname NotAllowed NotAllowedByListeners RefNotPermitted".split(" "),
   // The warnings that only apps have.
-  ...`already-written bypassed-guard class-defaults generated-name guard-order missing-weight network-policy no-https
+  ...`already-written bypassed-guard generated-name guard-order missing-weight network-policy no-https
   no-namespace several-ports shared-route unused-prefix`.split(/\s+/),
   // When a released rule is removed, its name moves here, since stored objects may still acknowledge it.
+  "class-defaults",
   "filter-order",
 ]);
 

@@ -112,8 +112,7 @@ function clientAuthOf({ clientAuthentication }: OIDC, { needsBasicAuth }: Provid
     : ({ usesBasicAuth: false, triesBasicAuth: true } as const);
 }
 
-/** The type has `clientID` as required only for the sake of released programs. */
-function clientIdOf({ clientID = "", clientIDFrom }: Partial<OIDC>, values: ValueReader): string {
+function clientIdOf({ clientID = "", clientIDFrom }: OIDC, values: ValueReader): string {
   if (clientIDFrom === undefined) return clientID;
   const [ref, field] = [{ key: "client-id", ...clientIDFrom }, "spec.oidc.clientIDFrom"];
   const id = values.text(ref, field).trim();

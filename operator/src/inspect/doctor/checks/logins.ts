@@ -73,8 +73,7 @@ async function testOidcLogin(
   filter: HTTPFilter,
   login: Pick<LoginSettings, "policies" | "callbacks"> & { readonly oidc: OIDC },
 ): Promise<readonly DoctorResult[]> {
-  const partial: Partial<OIDC> = login.oidc;
-  const { clientID = "", clientIDFrom, clientSecretFrom, caFrom, backendRef } = partial;
+  const { clientID = "", clientIDFrom, clientSecretFrom, caFrom, backendRef } = login.oidc;
   const { namespace: filterNamespace = "", generation } = filter.metadata;
   const accepted = filter.status?.conditions?.find(({ type }) => type === "Accepted");
   const isAccepted = accepted?.status === "True" && accepted.observedGeneration === generation;
