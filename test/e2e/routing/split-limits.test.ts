@@ -23,7 +23,7 @@ import {
   writeKeyModule,
 } from "../support/control-plane.ts";
 import { rules, typedFilter } from "../support/filters.ts";
-import { httpRoute, joinDocuments, service } from "../support/manifests.ts";
+import { classWith, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 
 const names = Array.from({ length: 20_000 }, (_, index) => `r${index}.example.com`);
 /** Hosts in different parts. */
@@ -113,7 +113,7 @@ describe("a listener's local limit beside a split route table", function () {
     await writeKeyModule(folder);
     control = await startControlPlane(folder);
     await apply(
-      await example("standalone/class.yaml"),
+      classWith(),
       ...(await productionObjects()),
       manifestText("Secret", "tls", { type: "kubernetes.io/tls", data }),
       manifestText("Gateway", "gw", { spec }),
