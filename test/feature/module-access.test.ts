@@ -30,7 +30,6 @@ describe("Access to the operator's modules", function () {
   const [own, other] = ["team-a/gw", "team-b/gw"];
   const folder = temporaryFolder("access");
   let operator: ModuleOperator;
-  let admits = isReplicaCertificate;
   let wanted: WantedModule;
 
   before(async () => {
@@ -38,7 +37,7 @@ describe("Access to the operator's modules", function () {
     needProgram("docker-registry");
     const [registry, { bytes, sha256 }] = await Promise.all([startRegistry(), buildModule()]);
     await pushImage(registry, "hello", "1", { layers: [{ files: { "libhello.so": bytes } }] });
-    operator = await startModuleOperator(folder, { isReplica: (name) => admits(name) });
+    operator = await startModuleOperator(folder, { isReplica: isReplicaCertificate });
     const fetch = { allowedCIDRs: ["127.0.0.1"], caCertificates: registry.authority };
     wanted = {
       request: {
@@ -126,30 +125,27 @@ describe("Access to the operator's modules", function () {
     assert.match(await assignmentsFor("nodes", "nodes"), /PERMISSION_DENIED.*nodes have no agent/);
   });
 
-  for (const version of ["this", "an earlier"])
-    it(`lets a new replica copy the module from one of ${version} version, however slowly, although the registry is gone`, async () => {
-      admits =
-        version === "this" ? isReplicaCertificate : (name) => name === "URI:spiffe://gatewright.dev/gateway/replica";
-      const access = await accessOf(other);
-      const peer = createPeerCache(access, operator.identity);
-      const cacheFolder = join(folder, version);
-      const clock = createManualClock();
-      const replica = createDelivery({
-        logger: silentLogger,
-        cacheFolder,
-        clock,
-        peer: () => async (key, part, signal) => {
-          const response = await peer(key, part, signal);
-          clock.advance(60_000);
-          // After another round trip the whole body has arrived before anybody reads it.
-          await statusOf(access, "/");
-          return response;
-        },
-      });
-      replica.want(new Map([["test", wanted]]));
-      await replica.settled();
-      assert.deepEqual(replica.state("test"), { ...operator.modules.state("test"), proxies: [] });
-      await replica.close();
-      assert.ok((await readdir(cacheFolder)).includes(`${wanted.request.sha256}.so`));
+  it("lets a new replica copy the module from another, however slowly, although the registry is gone", async () => {
+    const access = await accessOf(other);
+    const peer = createPeerCache(access, operator.identity);
+    const cacheFolder = join(folder, "replica");
+    const clock = createManualClock();
+    const replica = createDelivery({
+      logger: silentLogger,
+      cacheFolder,
+      clock,
+      peer: () => async (key, part, signal) => {
+        const response = await peer(key, part, signal);
+        clock.advance(60_000);
+        // After another round trip the whole body has arrived before anybody reads it.
+        await statusOf(access, "/");
+        return response;
+      },
     });
+    replica.want(new Map([["test", wanted]]));
+    await replica.settled();
+    assert.deepEqual(replica.state("test"), { ...operator.modules.state("test"), proxies: [] });
+    await replica.close();
+    assert.ok((await readdir(cacheFolder)).includes(`${wanted.request.sha256}.so`));
+  });
 });

@@ -7,24 +7,18 @@ import { mkdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { credentials } from "@grpc/grpc-js";
 import {
-  authorizeProxy,
   createAuthority,
   createIdentity,
   type OperatorIdentity,
   validityFrom,
 } from "../../operator/src/cluster/identity/index.ts";
-import type { ObjectEvent } from "../../operator/src/cluster/kubernetes/index.ts";
 import { createFakeApiServer, type FakeApiServer } from "../../operator/src/cluster/kubernetes/testing/index.ts";
 import { nodeClusterOf, nodesConfiguration } from "../../operator/src/core/ir/index.ts";
 import { fieldOf, Sensitive, silentLogger, textOf } from "../../operator/src/core/lib/index.ts";
 import { createMeshKeyIssuer, type MeshKeyIssuer } from "../../operator/src/mesh/keys/index.ts";
 import { requestNodeCertificate } from "../../operator/src/mesh/node-identity/request-certificate.ts";
 import { keepNodeIdentity, type NodeIdentity } from "../../operator/src/mesh/node-identity/index.ts";
-import {
-  certificateMethods,
-  createNodeAuthorizer,
-  type NodeAuthorizer,
-} from "../../operator/src/mesh/node-identity/kubernetes/index.ts";
+import { authorizeNode, certificateMethods } from "../../operator/src/mesh/node-identity/kubernetes/index.ts";
 import { type AdsServer, createAdsServer } from "../../operator/src/serve/ads/index.ts";
 import { typeTraits } from "../../operator/src/serve/ads/resource-types.ts";
 import { createManualClock } from "../../operator/src/serve/ads/testing/index.ts";
@@ -43,17 +37,10 @@ const namespace = "gatewright-system-mesh";
 const audience = "gatewright.dev/node";
 const hourMs = 3_600_000;
 
-const podOn = (nodeName: string, args: readonly string[], component = "node") => ({
+const podOn = (nodeName: string, component = "node") => ({
   metadata: { labels: { "app.kubernetes.io/name": "gatewright", "app.kubernetes.io/component": component } },
-  spec: { nodeName, containers: [{ args }] },
+  spec: { nodeName },
 });
-
-/** The mesh's pod on a node, of this release or of one without tokens. */
-function present(node: string, release: "current" | "earlier"): ObjectEvent {
-  const { metadata, spec } = podOn(node, release === "current" ? ["--token-file=/token"] : []);
-  const name = `${release}-${node}`;
-  return { kind: "present", key: name, object: { metadata: { ...metadata, name, resourceVersion: "1" }, spec } };
-}
 
 const publicKeyOf = (namedCurve: string): string =>
   generateKeyPairSync("ec", { namedCurve }).publicKey.export({ type: "spki", format: "pem" });
@@ -62,7 +49,6 @@ describe("a node's identity", function () {
   this.timeout(120_000);
   let api: FakeApiServer;
   let identity: OperatorIdentity;
-  let authorizer: NodeAuthorizer;
   let keys: MeshKeyIssuer;
   let ads: AdsServer | undefined;
   let node: NodeIdentity | undefined;
@@ -89,14 +75,14 @@ describe("a node's identity", function () {
   const newAuthority = (secretName: string) =>
     createIdentity({ api, logger: silentLogger, namespace: "root", secretName, serverNames: [serverName], now });
 
-  async function startOperator(release: "current" | "earlier" = "current"): Promise<void> {
+  async function startOperator(): Promise<void> {
     await ads?.close(0);
-    const common = { logger: silentLogger, openSecrets: keys.open };
-    ads = createAdsServer(
-      release === "earlier"
-        ? { ...common, authorize: authorizeProxy }
-        : { ...common, ...authorizer, methods: certificateMethods({ ...common, api, identity, namespace }) },
-    );
+    ads = createAdsServer({
+      logger: silentLogger,
+      openSecrets: keys.open,
+      authorize: (request) => authorizeNode(request, now()),
+      methods: certificateMethods({ logger: silentLogger, api, identity, namespace }),
+    });
     ads.publish(nodesConfiguration, []);
     await ads.listen(`127.0.0.1:${port}`, identity.credentials);
   }
@@ -177,8 +163,6 @@ describe("a node's identity", function () {
     });
     identity = await newAuthority("ca");
     keys = createMeshKeyIssuer({ logger: silentLogger, clock: createManualClock() });
-    authorizer = createNodeAuthorizer(now);
-    authorizer.observe([present("a", "current"), present("b", "current")]);
     await mkdir(join(folder, "secret"));
     await mountSecret();
     await startOperator();
@@ -194,7 +178,7 @@ describe("a node's identity", function () {
 
   it("is the node of the token's pod, whatever Envoy claims, also with the longest name", async () => {
     const name = `${"long.".repeat(50)}est`;
-    const { problem, pairFile } = await startNode(tokenOf(podOn(name, [])));
+    const { problem, pairFile } = await startNode(tokenOf(podOn(name)));
     assert.equal(problem(), undefined);
     assert.equal((await stat(pairFile)).mode & 0o077, 0);
     await startEnvoy("b");
@@ -254,15 +238,15 @@ describe("a node's identity", function () {
     await reconciler.settled();
     await reconciler.close();
     const names = ["sa/cart", "sa/web", "svc/cart"].map((path) => `spiffe://cluster.local/ns/shop/${path}`);
-    await startNode(tokenOf(podOn("a", [])));
+    await startNode(tokenOf(podOn("a")));
     assert.deepEqual(await secretsGiven("b", names), [names[1]]);
     await rm(node?.pairFile ?? "");
-    await startNode(tokenOf(podOn("b", [])));
+    await startNode(tokenOf(podOn("b")));
     assert.deepEqual(await secretsGiven("b", names), [names[0], names[2]]);
   });
 
   it("is not given for another token, key or client, and the refusal says why", async () => {
-    const [shared, pod] = [await filesOf(nodesConfiguration), podOn("a", [])];
+    const [shared, pod] = [await filesOf(nodesConfiguration), podOn("a")];
     const good = { files: shared, token: tokenOf(pod), publicKey: publicKeyOf("P-256") };
     const unbound = { username: `system:serviceaccount:${namespace}:default` };
     statuses.set("unbound", { authenticated: true, audiences: [audience], user: unbound });
@@ -273,9 +257,9 @@ describe("a node's identity", function () {
       [{ token: tokenOf(pod, { account: "shop:default" }) }, /"refused".*that of system:serviceaccount:shop:default/],
       [{ token: tokenOf(pod, { account: `${namespace}-2:default` }) }, /"refused".*not of a ServiceAccount in/],
       [{ token: "unbound" }, /"refused".*not bound to a pod/],
-      [{ token: tokenOf(pod, { uid: "earlier" }) }, /"refused".*is gone/],
-      [{ token: tokenOf(podOn("a", [], "capture-test")) }, /"refused".*does not run the mesh/],
-      [{ token: tokenOf(podOn("", [])) }, /"refused".*does not run the mesh/],
+      [{ token: tokenOf(pod, { uid: "another" }) }, /"refused".*is gone/],
+      [{ token: tokenOf(podOn("a", "capture-test")) }, /"refused".*does not run the mesh/],
+      [{ token: tokenOf(podOn("")) }, /"refused".*does not run the mesh/],
       [{ token: "unreviewed" }, /"refused".*cannot create a TokenReview.*forbidden/],
       [{ token: "" }, /"refused".*needs a token/],
       [{ token: "x".repeat(20_000) }, /"refused".*needs a token/],
@@ -290,21 +274,10 @@ describe("a node's identity", function () {
     }
   });
 
-  it("lets the shared certificate speak only for a node that still runs a pod of an earlier release", async () => {
-    authorizer.observe([present("a", "earlier")]);
+  it("is needed for any configuration: the certificate that all nodes share speaks for none of them", async () => {
     await startEnvoy("b");
     await isRefused();
     assert.equal(ads?.counters.streams.total, 0);
-    authorizer.observe([present("b", "earlier")]);
-    await connectsAs("b");
-    ads?.reauthorize(nodesConfiguration);
-    assert.deepEqual(connected(), ["b"]);
-    authorizer.observe([{ kind: "gone", key: "earlier-b" }]);
-    ads?.reauthorize(nodesConfiguration);
-    assert.deepEqual(connected(), []);
-    // As before this release, where no pod has a token.
-    authorizer.observe(["current-a", "current-b"].map((key) => ({ kind: "gone", key })));
-    await connectsAs("b");
   });
 
   it("reaches an Envoy that was refused, and keeps the node unready until then", async () => {
@@ -312,31 +285,14 @@ describe("a node's identity", function () {
     assert.match(problem() ?? "", /^the node gets no certificate: the token is not valid/);
     await startEnvoy("a");
     await isRefused();
-    await writeFile(join(folder, "token"), tokenOf(podOn("a", [])));
+    await writeFile(join(folder, "token"), tokenOf(podOn("a")));
     await check();
     assert.equal(problem(), undefined);
     await connectsAs("a");
-  });
-
-  it("works with an operator of an earlier release, before an upgrade and after a rollback", async () => {
-    await startOperator("earlier");
-    const { problem } = await startNode(tokenOf(podOn("a", [])));
-    assert.equal(problem(), undefined);
-    await startEnvoy("claimed");
-    await connectsAs("claimed");
-    await startOperator();
-    await check();
-    await connectsAs("a");
-    await startOperator("earlier");
-    await connectsAs("claimed");
-    assert.equal((await stored()).subject, "CN=node:a");
-    aheadMs = 25 * hourMs;
-    await check();
-    assert.deepEqual([(await stored()).subject, problem()], ["CN=nodes", undefined]);
   });
 
   it("is renewed with a new key after a third of its day, and when the CA is replaced", async () => {
-    await startNode(tokenOf(podOn("a", [])));
+    await startNode(tokenOf(podOn("a")));
     const first = await stored();
     aheadMs = 7 * hourMs;
     await check();
@@ -352,7 +308,7 @@ describe("a node's identity", function () {
   });
 
   it("ends a stream whose certificate has expired", async () => {
-    await startNode(tokenOf(podOn("a", [])));
+    await startNode(tokenOf(podOn("a")));
     await startEnvoy("a");
     await connectsAs("a");
     aheadMs = 25 * hourMs;
@@ -361,7 +317,7 @@ describe("a node's identity", function () {
   });
 
   it("outlasts a restart without the operator, and an outage beyond its end leaves the node ready", async () => {
-    const token = tokenOf(podOn("a", []));
+    const token = tokenOf(podOn("a"));
     await startNode(token);
     const first = await stored();
     await stopOperator();
@@ -376,7 +332,7 @@ describe("a node's identity", function () {
   });
 
   it("is ready again once the mounted Secret can be read again", async () => {
-    const { problem } = await startNode(tokenOf(podOn("a", [])));
+    const { problem } = await startNode(tokenOf(podOn("a")));
     await rm(join(folder, "secret/ca.crt"));
     await check();
     assert.match(problem() ?? "", /ca\.crt/);
@@ -386,7 +342,7 @@ describe("a node's identity", function () {
   });
 
   it("replaces a damaged file, and waits for an operator that is down", async () => {
-    const token = tokenOf(podOn("a", []));
+    const token = tokenOf(podOn("a"));
     const { pairFile } = await startNode(token);
     await writeFile(pairFile, (await stored()).toString());
     await stopOperator();

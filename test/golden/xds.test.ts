@@ -12,7 +12,6 @@ import {
   type XdsTables,
 } from "../../operator/src/xds/index.ts";
 import { sharedEntries } from "../../operator/src/xds/filters/index.ts";
-import { contentVersion } from "../../operator/src/xds/version.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { brokenRules } from "../support/envoy-rules.ts";
 import { refusedByEnvoy } from "../support/envoy-validate.ts";
@@ -71,21 +70,6 @@ describe("golden: xds", function () {
       assert.deepEqual(brokenRules(tables), []);
     });
   }
-
-  // Running Envoys would get the new content while they still have the routes of their own release: see ADR 38.
-  // So an entry keeps its name only if it runs those routes as before. A version with slots must not change at all,
-  // since Envoy would free them under waiting requests: see ADR 16.
-  it("changes the entries that all chains share only on purpose", () => {
-    const versions = [...sharedEntries].map(([name, content]) => [
-      name,
-      [false, true].map((hasBackstops) => contentVersion(content(hasBackstops).value)),
-    ]);
-    assert.deepEqual(Object.fromEntries(versions), {
-      "gatewright.listener": ["QzDpTy8G9Cq", "oqOcaFQBstH"],
-      "gatewright.route": ["ubAUvY5MMap", "ubAUvY5MMap"],
-      "gatewright.route.limited": ["Hce6R92U9ed", "Yc9Rx_nPYEw"],
-    });
-  });
 
   it("has composite filters in no ECDS resource that may be replaced", () => {
     const published = cases.flatMap(({ input }) => dumpByType(build(input.ir), proxy, "extension"));

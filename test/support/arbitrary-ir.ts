@@ -383,7 +383,7 @@ export const arbitraryIr = (certificate: TlsCertificate): fc.Arbitrary<IrFragmen
       ...tables.map((name) =>
         fc.constantFrom(
           { proxy, discovery: "inline" as const, name },
-          { proxy, discovery: "vhds" as const, name: `${name}+vhds` },
+          { proxy, discovery: "vhds" as const, name: `${name}+host` },
         ),
       ),
     ),

@@ -18,7 +18,6 @@ export {
   podMatcherAdaptation,
   receivedFirewallMark,
 } from "./mesh/index.ts";
-export { adaptationsForRelease } from "./earlier-envoys.ts";
 export { buildDrainingTable } from "./draining-table.ts";
 export {
   checkExtension,

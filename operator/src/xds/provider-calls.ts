@@ -9,9 +9,8 @@
 //
 // The operator does not make these calls, since sessions would end while it is down. Each call has its own connection,
 // because one huge header or many cancellations close a shared one. Discovery does not say how a client must send its
-// secret, so the script tries the body and then Basic authentication. Envoys of earlier releases would reject an
-// internal listener from xDS, so it is in the bootstrap, and an aggregate cluster lets those Envoys call the provider
-// directly.
+// secret, so the script tries the body and then Basic authentication. The listener never changes, so it is in the
+// bootstrap.
 import { fromJson, type JsonObject } from "@bufbuild/protobuf";
 import { type Bootstrap, BootstrapSchema } from "@gatewright/crd-types/proto/envoy/config/bootstrap/v3/bootstrap_pb";
 import { Cluster_LbPolicy, ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
@@ -187,15 +186,14 @@ const upstreamOptionsWith = (upstreamHttpFilters: readonly NamedFilter[]) =>
   });
 
 /**
- * Builds the cluster through which a filter gets tokens: an aggregate of the internal listener's cluster and the
- * provider's. Envoy uses the first of the two that it has. The bootstrap of an earlier release lacks the internal
- * listener, so those Envoys call the provider directly.
+ * Builds the cluster through which a filter gets tokens. It is an aggregate of only the internal listener's cluster,
+ * so that it can have upstream filters of its own.
  */
-export function buildTokenCluster({ name, provider, filters: upstreamHttpFilters }: TokenCluster): EncodedResource {
+export function buildTokenCluster({ name, filters: upstreamHttpFilters }: TokenCluster): EncodedResource {
   return encodeResource(ClusterSchema, {
     name,
     lbPolicy: Cluster_LbPolicy.CLUSTER_PROVIDED,
-    ...aggregateClusterType([providerCallsListenerName, provider]),
+    ...aggregateClusterType([providerCallsListenerName]),
     ...(upstreamHttpFilters && { typedExtensionProtocolOptions: upstreamOptionsWith(upstreamHttpFilters()) }),
   });
 }

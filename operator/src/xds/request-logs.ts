@@ -31,9 +31,7 @@ export const buildRequestLogs = (http: HttpConnectionManager): LoggerInit[] => [
 function loggersByRoute({ observation, routeTable }: HttpConnectionManager): LoggerInit[] {
   if (observation === undefined) return [];
   const { logPath: path, logsToOperator, hasDetails } = observation;
-  // Adding fields would drain the connections of Envoys that an earlier release has configured. In standalone mode,
-  // connections end with the process anyway.
-  const json = { ...requestLogFields, ...((hasDetails ?? path) && failureFields), table: routeTable };
+  const json = { ...requestLogFields, table: routeTable };
   const isSentToOperator = logsToOperator && configurationTraits(parseRouteTableKey(routeTable).proxy).isInDashboard;
   return [
     routeMetricsLogger(observation),
@@ -68,9 +66,6 @@ const requestLogFields = {
   client: "%DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%",
   cluster: "%UPSTREAM_CLUSTER_RAW%",
   endpoint: "%UPSTREAM_HOST%",
-};
-
-const failureFields = {
   flags: "%RESPONSE_FLAGS%",
   attempts: "%UPSTREAM_REQUEST_ATTEMPT_COUNT%",
   requestId: "%REQ(X-REQUEST-ID):128%",

@@ -105,11 +105,11 @@ describe("a list of filters that many hosts share", function () {
     return (dump?.body ?? "").split(`"${keyOf(edition)["x-key"]}"`).length - 1;
   }
 
-  async function serve(control: ControlPlane, state: State, copies = 1): Promise<void> {
+  async function serve(control: ControlPlane, state: State): Promise<void> {
     await control.apply(manifests(state), ++generation);
     for (const name of hosts)
       await eventually(at(name), "/", ({ status }) => status === 200, { headers: keyOf(state.edition) });
-    await until(async () => (await copiesOf(state.edition)) === copies, patienceMs);
+    await until(async () => (await copiesOf(state.edition)) === 1, patienceMs);
     await until(() => control.ads.clients().every(({ isCurrent }) => isCurrent), patienceMs);
   }
 
@@ -125,8 +125,8 @@ describe("a list of filters that many hosts share", function () {
     assert.deepEqual(await stop(), [["403"], ["200"], ["200"]]);
   }
 
-  async function start(...options: readonly [] | readonly [object, object?]): Promise<ControlPlane> {
-    return started.adopt(await startControlPlane(folder, ...options), (each) => each.close());
+  async function start(options: object = {}): Promise<ControlPlane> {
+    return started.adopt(await startControlPlane(folder, options), (each) => each.close());
   }
 
   const forms = {
@@ -150,10 +150,9 @@ describe("a list of filters that many hosts share", function () {
       assert.equal(await statusOn(client, { ":authority": "c.test", ":method": "post", ...keyOf("all") }), 400);
     });
 
-  it("holds through an upgrade, and through edits that Envoy learns of when it connects again", async () => {
-    let control = await start({}, { getsCompactForms: () => false });
-    // The listener has a host for all other hostnames too.
-    await serve(control, { on: "Gateway", edition: 0 }, hosts.length + 1);
+  it("holds through edits that Envoy learns of when it connects again", async () => {
+    let control = await start();
+    await serve(control, { on: "Gateway", edition: 0 });
     await underLoad(async () => {
       for (const [edition, on] of (["Gateway", "rules", "Gateway"] as const).entries()) {
         await control.close();

@@ -56,7 +56,6 @@ export async function startControlPlane(
   const ads = createAdsServer({
     logger: silentLogger,
     collections: scopeCollections,
-    getsCompactForms: () => true,
     ...adsOptions,
   });
   const reconciler = createReconciler({

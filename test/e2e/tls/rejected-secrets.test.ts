@@ -83,7 +83,8 @@ describe("TLS that Envoy rejects", function () {
     const adaptations = (["listener", "cluster", "endpoint", "secret", "route"] as const).map((type) =>
       spoiling(type, spoiled),
     );
-    plane = await startControlPlane(folder, {}, { adaptationsOf: () => adaptations });
+    plane = await startControlPlane(folder);
+    plane.ads.adapt("envoy-1", "test", adaptations);
   };
   async function restartEnvoy(): Promise<void> {
     await envoy.kill();

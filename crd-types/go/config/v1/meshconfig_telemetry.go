@@ -38,7 +38,7 @@ type Telemetry struct {
 	// +optional
 	BackendResponseMetrics *bool `json:"backendResponseMetrics,omitempty"`
 
-	// FailureDetails reports failures that the status code does not show. The default access log line and the dashboard get the
+	// FailureDetails reports failures that the status code does not show. The default access log line gets the
 	// number of attempts, and `routeMetrics` also counts truncated responses. Default: true.
 	//
 	// +optional

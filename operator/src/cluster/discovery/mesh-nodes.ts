@@ -21,10 +21,7 @@ export function meshCertificateKind({ metadata, spec }: Pod): "own" | "shared" |
 
 export type MeshPod = {
   readonly node: string;
-  /**
-   * What the pod is for. An `earlier proxy` belongs to an earlier release, and does not respond to the capture test.
-   */
-  readonly role: "test" | "proxy" | "earlier proxy";
+  readonly role: "test" | "proxy";
   readonly isReady: boolean;
   /** When the pod's readiness last changed. */
   readonly sinceMs: number;
@@ -44,7 +41,8 @@ const captureTestGraceMs = 30_000;
 export function meshPodOf(pod: Pod): MeshPod {
   const ready = pod.status?.conditions?.find(({ type }) => type === "Ready");
   const sinceMs = Date.parse(ready?.lastTransitionTime ?? pod.metadata?.creationTimestamp ?? "") || 0;
-  return { node: nodeOf(pod), role: roleOf(pod), isReady: ready?.status === "True", sinceMs };
+  const role = pod.metadata?.labels?.[componentLabel] === "capture-test" ? "test" : "proxy";
+  return { node: nodeOf(pod), role, isReady: ready?.status === "True", sinceMs };
 }
 
 /** The node of a DaemonSet's pod. Until the pod is scheduled, only its affinity names the node. */
@@ -53,27 +51,22 @@ function nodeOf({ spec }: Pod): string {
   return spec?.nodeName ?? term?.matchFields?.[0]?.values?.[0] ?? "";
 }
 
-function roleOf({ metadata, spec }: Pod): MeshPod["role"] {
-  if (metadata?.labels?.[componentLabel] === "capture-test") return "test";
-  return spec?.containers?.[0]?.args?.some((each) => each.startsWith("--test-service=")) ? "proxy" : "earlier proxy";
-}
-
 /**
  * The state of each node that has a proxy's pod, sorted by name. During an update, a node has two proxies and two
  * testing pods.
  */
 export const nodeStates = (pods: readonly MeshPod[], nowMs: number): readonly NodeState[] =>
   [...Map.groupBy(pods, ({ node }) => node)]
-    .filter(([, nodePods]) => nodePods.some(({ role }) => role !== "test"))
+    .filter(([, nodePods]) => nodePods.some(({ role }) => role === "proxy"))
     .map(([node, nodePods]) => ({ node, state: stateOf(nodePods, nowMs) }))
     .toSorted((a, b) => compareText(a.node, b.node));
 
 function stateOf(pods: readonly MeshPod[], nowMs: number): NodeState["state"] {
   const tests = pods.filter(({ role }) => role === "test");
-  const proxies = pods.filter(({ role, isReady }) => role !== "test" && isReady);
+  const proxies = pods.filter(({ role, isReady }) => role === "proxy" && isReady);
   if (proxies.length === 0) return "down";
   if (tests.some(({ isReady }) => isReady)) return "passed";
-  if (tests.length === 0 || proxies.some(({ role }) => role === "earlier proxy")) return "untested";
+  if (tests.length === 0) return "untested";
   const isWithinGracePeriod = ({ sinceMs }: MeshPod) => nowMs - sinceMs < captureTestGraceMs;
   return proxies.every(isWithinGracePeriod) || tests.every(isWithinGracePeriod) ? "testing" : "failed";
 }

@@ -5,10 +5,7 @@ import type { RunProgram } from "./run-program.ts";
 
 /** How long each flag stays raised. Flags expire, because the process that raised one may be killed. */
 const flagTimeouts = {
-  /**
-   * Raised by a process that writes the rules and can hand them over. Earlier releases cannot, and never raise this
-   * flag.
-   */
+  /** Raised by a process that writes the rules and can hand them over. One that is stopping cannot. */
   owner: "30s",
   /** The process that writes the rules is running, so it releases the captures itself if Envoy ends. */
   alive: "6s",

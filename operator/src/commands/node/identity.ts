@@ -7,37 +7,29 @@ import { type AdsIdentity, adsIdentityFiles, type SocketLocation } from "../../x
 
 export type NodeCredentialOptions = {
   readonly ads: SocketLocation;
-  /** The certificate that all nodes share, and the operator's name. Omitted if xDS comes from a Unix socket. */
-  readonly identity?: Pick<AdsIdentity, "secretFolder" | "serverName">;
-  /** The pod's token, with which the node gets its own certificate in place of the shared one. */
-  readonly tokenFile?: string;
+  /**
+   * The certificate that all nodes share, the operator's name, and the pod's token, with which the node gets its own
+   * certificate. Omitted if xDS comes from a Unix socket.
+   */
+  readonly identity?: Pick<AdsIdentity, "secretFolder" | "serverName"> & { readonly tokenFile: string };
   /** The folder for this process's files and Envoy's admin socket. Only this user can access it. */
   readonly folder: string;
   readonly logger: Logger;
 };
 
-/** Writes Envoy's files. If the node gets its own certificate, the result's `own` renews it until it is closed. */
+/** Writes Envoy's files. The result's `own` renews the node's certificate until it is closed. */
 export async function prepareIdentity({
   ads,
-  identity: sharedIdentity,
-  tokenFile,
+  identity: credentials,
   folder,
   logger,
 }: NodeCredentialOptions): Promise<{ readonly identity?: AdsIdentity; readonly own?: NodeIdentity }> {
-  if (sharedIdentity === undefined) return {};
-  const { secretFolder, serverName } = sharedIdentity;
-  const own =
-    tokenFile !== undefined && "address" in ads
-      ? await keepNodeIdentity({
-          operator: { host: ads.address, port: ads.port, serverName },
-          secretFolder,
-          tokenFile,
-          folder,
-          logger,
-        })
-      : undefined;
-  const identity = { ...sharedIdentity, configFolder: folder, ...(own && { pairFile: own.pairFile }) };
+  if (credentials === undefined || !("address" in ads)) return {};
+  const { secretFolder, serverName, tokenFile } = credentials;
+  const operator = { host: ads.address, port: ads.port, serverName };
+  const own = await keepNodeIdentity({ operator, secretFolder, tokenFile, folder, logger });
+  const identity = { secretFolder, serverName, configFolder: folder, pairFile: own.pairFile };
   for (const [name, content] of Object.entries(adsIdentityFiles(identity)))
     await writeFile(join(folder, name), JSON.stringify(content), { mode: 0o600 });
-  return { identity, ...(own && { own }) };
+  return { identity, own };
 }

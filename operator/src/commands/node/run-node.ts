@@ -47,6 +47,8 @@ export async function runNode(options: RunNodeOptions): Promise<NodeEnd> {
   const { logger, ads, identityFolder, tokenFile, handoverSeconds } = options;
   const [first, ...others] = oneOfEachFamily(options.addresses);
   if (first === undefined) return failed("the node has no IP address: set --node-address");
+  if (identityFolder !== undefined && tokenFile === undefined)
+    return failed("the node needs a token to get a certificate of its own: set --token-file");
   const resolution = await resolveEnvoy({
     path: options.envoy,
     env: options.env,
@@ -75,10 +77,10 @@ export async function runNode(options: RunNodeOptions): Promise<NodeEnd> {
       ...(isTransparent && { transparentMark: marks.transparent }),
     },
     ads: "address" in ads ? { ...ads, address: absoluteName(ads.address, await findClusterDomain()) } : ads,
-    ...(identityFolder !== undefined && {
-      identity: { secretFolder: identityFolder, serverName: "address" in ads ? ads.address : "" },
-    }),
-    ...(tokenFile !== undefined && { tokenFile }),
+    ...(identityFolder !== undefined &&
+      tokenFile !== undefined && {
+        identity: { secretFolder: identityFolder, serverName: "address" in ads ? ads.address : "", tokenFile },
+      }),
     folder: options.folder,
     concurrency: options.concurrency,
     logger,

@@ -70,9 +70,8 @@ export async function serveNode(options: ServeOptions): Promise<string | undefin
   }
 
   async function startAlongsideOldProcess(): Promise<void> {
-    // Without the flag `owner`, the old process belongs to a release that removes the rules when it exits, which would
-    // break the connections of a second Envoy. So our Envoy starts only afterwards, and new connections are held in
-    // between.
+    // Without the flag `owner`, the old process removes the rules when it exits, which would break the connections of
+    // a second Envoy. So our Envoy starts only afterwards, and new connections are held in between.
     if (!(await flags.has("owner"))) {
       await applyRules(run, formatUpgradeHold(await listTable(run)));
       return await writeFile(startedFile, "");

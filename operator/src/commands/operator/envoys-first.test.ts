@@ -38,7 +38,10 @@ describe("waitForEnvoysToSync()", () => {
 
   it("gives up early if no Envoy connects, or only one that is too old", async () => {
     assert.equal(await endOf(minRoutesToDelay), envoyReconnectMs);
-    assert.equal(await endOf(minRoutesToDelay, [0, { ...loading, tooOld: "1.20.0" }]), envoyReconnectMs);
+    assert.equal(
+      await endOf(minRoutesToDelay, [0, { ...loading, refusal: { kind: "other generation" } }]),
+      envoyReconnectMs,
+    );
   });
 
   it("ends when the last Envoy leaves", async () =>

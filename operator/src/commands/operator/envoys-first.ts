@@ -27,7 +27,7 @@ export async function waitForEnvoysToSync({ routes, attendees, clock }: EnvoysFi
   let mayConnect = true;
   let cancelPoll: (() => void) | undefined;
   function poll(): void {
-    const envoys = attendees().filter(({ tooOld }) => tooOld === undefined);
+    const envoys = attendees().filter(({ refusal }) => refusal === undefined);
     const isWaiting = envoys.length === 0 ? mayConnect : envoys.some(({ isSynced }) => !isSynced);
     if (isWaiting) cancelPoll = clock.after(pollMs, poll);
     else resolve();

@@ -88,7 +88,6 @@ export async function startSession(options: StandaloneSessionOptions): Promise<S
     ...modules.serving,
     methods,
     collections: scopeCollections,
-    getsCompactForms: () => true,
   });
   const adsPath = join(folder, "ads.sock");
   const folderKeeper = createFolderKeeper(folder);

@@ -37,14 +37,8 @@ const discoverySuffixes = { inline: "+list", vhds: "+host" } as const;
 const fastPathSuffix = "+fast";
 
 /**
- * The VHDS suffix in the route table names of earlier releases, whose filter chains read filters in another form. Their
- * other tables have no suffix.
- */
-const legacyVhdsSuffix = "+vhds";
-
-/**
- * A route table's name in Envoy. Its suffix changes with the discovery mode, and with the form in which a release's
- * routes carry filters. So after either change, Envoy warms a new table before it drops the old one.
+ * A route table's name in Envoy. Its suffix changes with the discovery mode and with the fast path. So after
+ * either change, Envoy warms a new table before it drops the old one.
  */
 export const routeTableName = (key: string, discovery: "inline" | "vhds", isFast = false): string =>
   key + (isFast ? fastPathSuffix : "") + discoverySuffixes[discovery];
@@ -52,20 +46,11 @@ export const routeTableName = (key: string, discovery: "inline" | "vhds", isFast
 export const isFastPathTableName = (name: string | undefined): boolean => name?.includes(fastPathSuffix) === true;
 
 export const discoveryModeOf = (name: string): "inline" | "vhds" =>
-  name.endsWith(discoverySuffixes.vhds) || name.endsWith(legacyVhdsSuffix) ? "vhds" : "inline";
-
-export const isLegacyRouteTableName = (name: string): boolean =>
-  !name.endsWith(discoverySuffixes.inline) &&
-  !name.endsWith(discoverySuffixes.vhds) &&
-  parsePartName(name) === undefined;
+  name.endsWith(discoverySuffixes.vhds) ? "vhds" : "inline";
 
 export const routeTableKeyOf = (name: string): string =>
   parsePartName(name)?.table ??
-  name
-    .replace(fastPathSuffix, "")
-    .replace(discoverySuffixes.inline, "")
-    .replace(discoverySuffixes.vhds, "")
-    .replace(legacyVhdsSuffix, "");
+  name.replace(fastPathSuffix, "").replace(discoverySuffixes.inline, "").replace(discoverySuffixes.vhds, "");
 
 /** A virtual host's name as a resource (VHDS): `<route table's name>/<host>`, as Envoy requests it. */
 export const virtualHostName = (routeTable: string, host: string): string => `${routeTable}/${host}`;
@@ -102,20 +87,13 @@ export function parseResourceUseKey(key: string): { readonly proxy: Configuratio
 }
 
 /**
- * The `node.cluster` with which Envoys connect to an operator. An operator of an earlier release does not know the
- * suffix, so it rejects the Envoy, which keeps its configuration. That is intended: such an operator would send guards
- * in a form that this Envoy's filter chains ignore (docs/adr/0038-earlier-chains-keep-their-tables.md), or remove the
- * filter lists that a table's hosts refer to. The mesh has no such lists, and keeps its suffix.
+ * The `node.cluster` with which Envoys connect to an operator. The suffix names the generation of their filter chains
+ * and bootstrap. An operator refuses an Envoy of another generation, whose open connections would ignore the guards in
+ * its routes. That Envoy keeps its last configuration until its pod is replaced. test/golden/generation.test.ts says
+ * when a change needs a new suffix: docs/adr/0038-one-generation-of-envoys.md
  */
 export const nodeClusterOf = (key: ConfigurationKey): string =>
   `${key}@${key === nodesConfiguration ? "shared-entries" : "table-lists"}`;
 
-/**
- * Whether all filter chains of an Envoy can run a route table's shared filter lists, and no operator of an earlier
- * release will accept that Envoy.
- */
-export const supportsSharedFilterLists = (nodeCluster: string): boolean => nodeCluster.endsWith("@table-lists");
-
-/** The inverse of `nodeClusterOf`. It also accepts Envoys of earlier releases, which have another suffix, or none. */
-export const configurationOfNodeCluster = (nodeCluster: string): ConfigurationKey =>
-  nodeCluster.replace(/@(?:table-lists|shared-entries|fixed-chains)$/, "");
+/** The inverse of `nodeClusterOf`, for any generation, so that a status can name the Envoys that are refused. */
+export const configurationOfNodeCluster = (nodeCluster: string): ConfigurationKey => nodeCluster.split("@", 1)[0] ?? "";

@@ -21,3 +21,7 @@ export function isEnvoyTooOld(version: string): boolean {
 /** The end of a sentence about an Envoy that is too old. */
 export const tooOldMessage = (version: string): string =>
   `has version ${version}, but Gatewright needs Envoy ${oldestEnvoy} or newer`;
+
+/** The words that follow the name of an Envoy whose `node.cluster` has the suffix of another generation. */
+export const otherGenerationMessage =
+  "was started by a release with another generation of filter chains, and keeps its last configuration until its pod is replaced";

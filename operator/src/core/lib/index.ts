@@ -124,7 +124,7 @@ export {
   pendingModuleHashes,
   rejectionMessage,
 } from "./envoy-errors.ts";
-export { isEnvoyTooOld, oldestEnvoy, testedEnvoy, tooOldMessage } from "./envoy-versions.ts";
+export { isEnvoyTooOld, oldestEnvoy, otherGenerationMessage, testedEnvoy, tooOldMessage } from "./envoy-versions.ts";
 export { withoutSpareCapacity } from "./small-set.ts";
 export { normalizeHtpasswd } from "./htpasswd.ts";
 export { createStructuralSharing } from "./sharing.ts";

@@ -122,7 +122,6 @@ export const backendCredential: FilterDefinition<Credential> = {
   tokenClusterOf: (filter) =>
     filter.config.tokens && {
       name: tokenClusterName(filter),
-      provider: firstServerOf(filter).cluster,
       filters: () => [buildCredentialInjector(filter), buildTokenHandoutScript()],
     },
   secretsOf: (filter) => [{ name: secretNameOf(filter), value: filter.config.secret }],

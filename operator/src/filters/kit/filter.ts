@@ -76,13 +76,11 @@ export type FilterHandledPath = { readonly field: string; readonly path: string;
 export type ServerUrl = { readonly field: string; readonly url: string; readonly authorities?: string | undefined };
 
 /**
- * The cluster from which a filter gets tokens. It leads to Envoy's internal listener for calls to providers. In an
- * Envoy of an earlier release, which lacks that listener, it leads to the cluster `provider`.
+ * The cluster from which a filter gets tokens. It leads to Envoy's internal listener for calls to providers.
  */
 export type TokenCluster = {
   /** The cluster's name, as `providerCallClusterName` returns it. */
   readonly name: string;
-  readonly provider: string;
   readonly filters?: () => readonly NamedFilter[];
 };
 

@@ -7,10 +7,7 @@ import type { Init } from "../../core/proto/index.ts";
 /** The name of the internal listener, and of the cluster that leads to it. Both are in the bootstrap. */
 export const providerCallsListenerName = "gatewright-providers";
 
-/**
- * The name of a cluster that reaches `cluster` through the internal listener. In an Envoy of an earlier release, it
- * leads there directly.
- */
+/** The name of a cluster that reaches `cluster` through the internal listener. */
 export const providerCallClusterName = (cluster: string): string => `${providerCallsListenerName}|${cluster}`;
 
 /** The remote JWKS for an unknown key. The internal listener caches it, so the filter need not for long. */

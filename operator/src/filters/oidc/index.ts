@@ -211,10 +211,7 @@ export const oidc: FilterDefinition<OidcLogin> = {
     last: buildOidcTokenVerifier(filter),
   }),
   secretsOf: (filter) => Object.values(oidcSecretsOf(filter)).flatMap((secret) => secret ?? []),
-  tokenClusterOf: (filter) => ({
-    name: providerCallClusterName(firstServerOf(filter).cluster),
-    provider: firstServerOf(filter).cluster,
-  }),
+  tokenClusterOf: (filter) => ({ name: providerCallClusterName(firstServerOf(filter).cluster) }),
   cookiePrefixOf: oidcCookiePrefix,
   // `Authorization` stays, since the webhooks on public paths have credentials of their own.
   identityHeadersOf,

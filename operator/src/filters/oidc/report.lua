@@ -6,8 +6,7 @@ local function report(handle, filter, cause, detail)
   end)
   handle:logWarn(("the login of HTTPFilter %s failed (%s): %s"):format(filter, cause, detail:sub(1, 300)))
   local call = { [":method"] = "GET", [":authority"] = "self", [":path"] = "/", ["x-step"] = "count", ["x-filter"] = filter, ["x-cause"] = cause }
-  -- An Envoy of an earlier release lacks the cluster.
-  pcall(handle.httpCall, handle, "gatewright-providers", call, nil, { timeout_ms = 1000, asynchronous = true })
+  handle:httpCall("gatewright-providers", call, nil, { timeout_ms = 1000, asynchronous = true })
 end
 
 local function unescape(text)

@@ -3,7 +3,7 @@ import { trueCondition } from "../conditions.ts";
 import type { EnvoyFault, EnvoyFaults } from "../inputs.ts";
 import type { DesiredCondition } from "../views.ts";
 
-export type BehindReason = "Disconnected" | "NotAcknowledged" | "ReplicaStale" | "EnvoyTooOld";
+export type BehindReason = "Disconnected" | "NotAcknowledged" | "ReplicaStale" | "EnvoyTooOld" | "OtherGeneration";
 export type StuckReason = "ImagePullFailed" | "ContainerFailed" | "Unschedulable" | "PodsRefused" | "NotReady";
 
 function conditionOf(type: string, fault: EnvoyFault | undefined): readonly DesiredCondition[] {

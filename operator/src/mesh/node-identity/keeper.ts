@@ -38,7 +38,10 @@ export type NodeIdentityOptions = {
 };
 
 export type NodeIdentity = {
-  /** The file with Envoy's certificate and key: the node's own while valid, otherwise those that all nodes share. */
+  /**
+   * The file with Envoy's certificate and key. While the node has no valid ones, it has those that all nodes share,
+   * so that Envoy can start. The operator refuses them.
+   */
   readonly pairFile: string;
   /** Why the node has no certificate of its own. Undefined while it has a valid one, even if renewal fails. */
   readonly problem: () => string | undefined;
@@ -100,9 +103,8 @@ export async function keepNodeIdentity(options: NodeIdentityOptions): Promise<No
     // Log a failure only if it is new. Failed connections all count as the same, because their messages differ only in
     // the time.
     const failureKey = reply.kind === "refused" ? failure : reply.kind;
-    if (reply.kind === "issued") logger.info({ node: nodeNameInPem(certAndKeyPem) }, "got a certificate for this node");
-    else if (failureKey !== lastLoggedFailure)
-      logger.warn({}, failure ?? "this operator gives nodes no certificates of their own");
+    if (failure === undefined) logger.info({ node: nodeNameInPem(certAndKeyPem) }, "got a certificate for this node");
+    else if (failureKey !== lastLoggedFailure) logger.warn({}, failure);
     lastLoggedFailure = failureKey;
   }
 

@@ -3,7 +3,7 @@
 // With one certificate for all nodes, a node could pose as another and get that node's pods and keys. A kubelet gets
 // tokens only for its own pods, so we exchange such a token for a certificate. We also read the token's Pod, since its
 // claims do not say that it belongs to the mesh. The shared certificate still keeps unauthenticated clients from
-// causing TokenReviews, and serves pods of earlier releases. When a stream is no longer authorized, we close its whole
+// causing TokenReviews. When a stream is no longer authorized, we close its whole
 // connection, since only a new connection presents a new certificate.
 //
 // The alternatives fall short. Pod Certificates need Kubernetes 1.37, and certificate signing requests need access to
@@ -38,8 +38,7 @@ const prefix = "node:";
 
 /**
  * The common name of a node's certificate, with a prefix like that in a kubelet's. The subject alternative name is the
- * same as in the shared certificate, so that an operator of an earlier release accepts the certificate after a
- * rollback.
+ * same as in the shared certificate, since it names the configuration that the certificate is for.
  */
 export const nodeCommonName = (node: string): string => `${prefix}${node}`;
 

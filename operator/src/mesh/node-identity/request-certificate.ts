@@ -14,8 +14,6 @@ export type SharedFiles = { readonly authorities: string; readonly certificate: 
 
 export type CertificateReply =
   | { readonly kind: "issued"; readonly certificate: string }
-  /** The operator belongs to a release in which all nodes share one certificate. */
-  | { readonly kind: "earlier operator" }
   | { readonly kind: "refused" | "unreachable"; readonly message: string };
 
 const timeoutMs = 10_000;
@@ -55,7 +53,6 @@ export async function requestNodeCertificate(
 }
 
 function failureOf({ code, details }: { readonly code: status; readonly details: string }): CertificateReply {
-  if (code === status.UNIMPLEMENTED) return { kind: "earlier operator" };
   const isRefusal = code === status.PERMISSION_DENIED || code === status.INVALID_ARGUMENT || code === status.INTERNAL;
   return { kind: isRefusal ? "refused" : "unreachable", message: details };
 }

@@ -19,7 +19,7 @@ const tested = (name: string, component: string, isReady: boolean, second: numbe
   key: `mesh/${name}`,
   object: {
     metadata: { name, resourceVersion: "1", labels: { "app.kubernetes.io/component": component } },
-    spec: { nodeName: name[0], containers: [{ args: ["--test-service=test"] }] },
+    spec: { nodeName: name[0] },
     status: {
       conditions: [
         { type: "Ready", status: isReady ? "True" : "False", lastTransitionTime: new Date(second * 1000).toJSON() },
@@ -48,11 +48,11 @@ describe("createNodeCounter()", () => {
     assert.match(JSON.stringify(passTo(110)), /"none".*passed its test yet/);
     assert.deepEqual(passTo(140), { kind: "some", ready: 0, total: 1, failing: ["a"] });
     take([tested("b", "node", true, 0), tested("b-test", "capture-test", true, 0)]);
-    // The pod of an earlier release does not answer the test, and a node may lack the pod that tests.
-    take([pod("c", "c", true), tested("c-test", "capture-test", false, 0), tested("d", "node", true, 0)]);
-    assert.deepEqual(passTo(150), { kind: "some", ready: 3, total: 4, failing: ["a"] });
+    // A node may lack the pod that tests.
+    take([tested("d", "node", true, 0)]);
+    assert.deepEqual(passTo(150), { kind: "some", ready: 2, total: 3, failing: ["a"] });
     take([tested("a-test", "capture-test", true, 150)]);
-    assert.deepEqual(passTo(160), { kind: "some", ready: 4, total: 4 });
+    assert.deepEqual(passTo(160), { kind: "some", ready: 3, total: 3 });
   });
 
   it("counts nodes rather than pods, reports none at once, and other changes together", () => {

@@ -8,11 +8,7 @@ import { meshPodOf, meshPodSelector } from "../../cluster/discovery/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { podMatcherAdaptation } from "../../xds/index.ts";
-import {
-  keepSharedCertificate,
-  type NodeAuthorizer,
-  type SharedCertificateOptions,
-} from "../node-identity/kubernetes/index.ts";
+import { keepSharedCertificate, type SharedCertificateOptions } from "../node-identity/kubernetes/index.ts";
 import { createPodAddressTracker } from "./pod-addresses.ts";
 import { createNodeCounter, isPod, meshNotInstalled } from "./mesh-pods.ts";
 import { nodeProbesOf, pollNodeReports } from "./node-reports.ts";
@@ -21,7 +17,6 @@ export type MeshNodeManagerOptions = SharedCertificateOptions & {
   /** The namespace of the mesh's DaemonSet. Undefined if it is not installed. */
   readonly meshNamespace?: string;
   readonly namespaces: WatchedNamespaces;
-  readonly nodeAuthorizer: Pick<NodeAuthorizer, "observe">;
   readonly reconciler: Pick<Reconciler, "onRound" | "needsPods" | "countMeshNodes" | "translation" | "reportNodes">;
   readonly ads: Pick<AdsServer, "publish" | "adapt" | "reauthorize">;
 };
@@ -67,7 +62,7 @@ export function createMeshNodeManager(options: MeshNodeManagerOptions): MeshNode
 }
 
 function watchMeshPods(options: MeshNodeManagerOptions, namespace: string): Omit<MeshNodeManager, "observe" | "renew"> {
-  const { api, logger, reconciler, nodeAuthorizer } = options;
+  const { api, logger, reconciler } = options;
   const count = createNodeCounter(namespace, systemClock, reconciler.countMeshNodes);
   const pods = new Map<string, Pod>();
   const stopPolling = pollNodeReports({ reconciler, testers: () => nodeProbesOf(pods.values()), clock: systemClock });
@@ -79,7 +74,6 @@ function watchMeshPods(options: MeshNodeManagerOptions, namespace: string): Omit
     name: "Pod of the mesh",
     selectors: { labelSelector: meshPodSelector },
     onEvents: (events) => {
-      nodeAuthorizer.observe(events);
       count(events);
       for (const event of events) {
         if (event.kind === "present" && isPod(event.object)) pods.set(event.key, event.object);

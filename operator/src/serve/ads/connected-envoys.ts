@@ -1,7 +1,11 @@
-import { type Clock, isEnvoyTooOld } from "../../core/lib/index.ts";
+import { type Clock, isEnvoyTooOld, otherGenerationMessage, tooOldMessage } from "../../core/lib/index.ts";
 import type { ClientNode } from "./request-decoding.ts";
 
-/** An Envoy that is connected, or that keeps trying to connect although its version is too old. */
+/** Why an authorized Envoy gets no configuration. */
+export type EnvoyRefusal =
+  { readonly kind: "too old"; readonly version: string } | { readonly kind: "other generation" };
+
+/** An Envoy that is connected, or that keeps trying to connect although it is refused. */
 export type ConnectedEnvoy = {
   readonly proxy: string;
   readonly nodeId: string;
@@ -9,8 +13,7 @@ export type ConnectedEnvoy = {
   readonly waitingMs: number;
   /** Whether the Envoy has got a whole configuration since it connected. */
   readonly isSynced: boolean;
-  /** The Envoy's version, if that is too old to get configuration. */
-  readonly tooOld?: string;
+  readonly refusal?: EnvoyRefusal;
 };
 
 /** Envoy reconnects within two seconds, so one that has not done so for this long is gone. */
@@ -18,24 +21,31 @@ const forgetAfterMs = 15_000;
 /** How many such Envoys we track for a proxy. A client chooses its node ID, so it could fill our memory. */
 const maxEnvoysOfProxy = 1_000;
 
-/** The version that a client reports, if it is too old. Every Envoy reports one; other xDS clients need not. */
-export function tooOldVersionOf({ userAgentVersionType: agent }: ClientNode): string | undefined {
+/** `nodeCluster` is that of the current generation. Every Envoy reports a version; other xDS clients need not. */
+export function refusalOf(
+  { cluster, userAgentVersionType: agent }: ClientNode,
+  nodeCluster: string,
+): EnvoyRefusal | undefined {
+  if (cluster !== nodeCluster) return { kind: "other generation" };
   const version = agent.case === "userAgentBuildVersion" ? agent.value.version : undefined;
   const text = version && `${version.majorNumber}.${version.minorNumber}.${version.patch}`;
-  return text !== undefined && isEnvoyTooOld(text) ? text : undefined;
+  return text !== undefined && isEnvoyTooOld(text) ? { kind: "too old", version: text } : undefined;
 }
 
-/** The Envoys that were recently refused because of their version. */
-export class RefusedOldEnvoys {
+export const formatRefusal = (refusal: EnvoyRefusal): string =>
+  `this Envoy ${refusal.kind === "too old" ? tooOldMessage(refusal.version) : otherGenerationMessage}`;
+
+/** The Envoys that were recently refused because of their version or generation. */
+export class RefusedEnvoys {
   readonly #clock: Clock;
-  readonly #byProxy = new Map<string, Map<string, { readonly version: string; readonly cancel: () => void }>>();
+  readonly #byProxy = new Map<string, Map<string, { readonly refusal: EnvoyRefusal; readonly cancel: () => void }>>();
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
   /** Records an attempt to connect. Returns whether it is this Envoy's first. */
-  add(proxy: string, nodeId: string, version: string): boolean {
+  add(proxy: string, nodeId: string, refusal: EnvoyRefusal): boolean {
     const envoys = this.#byProxy.get(proxy) ?? new Map();
     const before = envoys.get(nodeId);
     if (before === undefined && envoys.size >= maxEnvoysOfProxy) return false;
@@ -44,13 +54,13 @@ export class RefusedOldEnvoys {
       envoys.delete(nodeId);
       if (envoys.size === 0) this.#byProxy.delete(proxy);
     });
-    this.#byProxy.set(proxy, envoys.set(nodeId, { version, cancel }));
+    this.#byProxy.set(proxy, envoys.set(nodeId, { refusal, cancel }));
     return before === undefined;
   }
 
   attendees(): readonly ConnectedEnvoy[] {
     return [...this.#byProxy].flatMap(([proxy, envoys]) =>
-      [...envoys].map(([nodeId, { version }]) => ({ proxy, nodeId, waitingMs: 0, isSynced: false, tooOld: version })),
+      [...envoys].map(([nodeId, { refusal }]) => ({ proxy, nodeId, waitingMs: 0, isSynced: false, refusal })),
     );
   }
 

@@ -60,8 +60,8 @@ describe("a real Envoy", function () {
     await server.close(500);
   });
 
-  async function startServer(): Promise<void> {
-    server = createAdsServer({ logger: silentLogger, graceMs: 100, refusesOldEnvoys: true });
+  async function startServer(nodeClusterOf = (key: string) => key): Promise<void> {
+    server = createAdsServer({ logger: silentLogger, graceMs: 100, nodeClusterOf });
     answers = [];
     server.onVerdict((answer) => answers.push(answer));
     await server.listen(`unix:${socketPath}`);
@@ -122,6 +122,20 @@ describe("a real Envoy", function () {
       }
     });
     assert.equal(server.counters.types.cluster.nacks, 0);
+  });
+
+  it("keeps serving its last configuration while a server of another generation refuses it", async () => {
+    server.publish(proxy, inline());
+    await startEnvoy();
+    await servedBy("one");
+    await underLoad(async () => {
+      await server.close(500);
+      await startServer((key) => `${key}@next`);
+      server.publish(proxy, [...inline(), endpoints("one", two.port)]);
+      await until(() => server.counters.streams.refused > 1);
+    });
+    assert.equal((await send(target(), "/")).echo?.backend, "one");
+    assert.partialDeepStrictEqual(server.attendees(), [{ proxy, refusal: { kind: "other generation" } }]);
   });
 
   it("warms a changed cluster whose endpoints did not change", async () => {

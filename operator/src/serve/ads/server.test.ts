@@ -597,7 +597,7 @@ describe("the ADS server", () => {
   });
 
   it("sends nothing to an Envoy that is too old, tells it why, and lists it while it keeps trying", async () => {
-    await start({ refusesOldEnvoys: true });
+    await start({ nodeClusterOf: (key) => key });
     server.publish(node.cluster, world);
     const of = (majorNumber: number, minorNumber: number) => ({
       ...node,
@@ -606,7 +606,9 @@ describe("the ADS server", () => {
     const { details } = await connect(new FakeEnvoy(), of(1, 39)).ended;
     assert.equal(details, "this Envoy has version 1.39.3, but Gatewright needs Envoy 1.40 or newer");
     assert.equal(server.counters.types.cluster.responses, 0);
-    assert.partialDeepStrictEqual(server.attendees(), [{ proxy: node.cluster, nodeId: node.id, tooOld: "1.39.3" }]);
+    assert.partialDeepStrictEqual(server.attendees(), [
+      { proxy: node.cluster, nodeId: node.id, refusal: { version: "1.39.3" } },
+    ]);
     clock.advance(15_000);
     assert.deepEqual(server.attendees(), []);
     for (const supported of [of(1, 40), of(1, 100), of(2, 0)]) {

@@ -9,10 +9,9 @@ import {
   rejectionMessage,
   systemClock,
   type TableSubscriptions,
-  tooOldMessage,
 } from "../../core/lib/index.ts";
 import { adapt, Adaptations, adaptationsForProxy } from "./adaptations.ts";
-import { type ConnectedEnvoy, RefusedOldEnvoys, tooOldVersionOf } from "./connected-envoys.ts";
+import { type ConnectedEnvoy, formatRefusal, refusalOf, RefusedEnvoys } from "./connected-envoys.ts";
 import { type AdsConnection, type ClientAdmission, createConnection } from "./connection.ts";
 import { type AdsCounters, createCounters, createHandshakeRecorder } from "./counters.ts";
 import {
@@ -57,12 +56,11 @@ export type AdsServerOptions = {
   readonly logger: Logger;
   /** Decides which proxy's configuration a client gets. Default: that of its `node.cluster`. */
   readonly authorize?: (request: AuthorizeRequest) => Authorization;
-  /** Whether an Envoy that is older than Gatewright supports is refused. Default: false. */
-  readonly refusesOldEnvoys?: boolean;
-  /** The adaptations for all clients with this `node.cluster`. They come after those of `adapt`. Default: none. */
-  readonly adaptationsOf?: (nodeCluster: string) => readonly Adaptation[];
-  /** Whether the clients with this `node.cluster` get the compact forms of route tables and hosts. Default: none does. */
-  readonly getsCompactForms?: (nodeCluster: string) => boolean;
+  /**
+   * The `node.cluster` of a proxy's Envoys in the current generation. If it is given, clients with another one are
+   * refused, and so are Envoys that are older than Gatewright supports. Default: neither are.
+   */
+  readonly nodeClusterOf?: (proxy: string) => string;
   /** The collections that preferred listeners refer to. Default: none, and clients get no preferred listeners. */
   readonly collections?: Collections;
   /** Finds the files that proxies download over the same connection, by path. Default: none. */
@@ -164,7 +162,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
   const streamsOfNodes = new Map<string, Map<AdsStream, string>>();
   const identities = new WeakMap<AdsStream, Pick<AdsClient, "nodeId" | "address">>();
   const calls = new WeakMap<AdsStream, GrpcCall>();
-  const oldEnvoys = new RefusedOldEnvoys(clock);
+  const refusedEnvoys = new RefusedEnvoys(clock);
   const authorizedRequests = new WeakMap<AdsStream, AuthorizeRequest>();
   const counters = createCounters();
   const ackListeners = new Set<(ack: XdsAck) => void>();
@@ -223,8 +221,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
     own: Logger,
     provenNode: string | undefined,
   ): AdsStream {
-    const clusterAdaptations = options.adaptationsOf?.(node.cluster) ?? [];
-    const clientAdaptations = () => adaptationsForProxy(proxy.key, [...adaptations.of(node.id), ...clusterAdaptations]);
+    const clientAdaptations = () => adaptationsForProxy(proxy.key, adaptations.of(node.id));
     let lastSerial = 0;
     const deliver = (content: ResponseContent): string => {
       const applicable = clientAdaptations().filter(({ type }) => type === content.type);
@@ -266,7 +263,6 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
         },
       },
       openPolicy: options.openPolicy,
-      getsCompactForms: options.getsCompactForms?.(node.cluster),
       adaptations: clientAdaptations,
       ownSecrets: options.openSecrets?.({ proxy: proxy.key, node: provenNode, onChange }),
       onAccepted: (type, resources, newlyAccepted) => {
@@ -331,11 +327,11 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
         return authorization;
       }
       const client = { ...claimed, id: authorization.node ?? claimed.id };
-      const unsupportedVersion = options.refusesOldEnvoys ? tooOldVersionOf(client) : undefined;
-      if (unsupportedVersion !== undefined) {
-        const message = `this Envoy ${tooOldMessage(unsupportedVersion)}`;
+      const refusal = options.nodeClusterOf && refusalOf(client, options.nodeClusterOf(authorization.key));
+      if (refusal !== undefined) {
+        const message = formatRefusal(refusal);
         counters.streams.refused++;
-        if (oldEnvoys.add(authorization.key, client.id, unsupportedVersion))
+        if (refusedEnvoys.add(authorization.key, client.id, refusal))
           logger.warn({ proxy: authorization.key, node: client.id, reason: message }, "rejected an xDS client");
         return { kind: "refused", message };
       }
@@ -478,7 +474,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
       for (const connection of connections.values())
         connection.end(grpcStatus.unavailable, "the server is shutting down");
       await server.close(graceMs);
-      oldEnvoys.close();
+      refusedEnvoys.close();
     },
     counters,
     clients: () =>
@@ -496,7 +492,7 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
           return { proxy, nodeId, waitingMs, isSynced: stream.isSynced() };
         }),
       ),
-      ...oldEnvoys.attendees(),
+      ...refusedEnvoys.attendees(),
     ],
     held: () => ({ proxies: proxies.size, streams: connections.size, slow: outflow.slow }),
   };

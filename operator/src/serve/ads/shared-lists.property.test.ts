@@ -61,7 +61,6 @@ class Client {
       stepTimeoutMs,
       publications: publications.open(),
       logger: silentLogger,
-      getsCompactForms: true,
       deliver: (content) => {
         this.#inbox.push(content);
         return content.type;

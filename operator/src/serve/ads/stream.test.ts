@@ -25,7 +25,7 @@ function settled(client = new ScriptedStream()): ScriptedStream {
   return client;
 }
 
-describe("delta: subscriptions", () => {
+describe("subscriptions", () => {
   for (const [how, subscribe] of [
     ["without names", []],
     ["by *", ["*"]],
@@ -143,7 +143,7 @@ describe("delta: subscriptions", () => {
   });
 });
 
-describe("delta: a client that reconnects", () => {
+describe("a client that reconnects", () => {
   it("is sent nothing if it is up to date", () => {
     const client = new ScriptedStream();
     client.publish(set("cluster", "a"), set("endpoint", "a"), set("listener", "l"), set("route", "t"));
@@ -209,7 +209,7 @@ describe("delta: a client that reconnects", () => {
   });
 });
 
-describe("delta: responses", () => {
+describe("responses", () => {
   it("are sent one at a time, each with the latest content", () => {
     const client = settled();
     client.publish(set("endpoint", "a", { edition: 2 }));

@@ -3,7 +3,7 @@
 // - `TypeSession`: the subscriptions and the response in flight of one resource type.
 // - `ClientView`: which version of each resource this Envoy (the client) should have now.
 // - `Rollouts`: the make-before-break order. A published change stays hidden in the view until its step reveals it.
-// - `StreamPolicy`, `SharedFilterLists`, `PreferredListeners` and `CollectionSession`: optional parts that delay
+// - `StreamPolicy`, `SharedFilterLists`, `PreferredListeners` and `CollectionSession`: parts that delay
 //   resources or send variants of them.
 import type { Adaptation, Clock, Logger } from "../../core/lib/index.ts";
 import { adapt } from "./adaptations.ts";
@@ -50,11 +50,6 @@ export type AdsStreamOptions = {
    * listeners, the variants that use split route tables.
    */
   readonly collections?: CollectionOptions | undefined;
-  /**
-   * Whether the client gets the compact variants of route tables and virtual hosts, in which filter lists that hosts
-   * share are stored once, in the table. Default: false.
-   */
-  readonly getsCompactForms?: boolean | undefined;
   /** Sends a response and returns its nonce. */
   readonly deliver: (content: ResponseContent) => string;
   /**
@@ -87,7 +82,7 @@ export class AdsStream {
   readonly #policy: StreamPolicy | undefined;
   readonly #preferredListeners: PreferredListeners | undefined;
   readonly #collections: CollectionSession | undefined;
-  readonly #sharedLists: SharedFilterLists | undefined;
+  readonly #sharedLists: SharedFilterLists;
   /** When the last response of each type was sent. */
   readonly #sentAtMs = new Map<ResourceType, number>();
   /** Whether the client has got the whole configuration once, which takes the first rollout. */
@@ -118,7 +113,7 @@ export class AdsStream {
     );
     const hosts = new VhdsTracker(snapshot, view, sessions.route, sessions.virtualHost);
     this.#parts = { snapshot, view, sessions, hosts, warming, rollouts };
-    this.#sharedLists = options.getsCompactForms ? new SharedFilterLists(this.#parts, logger) : undefined;
+    this.#sharedLists = new SharedFilterLists(this.#parts, logger);
     this.isSynced = rollouts.barrier();
     const resend = () => {
       this.#resendPreferredListeners();
@@ -192,7 +187,7 @@ export class AdsStream {
     if (secret !== undefined) return typeof secret === "object" && rejections.has(type, secret) ? "leave" : secret;
     const next = type === "virtualHost" ? this.#parts.hosts.desired(name, current) : view.desired(type, name, current);
     if (typeof next !== "object" || next.version === current) return next;
-    if (type === "route" && this.#sharedLists?.holds(next)) return "leave";
+    if (type === "route" && this.#sharedLists.holds(next)) return "leave";
     return this.#policy?.holds(type, next, typeof current === "string" ? current : undefined) ? "leave" : next;
   }
 
@@ -260,8 +255,7 @@ export class AdsStream {
     const { snapshot, onUnknownTable } = this.#options;
     for (const name of type === "route" ? request.initialVersions.keys() : [])
       if (snapshot.get("route", name) === undefined) onUnknownTable?.(name);
-    const lists = this.#sharedLists;
-    return lists ? { ...request, initialVersions: lists.claimed(type, request.initialVersions) } : request;
+    return { ...request, initialVersions: this.#sharedLists.claimed(type, request.initialVersions) };
   }
 
   /** Envoy's error, while the client cannot load the listeners that use split route tables. */
@@ -374,7 +368,7 @@ export class AdsStream {
 
   /** Whether the client still runs old resources, because the policy or a shared filter list delays their updates. */
   #isDelayingUpdates(): boolean {
-    return this.#policy?.isHolding() === true || this.#sharedLists?.isHolding() === true;
+    return this.#policy?.isHolding() === true || this.#sharedLists.isHolding();
   }
 
   close(): void {
@@ -428,7 +422,7 @@ export class AdsStream {
     if (snapshot.get(type, name)?.version === content?.version) view.unhide(type, name);
     else view.hide(type, name, content);
     sessions[type].touch(name, type === "virtualHost" ? hosts.given(name, seen) : seen);
-    if (type === "virtualHost") this.#sharedLists?.revealed(name);
+    if (type === "virtualHost") this.#sharedLists.revealed(name);
   }
 
   #removeClusters(clusters: ReadonlySet<string>): void {
@@ -468,9 +462,9 @@ export class AdsStream {
     const { sessions, rollouts, warming } = this.#parts;
     for (const type of resourceTypes) {
       if (!rollouts.maySend(type)) continue;
-      if (type === "virtualHost") this.#sharedLists?.review();
+      if (type === "virtualHost") this.#sharedLists.review();
       const sent = sessions[type].send((shared) => {
-        const content = this.#sharedLists?.apply(shared) ?? shared;
+        const content = this.#sharedLists.apply(shared);
         return this.#options.deliver(this.#preferredListeners?.apply(content) ?? content);
       });
       if (sent === undefined) continue;
@@ -484,7 +478,7 @@ export class AdsStream {
     if (error !== undefined) return this.#handleNack(type, session, error);
     const { hosts, warming } = this.#parts;
     const { resources, removed } = session.accepted();
-    this.#sharedLists?.accepted(type);
+    this.#sharedLists.accepted(type);
     if (type === "listener") this.#preferredListeners?.accepted();
     if (type === "endpoint") for (const name of [...resources.map((one) => one.name), ...removed]) warming.done(name);
     this.#recordAccepted(type, resources);
@@ -504,7 +498,7 @@ export class AdsStream {
     }
     const canPostpone = session.resourcesInFlight().length > 0;
     const isTemporary = canPostpone && this.#policy?.postpones(type, session.resourcesInFlight(), error) === true;
-    if (this.#sharedLists?.fallsBack(type, isTemporary) === true || isTemporary) return session.postponed();
+    if (this.#sharedLists.fallsBack(type, isTemporary) || isTemporary) return session.postponed();
     this.#options.onNack(type, error, session.resourcesInFlight());
     // Stop waiting for the rejected clusters to warm, since some of them may never be sent again.
     if (type === "cluster") for (const name of session.underWay()) this.#parts.warming.done(name);

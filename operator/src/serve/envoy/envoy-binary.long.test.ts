@@ -67,7 +67,7 @@ describe("resolveEnvoy()", () => {
     assert(fromEnv.kind === "found" && fromEnv.path === other && fromEnv.origin === "environment");
   });
 
-  it("refuses to serve with an Envoy that is too old, but not with that of an earlier release or a newer one", async () => {
+  it("refuses to serve with an Envoy that is too old, but not with the oldest supported one or a newer one", async () => {
     const resolve = async (version: string) =>
       resolveSupportedEnvoy({ path: await fakeEnvoy(join(base, version), version) });
     assert.deepEqual(await resolve("1.39.3"), {

@@ -10,7 +10,7 @@
 // the table until the hosts arrive. For a new name, it keeps the old listener until it has them. That drains
 // connections, and meanwhile each edit is sent twice and both tables count their rate limits. So
 // `virtualHostDiscovery.threshold` is unset by default, and all tables use VHDS, with which an edit sends one host and
-// not the whole table. Only delta xDS has VHDS.
+// not the whole table.
 import { misdirectedRoute, type Placement } from "../../gatewayapi/index.ts";
 import {
   capturedRouteTableKey,
@@ -18,7 +18,6 @@ import {
   discoveryModeOf,
   gatewayOf,
   type Ir,
-  isLegacyRouteTableName,
   parseCapturedRouteTable,
   parsePartName,
   parseResourceUseKey,
@@ -53,22 +52,6 @@ type DrainingSources = {
 const proxyOfTable = (name: string) => parseRouteTableKey(name).proxy;
 
 /**
- * A copy of a host, under the name of a removed table. If the host is gone, its requests get 421, which tells clients
- * to use another connection. So do requests on the filter chains of release 0.1.0, which would ignore the guards of
- * today's routes.
- */
-const copyHostForDraining = (
-  original: VirtualHost | undefined,
-  { proxy, routeTable, host }: Pick<VirtualHost, "proxy" | "routeTable" | "host">,
-  name = routeTable,
-): VirtualHost => ({
-  ...(original === undefined || isLegacyRouteTableName(name) ? { routes: [misdirectedRoute(proxy)] } : original),
-  proxy,
-  routeTable,
-  host,
-});
-
-/**
  * Returns the xDS resources of the removed route tables, rebuilt from their successors. If these tables kept their last
  * content, they would lack new guards, and name clusters that are gone.
  */
@@ -90,7 +73,8 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
       const proxy = proxyOfTable(name);
       const key = successors.get(routeTable)?.hosts.get(host);
       const original = key === undefined ? undefined : ir.virtualHosts.get(key);
-      return copyHostForDraining(original, { proxy, routeTable, host });
+      // If the host is gone, its requests get 421, which tells clients to use another connection.
+      return { ...(original ?? { routes: [misdirectedRoute(proxy)] }), proxy, routeTable, host };
     },
   });
   const builtHosts = graph.map("draining host builds", {
@@ -119,8 +103,12 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
   }
 
   function assembleTable(name: string, table: string, encoded: Parameters<typeof buildRouteTable>[1]) {
-    const rateLimits = isLegacyRouteTableName(name) ? [] : xds.limitsIn(table);
-    return buildRouteTable({ name, discovery: discoveryModeOf(name) }, encoded, rateLimits, xds.modulesIn(table));
+    return buildRouteTable(
+      { name, discovery: discoveryModeOf(name) },
+      encoded,
+      xds.limitsIn(table),
+      xds.modulesIn(table),
+    );
   }
 
   /**
@@ -137,7 +125,7 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
     return assembleTable(
       name,
       table,
-      copies.flatMap((host) => buildVirtualHost(copyHostForDraining(host, host, name), name).encoded ?? []),
+      copies.flatMap((host) => buildVirtualHost(host, name).encoded ?? []),
     );
   }
 

@@ -81,7 +81,16 @@ describe("the roll call of Envoys", () => {
     ["NotAcknowledged", { attendees: [attendee("b", { isSynced: false })] }, /has got no whole configuration/],
     ["ReplicaStale", { isCurrent: false }, /the replica two, which has an outdated view/],
     ["ReplicaStale", { isCutOff: true }, /the replica two, which has stopped reporting/],
-    ["EnvoyTooOld", { attendees: [attendee("b", { tooOld: "1.39.3" })] }, /version 1\.39\.3, .* needs Envoy 1\.40 /],
+    [
+      "EnvoyTooOld",
+      { attendees: [attendee("b", { refusal: { kind: "too old", version: "1.39.3" } })] },
+      /version 1\.39\.3, .* needs Envoy 1\.40 /,
+    ],
+    [
+      "OtherGeneration",
+      { attendees: [attendee("b", { refusal: { kind: "other generation" } })] },
+      /keeps its last configuration until its pod is replaced/,
+    ],
     // An Envoy cannot answer for one of another Gateway.
     ["Disconnected", { attendees: [attendee("b", { proxy: "other/web" })] }, /is connected to no replica/],
   ];
@@ -106,7 +115,7 @@ describe("the roll call of Envoys", () => {
 
   it("names an Envoy that is not ready only if it is too old", async () => {
     const world = createWorld();
-    const one = world.start("one", [attendee("b", { tooOld: "1.39.0" })], ["a", "b"]);
+    const one = world.start("one", [attendee("b", { refusal: { kind: "too old", version: "1.39.0" } })], ["a", "b"]);
     await world.pass(45);
     assert.match(one.behind()?.message ?? "", /^Envoy shop\/b [^;]+1\.39\.0[^;]+$/);
   });

@@ -1,6 +1,13 @@
-// Finds the Envoys that lack the current xDS configuration, because they are disconnected, too old or do not ACK.
+// Finds the Envoys that lack the current xDS configuration, because they are disconnected, refused or do not ACK.
 import type { ExchangeReports } from "../../../cluster/lease/index.ts";
-import { type Clock, compareText, type Logger, messageOf, tooOldMessage } from "../../../core/lib/index.ts";
+import {
+  type Clock,
+  compareText,
+  type Logger,
+  messageOf,
+  otherGenerationMessage,
+  tooOldMessage,
+} from "../../../core/lib/index.ts";
 import type { BehindReason } from "../../../gatewayapi/index.ts";
 import type { ConnectedEnvoy } from "../../../serve/ads/index.ts";
 import { type EnvoyAckReport, envoyId, formatAckReport, groupByAckState, parseAckReport } from "./report.ts";
@@ -18,7 +25,7 @@ export type LagMonitorOptions = {
   /** Whether this replica's view of the API server is current. */
   readonly isViewCurrent: () => boolean;
   readonly envoys: () => Iterable<ExpectedEnvoy>;
-  /** The replicas that serve Envoys. Those of an earlier release write no report. */
+  /** The replicas that serve Envoys. One that has just started has no report yet. */
   readonly replicas?: () => Iterable<string>;
   /** When an Envoy fell behind, in seconds since 1970, if the stored status names it. */
   readonly storedSince: (envoy: ExpectedEnvoy) => number | undefined;
@@ -159,8 +166,9 @@ export function createLagMonitor(options: LagMonitorOptions): LagMonitor {
     for (const envoy of options.envoys()) {
       const id = envoyId(envoy);
       const found = findLagCause(id, reporting);
-      // An Envoy whose version is too old never becomes ready. Other Envoys get no requests until they are ready.
-      if (found === undefined || (!envoy.isReady && found.reason !== "EnvoyTooOld")) continue;
+      // An Envoy that is refused at its start never becomes ready. Other Envoys get no requests until they are ready.
+      const isRefused = found?.reason === "EnvoyTooOld" || found?.reason === "OtherGeneration";
+      if (found === undefined || (!envoy.isReady && !isRefused)) continue;
       const before = candidates.get(id);
       if (found.reason === "Disconnected" && !hasAllReports && before?.cause.reason !== "Disconnected") continue;
       // Taking over the verdicts of other replicas keeps a status the same when the leader changes.
@@ -209,14 +217,15 @@ function findLagCause(
   let liveFinding: LagFinding | undefined;
   let silentFinding: LagFinding | undefined;
   for (const [name, each] of peerReports) {
-    const { isStale, current, waiting, tooOld } = each.report;
+    const { isStale, current, waiting, tooOld, otherGeneration } = each.report;
     const [version, forSeconds = 0] = [tooOld.get(id), waiting.get(id)];
-    if (version === undefined && !current.has(id) && !waiting.has(id)) continue;
+    if (version === undefined && !otherGeneration.has(id) && !current.has(id) && !waiting.has(id)) continue;
     const stale = (why: string) =>
       ({ reason: "ReplicaStale", detail: `was last served by the replica ${name}, which ${why}` }) as const;
     if (!isLive(each))
       silentFinding = { ...stale("has stopped reporting to the API server"), forSeconds: (each.age * roundMs) / 1000 };
     else if (version !== undefined) return { reason: "EnvoyTooOld", detail: tooOldMessage(version), forSeconds };
+    else if (otherGeneration.has(id)) return { reason: "OtherGeneration", detail: otherGenerationMessage, forSeconds };
     else if (isStale) liveFinding = { ...stale("has an outdated view of the API server"), forSeconds };
     else if (current.has(id)) isCurrent = true;
     else

@@ -13,8 +13,10 @@ export type EnvoyAckReport = {
   readonly current: ReadonlySet<string>;
   /** The Envoys that have not sent an ACK or NACK yet, each with the seconds for which the replica has waited. */
   readonly waiting: ReadonlyMap<string, number>;
-  /** The Envoys that the replica refuses, each with its version. */
+  /** The Envoys that the replica refuses for their version, each with that version. */
   readonly tooOld: ReadonlyMap<string, string>;
+  /** The Envoys that the replica refuses for their generation. */
+  readonly otherGeneration: ReadonlySet<string>;
   /** The Envoys of any replica that this one considers outdated, each with the Unix time since when. */
   readonly behind: ReadonlyMap<string, number>;
   /**
@@ -37,11 +39,17 @@ export const envoyId = ({ proxy, nodeId }: Pick<ConnectedEnvoy, "proxy" | "nodeI
 
 export function groupByAckState(
   envoys: readonly ConnectedEnvoy[],
-): Pick<EnvoyAckReport, "current" | "waiting" | "tooOld"> {
-  const groups = { current: new Set<string>(), waiting: new Map<string, number>(), tooOld: new Map<string, string>() };
+): Pick<EnvoyAckReport, "current" | "waiting" | "tooOld" | "otherGeneration"> {
+  const groups = {
+    current: new Set<string>(),
+    waiting: new Map<string, number>(),
+    tooOld: new Map<string, string>(),
+    otherGeneration: new Set<string>(),
+  };
   for (const envoy of envoys) {
-    const { tooOld, isSynced, waitingMs } = envoy;
-    if (tooOld !== undefined) groups.tooOld.set(envoyId(envoy), tooOld);
+    const { refusal, isSynced, waitingMs } = envoy;
+    if (refusal?.kind === "too old") groups.tooOld.set(envoyId(envoy), refusal.version);
+    else if (refusal !== undefined) groups.otherGeneration.add(envoyId(envoy));
     else if (isSynced && waitingMs < ackTimeoutMs) groups.current.add(envoyId(envoy));
     else groups.waiting.set(envoyId(envoy), Math.round(waitingMs / 1000));
   }
@@ -54,6 +62,7 @@ export const formatAckReport = ({
   current,
   waiting,
   tooOld,
+  otherGeneration,
   behind,
   suspected,
 }: EnvoyAckReport): string =>
@@ -63,6 +72,7 @@ export const formatAckReport = ({
     current: [...current],
     waiting: Object.fromEntries(waiting),
     tooOld: Object.fromEntries(tooOld),
+    otherGeneration: [...otherGeneration],
     behind: Object.fromEntries(behind.entries().take(maxLaggingEntries)),
     suspected: Object.fromEntries(suspected.entries().take(maxLaggingEntries)),
   });
@@ -74,12 +84,14 @@ export function parseAckReport(text: string): EnvoyAckReport | undefined {
   if (typeof beat !== "string") return undefined;
   const entries = <T>(field: string, isValid: (each: unknown) => each is T) =>
     new Map(Object.entries(fieldsOf(fieldOf(value, field))).filter((entry): entry is [string, T] => isValid(entry[1])));
+  const ids = (field: string) => new Set(listOf(fieldOf(value, field)).filter((id) => typeof id === "string"));
   return {
     beat,
     isStale: fieldOf(value, "isStale") === true,
-    current: new Set(listOf(fieldOf(value, "current")).filter((id) => typeof id === "string")),
+    current: ids("current"),
     waiting: entries("waiting", isSeconds),
     tooOld: entries("tooOld", isVersion),
+    otherGeneration: ids("otherGeneration"),
     behind: entries("behind", isSeconds),
     suspected: entries("suspected", isSeconds),
   };

@@ -1,12 +1,8 @@
 // Creates the operator's core: the reconciler, its xDS server, and the fetchers of modules and JWKS.
-import { supportsSharedFilterLists } from "../../../core/ir/index.ts";
+import { nodeClusterOf } from "../../../core/ir/index.ts";
 import { findClusterDomain, findOutbound, systemClock } from "../../../core/lib/index.ts";
 import { createMeshKeyIssuer, type MeshKeyIssuer } from "../../../mesh/keys/index.ts";
-import {
-  certificateMethods,
-  createNodeAuthorizer,
-  type NodeAuthorizer,
-} from "../../../mesh/node-identity/kubernetes/index.ts";
+import { authorizeNode, certificateMethods } from "../../../mesh/node-identity/kubernetes/index.ts";
 import type { MeshNodeManager } from "../../../mesh/nodes/index.ts";
 import { createProviderStore, type ProviderStore } from "../../../providers/index.ts";
 import {
@@ -19,7 +15,7 @@ import {
 } from "../../../serve/ads/index.ts";
 import type { Delivery, TryModule } from "../../../serve/delivery/index.ts";
 import { createReconciler, type Reconciler } from "../../../serve/reconcile/index.ts";
-import { adaptationsForRelease, checkExtension, scopeCollections } from "../../../xds/index.ts";
+import { checkExtension, scopeCollections } from "../../../xds/index.ts";
 import { createEnvoyPods, type EnvoyPods } from "../envoy-pods.ts";
 import type { Prerequisites } from "../prerequisites.ts";
 import { createOperatorDelivery } from "../module-delivery.ts";
@@ -35,7 +31,6 @@ export type Pipeline = {
   readonly savedKeys: SavedKeys;
   readonly providers: ProviderStore;
   readonly clusterDomain: string | undefined;
-  readonly nodeAuthorizer: NodeAuthorizer;
   readonly meshKeys: MeshKeyIssuer;
   readonly ads: AdsServer & EnvoyListing;
   readonly logs: LogService;
@@ -80,16 +75,13 @@ export async function createPipeline(
   const providers = createProviderStore({ logger, memory: savedKeys });
   const clusterDomain = await findClusterDomain();
   const logs = createLogService();
-  const nodeAuthorizer = createNodeAuthorizer();
   const meshKeys = createMeshKeyIssuer({ logger, clock: systemClock });
   const ads = createAdsServer({
     logger,
-    authorize: nodeAuthorizer.authorize,
-    refusesOldEnvoys: true,
+    authorize: authorizeNode,
+    nodeClusterOf,
     openSecrets: meshKeys.open,
     collections: scopeCollections,
-    adaptationsOf: adaptationsForRelease,
-    getsCompactForms: supportsSharedFilterLists,
     ...modules.serving,
     methods: {
       ...modules.serving.methods,
@@ -127,5 +119,5 @@ export async function createPipeline(
       ),
   });
   meshKeys.follow(reconciler);
-  return { pods, modules, savedKeys, providers, clusterDomain, nodeAuthorizer, meshKeys, ads, logs, reconciler };
+  return { pods, modules, savedKeys, providers, clusterDomain, meshKeys, ads, logs, reconciler };
 }

@@ -21,7 +21,7 @@ export type Workloads = {
 
 export function createWorkloads(options: OperatorOptions, replica: Replica, { applier }: Writers): Workloads {
   const { api, namespace, namespaces, adsName, clusterDomain, discovery, identity, election } = replica;
-  const { ads, modules, nodeAuthorizer, reconciler } = replica;
+  const { ads, modules, reconciler } = replica;
   const adsHost = absoluteName(adsName, clusterDomain);
   // By default, the operator's pod sets no `runAsUser`. So if it runs in a cluster as a different user than its image
   // specifies, the platform assigns a user to each pod, as OpenShift does.
@@ -71,7 +71,6 @@ export function createWorkloads(options: OperatorOptions, replica: Replica, { ap
     namespaces,
     identity,
     election,
-    nodeAuthorizer,
     reconciler,
     ads,
   });

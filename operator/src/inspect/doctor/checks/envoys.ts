@@ -29,6 +29,7 @@ const remedies: Readonly<Record<string, string>> = {
   NotAcknowledged: "read the Envoy's log, and see whether it has enough CPU and can reach the operator",
   ReplicaStale: "read that replica's log, and see whether it can reach the API server",
   EnvoyTooOld: `remove proxy.image or meshEnvoyImage, or set it to an image of Envoy ${oldestEnvoy} or newer`,
+  OtherGeneration: "wait for the rollout of the pods; for the mesh, apply the DaemonSet of the operator's release",
 } satisfies Record<BehindReason, string>;
 
 function diagnoseEnvoys(owner: string, namespace: string, { behind, stuck }: EnvoyFaults): readonly DoctorResult[] {

@@ -1,8 +1,8 @@
-// A check of `doctor`: each mesh node should get its own xDS client certificate, instead of the shared one.
+// A check of `doctor`: each mesh node needs a token, for which it gets its own xDS client certificate.
 import { meshCertificateKind, meshPodOf } from "../../../cluster/discovery/index.ts";
 import { formatList } from "../../../gatewayapi/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
-import { error, problemsOrOk, warning } from "../result.ts";
+import { error, problemsOrOk } from "../result.ts";
 import { describeRights, operatorSubject, rightsTo } from "../rights.ts";
 
 const reinstall = "apply the manifests of this release, or upgrade the Helm release again";
@@ -21,14 +21,14 @@ export const checkNodeIdentity: DoctorCheck = async ({ reader, namespace, instal
   ];
   const lacking =
     nodesWithOwnCert.length === 0 ? [] : await reader.lacking(rights, operatorSubject(namespace, installed));
-  const sharedWarning = `a pod on ${formatList(nodesWithSharedCert.toSorted())} has only the certificate that all nodes share, so any node can get the addresses of the pods there`;
+  const withoutToken = `a pod on ${formatList(nodesWithSharedCert.toSorted())} has no token for a certificate of its own, so the operator refuses its Envoy`;
   return problemsOrOk(
     [
       ...(lacking.length > 0
         ? [error(`nodes get no certificates: the operator may not ${describeRights(lacking)}`, reinstall)]
         : []),
       ...(nodesWithSharedCert.length > 0
-        ? [warning(sharedWarning, `wait for the DaemonSet's rollout, or ${reinstall}`)]
+        ? [error(withoutToken, `wait for the DaemonSet's rollout, or ${reinstall}`)]
         : []),
     ],
     "each node has a token for a certificate of its own, and the operator may check it",

@@ -1,3 +1,3 @@
-export { createNodeAuthorizer, type NodeAuthorizer } from "./authorize-node.ts";
+export { authorizeNode } from "./authorize-node.ts";
 export { certificateMethods } from "./certificate-service.ts";
 export { keepSharedCertificate, type SharedCertificateOptions } from "./shared-certificate.ts";

@@ -1,5 +1,5 @@
-// The certificate that all nodes share. A node presents it to ask for a certificate of its own. Nodes of earlier
-// releases have only the shared one.
+// The certificate that all nodes share. A node presents it to ask for a certificate of its own. It gets no
+// configuration with it.
 import { type OperatorIdentity, proxyRenewalPeriod, type SecretData } from "../../../cluster/identity/index.ts";
 import { nodesConfiguration } from "../../../core/ir/index.ts";
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../../cluster/kubernetes/index.ts";
