@@ -78,7 +78,7 @@ describeInLab("mTLS in a cluster", function () {
   this.timeout(30 * 60_000);
   describe("with two nodes", describeMtls);
   slow.describe("and callers in another", describeTwoClusters);
-  slow.describe("that is upgraded from the last release with one certificate for all nodes", describeMeshUpgrade);
+  slow.describe("that is upgraded from the last release", describeMeshUpgrade);
   slow.describe("after the operator has slept for eight days", () =>
     describeSleep([cart, policy(edge, ", maxConnectionAge: 2s")].join("---")),
   );

@@ -1,5 +1,5 @@
-// The mesh through an upgrade from the last release with one certificate for all nodes, and back, under load. Operator
-// and nodes change one after the other, so that each meets the other's other release.
+// The mesh through an upgrade from the last release, and back, under load. Operator and nodes change one after the
+// other, so that each meets the other's other release.
 import assert from "node:assert/strict";
 import { charts } from "../../conformance/charts-command.ts";
 import { imageName, loadImage, meshSettings } from "../../conformance/installation.ts";
@@ -73,20 +73,18 @@ export function describeMeshUpgrade(): void {
   }
 
   before(async () => {
-    const released = await buildReleasedVersion(releases[2].commit);
+    const released = await buildReleasedVersion(releases.at(-1)?.commit ?? "");
     await startLab();
     await lab.addImage(shellImage);
     await lab.addImage({ match: "gatewright/released", ...released.image });
     const install = ["install", "--no-crds", "--mesh", "--replicas=1"];
-    earlier = await released.charts(...install, "--image=gatewright/released:0.2.0");
+    earlier = await released.charts(...install, "--image=gatewright/released:0.8.0");
     current = await charts(...install, `--image=${imageName}:${await loadImage(lab, { version: "v0" })}`);
     await apply(await released.charts("crds", "--channel=experimental"));
     await untilEstablished(lab);
     await apply(earlier);
     await kubectl(systemNamespace, "rollout", "status", "deployment", `--timeout=${patienceMs}ms`);
-    // The CRD of that release lacks `ordering`.
-    const settings = meshSettings.replace(", extensionFilters: { ordering: AsWritten }", "");
-    await poll("the webhook answers", () => apply(settings), patienceMs);
+    await poll("the webhook answers", () => apply(meshSettings), patienceMs);
     for (const namespace of ["shop", "blog"]) await lab.kubectl(["create", "namespace", namespace]);
     const cart = { name: "cart", image: "gateway-api/conformance/echo-advanced", container: { args: ["--port=8080"] } };
     await poll("the default account", () => apply(podOf(cart), "--namespace=shop"), patienceMs);
@@ -107,7 +105,7 @@ export function describeMeshUpgrade(): void {
     await logs(nodes, ofNodes, /got a certificate for this node/);
   });
 
-  it("then refuses the shared certificate, and keeps the old pod while the new one gets none of its own", () =>
+  it("refuses the shared certificate, and keeps the old pod while the new one gets none of its own", () =>
     steadily(() =>
       changeNodes(async () => {
         await lab.kubectl(["delete", "clusterrolebinding", `gatewright-node-${systemNamespace}`]);
@@ -123,7 +121,6 @@ export function describeMeshUpgrade(): void {
     steadily(
       () => replaceOperator(earlier),
       () => changeNodes(restartNodes),
-      () => logs(nodes, ofNodes, /this operator gives nodes no certificates/),
       () => replaceNodes(earlier),
     ));
 }
