@@ -124,7 +124,7 @@ describe("The budget of a namespace", () => {
     const shared = wide("shared", (at) => ruleOf(`/${at}`, "large", `own${at}`));
     const copied = wide("copied", (at) => ruleOf(`/${at}`, `own${at}`, "large"));
     const { budgets, xds, said } = open("6Mi", ...filters, ...onOneHost, shared, copied);
-    assert.equal(budgets?.costs.get("team-a/gw|team-a")?.excesses.size, 1);
+    assert.equal(budgets.costs.get("team-a/gw|team-a")?.excesses.size, 1);
     assert.match(said("copied"), /^False OverBudget/);
     // Each guarded route also lists the spellings of the override headers that it removes.
     assert.ok(bytesIn(xds) < 1.05 * 2 ** 20);
@@ -132,7 +132,7 @@ describe("The budget of a namespace", () => {
 
   it("has room for 10,000 plain routes on three listeners in a new installation", () => {
     const { budgets } = open(undefined, routeOf("plain", ["shop.example.com"], [ruleOf("/api/v1/orders")]));
-    const { bytes, budget } = budgets?.costs.get("team-a/gw|team-a") ?? assert.fail();
+    const { bytes, budget } = budgets.costs.get("team-a/gw|team-a") ?? assert.fail();
     assert.ok(30_000 * bytes < budget.bytes);
   });
 

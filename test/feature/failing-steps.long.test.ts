@@ -209,7 +209,7 @@ describe("a step of translation that throws", function () {
 
   /** What is wrong while a step throws. */
   function faultsOf(reconciler: Reconciler, run: StepRun): readonly string[] {
-    const bugs = reconciler.bugs?.() ?? [];
+    const bugs = reconciler.bugs();
     const isWide = bugs.some(({ closes }) => closes === "gateways");
     const statuses = statusesOf(reconciler);
     const isAboutHost = /^shop\/web\|.*\/www/.test(run.key) && !hostCarriers.test(run.table);

@@ -119,7 +119,7 @@ describe("A field at its maximum", function () {
           const [before, stored] = [graph.computations(), changed.map((each) => admit(each))];
           const compiled = compiledBy(() => apply(stored));
           const [computations, bytes] = [graph.computations() - before, bytesIn(xds) - usualBytes];
-          const estimate = budgets?.costs.get("shop/web|shop")?.bytes ?? 0;
+          const estimate = budgets.costs.get("shop/web|shop")?.bytes ?? 0;
           const counts = JSON.stringify({ compiled, computations, bytes, estimate });
           assert.ok(
             compiled <= 500_000 && computations <= 20_000 && estimate <= defaultBudgetBytes("configuration"),

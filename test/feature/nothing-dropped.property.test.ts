@@ -236,7 +236,7 @@ describe("Each field of the API", () => {
           xdsResourceTypes.map((type) => dumpTable(cluster.xds[type], ({ version }) => version)),
           dumpTable(cluster.statuses, ({ status }) => status),
           dumpTable(cluster.mesh),
-          cluster.databaseOrders && dumpTable(cluster.databaseOrders),
+          dumpTable(cluster.databaseOrders),
           withIr && [dumpTranslation(cluster), dumpTable(cluster.classFilters)],
         ]);
         const { proxies } = cluster.ir;

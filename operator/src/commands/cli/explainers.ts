@@ -154,7 +154,7 @@ async function translateToExplainer(
   return {
     ports,
     notes: [
-      ...(bugs?.() ?? []).map((bug) => locateBug(bug, known.place)),
+      ...bugs().map((bug) => locateBug(bug, known.place)),
       ...(modules.isUsed() ? ["The modules of TrafficExtensions were not fetched, and are assumed to load."] : []),
       ...(translation.providerOrders.size() > 0
         ? ["The keys of identity providers were not fetched, and are assumed to be available."]

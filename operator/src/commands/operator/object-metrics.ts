@@ -76,7 +76,7 @@ const crashedPluginsMetric = ({ statuses }: ObjectMetricSources): MetricDefiniti
 });
 
 function namespaceCostMetrics({ translation }: ObjectMetricSources): readonly MetricDefinition[] {
-  const costs = translation?.budgets?.costs;
+  const costs = translation?.budgets.costs;
   const gauge = (name: string, help: string, part: "cost" | "budget"): MetricDefinition => ({
     name,
     help,

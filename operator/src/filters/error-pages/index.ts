@@ -89,9 +89,7 @@ export const errorPages: FilterDefinition<ErrorPages> = {
     field: "errorPages",
     problem: (pages) => serverCallProblems(pages, ["{status}"])[0] ?? statusProblem(pages),
     servers: ({ backendRef, bodyFrom }) =>
-      bodyFrom || !backendRef
-        ? []
-        : [{ field: "backendRef", ref: backendRef, purpose: "errorPages", isForClients: true }],
+      bodyFrom || !backendRef ? [] : [{ field: "backendRef", ref: backendRef, purpose: "errorPages" }],
     config: (pages, values): ErrorPages => ({
       ...(pages.bodyFrom ? fixedPage(pages.bodyFrom, pages.contentType, values) : serverCallOf(pages)),
       statuses: pages.statuses,

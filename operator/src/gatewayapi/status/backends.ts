@@ -44,7 +44,7 @@ export function createBackendStatuses(
     return { generation: object.metadata.generation ?? 0, status, problems: problemsOfConditions([...conditions]) };
   }
 
-  const statusTablesByKind = [...(backendReports ?? [])].map(([kind, report]) => {
+  const statusTablesByKind = [...backendReports].map(([kind, report]) => {
     const compute = (_: unknown, key: string) => {
       const conditionsForGateway = (gateway?: string) =>
         report.conditionsOf(key, () =>

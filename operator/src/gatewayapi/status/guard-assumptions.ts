@@ -30,7 +30,7 @@ export function createAssumptionWarnings(
     gatewaysWith("fencedGateways", "isFenced"),
   ];
   const networkAt = (gateway: string): ClientNetwork => ({
-    ...clientNetworkOf(clientSettings?.get(gateway)),
+    ...clientNetworkOf(clientSettings.get(gateway)),
     hasSourceNat: sourceNatGateways.get(gateway) !== undefined,
     isFenced: fencedGateways.get(gateway) !== undefined,
   });
@@ -38,9 +38,10 @@ export function createAssumptionWarnings(
     from: attachments,
     compute: ({ parents }, route) => {
       const routeHasFilters = hasFilters(rules.get(route));
-      const guarded = parents.filter(({ parent }) => routeHasFilters || guards?.listeners.get(parent) !== undefined);
+      const guarded = parents.filter(({ parent }) => routeHasFilters || guards.listeners.get(parent) !== undefined);
       const found = guarded.flatMap((parent) =>
-        (guards?.accessAt(route, parent, networkAt(parent.gateway)) ?? [])
+        guards
+          .accessAt(route, parent, networkAt(parent.gateway))
           .flatMap(({ passages = [] }) => passages.flatMap(({ doubted }) => doubted))
           .flatMap(({ filter, assumptions }) =>
             assumptions.flatMap(({ warning }): AssumptionWarning | [] =>

@@ -29,7 +29,6 @@ import {
   classFiltersOf,
   classRequirementOf,
   conflictProblem,
-  createFilterTargets,
   describeJwksFailure,
   failsClosed,
   filterNameOf,
@@ -97,7 +96,7 @@ export function createFilterStatuses(
   { requesting: gatewaysRequesting, sending: gatewaysSendingTo }: AncestorFinder,
 ): Table<DesiredStatus> {
   const { classes, classFilters, filters, serviceFilters, virtualHosts } = sources;
-  const targets = sources.filterTargets ?? createFilterTargets(graph, inputs.store);
+  const targets = sources.filterTargets;
   const routes = createRouteTargetResults(graph, inputs, sources);
   const parentEffectOf = createParentAttachments(graph, inputs, sources.listenerGroups);
   const gapsOf = createGuardGaps(graph, inputs, { ...sources, targets, routes }, { sending: gatewaysSendingTo });
@@ -204,7 +203,7 @@ export function createFilterStatuses(
           ...assumptionWarningsOf(key, filter.spec),
           ...orderProblems,
           ...sources.warnings.ofFilter(filter),
-          ...(sources.inFlight?.warningsOf(`HTTPFilter ${key}`) ?? []),
+          ...sources.inFlight.warningsOf(`HTTPFilter ${key}`),
           ...sources.memory.ofFilter(key),
           ...typedConfigWarnings(view),
           ...formWarnings(filter.spec),

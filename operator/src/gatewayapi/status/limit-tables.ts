@@ -69,7 +69,7 @@ export function createBucketTableLookup(
 ): (gateway: string) => readonly TokenBucketTable[] {
   const { virtualHosts, clientSettings, smallLimitTables, chainLimits } = sources;
   function usesChainLimit({ ofListener }: BucketTableFacts): boolean {
-    const limit = ofListener && chainLimits?.get(ofListener.routeTable);
+    const limit = ofListener && chainLimits.get(ofListener.routeTable);
     return limit?.isUsed === true && limit.filter.counter === ofListener?.counter;
   }
   const described = graph.index("hostsOfDescribedTables", virtualHosts, (host) =>
@@ -83,10 +83,10 @@ export function createBucketTableLookup(
       // A limit in the chain has one table as large as a pool, and does not share it with other limits.
       if (usesChainLimit(table))
         return { gateway, filter, name: "given chain", bytes: backstopBuckets.perPool * memoryCosts.limitedClient };
-      const count = smallKey && smallLimitTables?.get(smallKey) ? backstopBuckets.smallTable : clients;
+      const count = smallKey && smallLimitTables.get(smallKey) ? backstopBuckets.smallTable : clients;
       const copies = inChainsOf && multipleChainsReason(inChainsOf, sources) ? 2 : 1;
       // Envoy keeps each key twice: in the table, and in the list that orders it by last use.
-      const keyBytes = () => 2 * 1024 * (clientSettings?.get(gateway)?.maxHeadersKibibytes ?? maxHeaders.kibibytes);
+      const keyBytes = () => 2 * 1024 * (clientSettings.get(gateway)?.maxHeadersKibibytes ?? maxHeaders.kibibytes);
       const bytes = copies * count * memoryCosts.limitedClient + (rawClients ? rawClients * keyBytes() : 0);
       return { gateway, filter, name, bytes };
     },

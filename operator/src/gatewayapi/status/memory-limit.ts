@@ -50,7 +50,7 @@ export function createMemoryWarnings(graph: Graph, sources: StatusSources): Memo
       scripts: distinct.get(`script ${key}`)?.size ?? 0,
       cacheBytes: distinct.get(`cache ${key}`) ? storedBytesIn(classes.get(proxy.className)?.mesh?.spec) : 0,
     });
-    return [workerWarning, bufferWarning(limit, clientSettings?.get(key)?.buffers?.connectionBytes)];
+    return [workerWarning, bufferWarning(limit, clientSettings.get(key)?.buffers?.connectionBytes)];
   }
   function cgroupWarning(key: string): Problem | undefined {
     const proxy = proxies.get(key);

@@ -51,7 +51,7 @@ export function createMeshBypassFinder(
   }
 
   function hasMtls(target: FilterTarget): boolean {
-    const enrolled = (enrolments?.portsOf.get(target.service) ?? []).filter(({ carries }) => carries === "requests");
+    const enrolled = (enrolments.portsOf.get(target.service) ?? []).filter(({ carries }) => carries === "requests");
     const ports = portsOf(store.objects.Service.get(target.service), target);
     const declared = ports.filter(portCarriesHttp);
     const needed = declared.length > 0 ? declared : ports;

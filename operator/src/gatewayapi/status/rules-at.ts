@@ -82,10 +82,7 @@ export function createServedRules(
       const allowed = rulesForClass(settings, withBackendErrors);
       const unserved = unservedRules?.get(key)?.filter((rule) => rule.gateway === gateway) ?? [];
       const built = withUnservedRules(withHostLevelErrors(allowed, closed), unserved);
-      const view = withBudgetProblem(
-        guards?.withClosures(key, parent, built) ?? built,
-        budgets?.problemAt(key, gateway),
-      );
+      const view = withBudgetProblem(guards.withClosures(key, parent, built), budgets.problemAt(key, gateway));
       const known = new Set(problemsOfRules(view).map(causeKey));
       const otherFailures = closed.flatMap(({ routeTable, cause, status }) =>
         known.has(causeKey(cause)) || !listeners.some((each) => each.routeTable === routeTable)

@@ -24,22 +24,21 @@ export function createServicePolicyStatuses(
   { servicePolicies, backendLimits, failover, enrolments, enrolledPods, clusters, inFlight }: StatusSources,
   { reaching: gatewaysReferencing, sending: gatewaysSendingTo }: AncestorFinder,
 ): Table<DesiredStatus> {
-  const mtlsOf = enrolments && enrolledPods && createMtlsCondition(graph, inputs, enrolments, enrolledPods);
-  const callerWarningsOf =
-    enrolments && createCallerWarnings(graph, inputs, enrolments, { sending: gatewaysSendingTo });
-  const ineffectiveOf = clusters && createIneffectiveSettings(graph, clusters);
+  const mtlsOf = createMtlsCondition(graph, inputs, enrolments, enrolledPods);
+  const callerWarningsOf = createCallerWarnings(graph, inputs, enrolments, { sending: gatewaysSendingTo });
+  const ineffectiveOf = createIneffectiveSettings(graph, clusters);
   return deriveStatuses(graph, "ServicePolicy", {
     from: inputs.store.objects.ServicePolicy,
     compute: (policy, key) => {
       const view = servicePolicies.views.get(key);
       if (view === undefined) return undefined;
       const accepted = withWarnings(view.accepted, [
-        ...(callerWarningsOf?.(policy) ?? []),
-        ...(ineffectiveOf?.(policy.spec, view.services) ?? []),
-        ...view.services.flatMap((name) => inFlight?.warningsOf(describeBackend(name)) ?? []),
+        ...callerWarningsOf(policy),
+        ...ineffectiveOf(policy.spec, view.services),
+        ...view.services.flatMap((name) => inFlight.warningsOf(describeBackend(name))),
       ]);
-      const resolved = policy.spec.failover === undefined ? [] : [resolvedRefs(failover?.problemsOf(key) ?? [])];
-      const mtlsConditions = [mtlsOf?.(key) ?? []].flat();
+      const resolved = policy.spec.failover === undefined ? [] : [resolvedRefs(failover.problemsOf(key))];
+      const mtlsConditions = [mtlsOf(key) ?? []].flat();
       const gateways = gatewaysReferencing(view.services);
       const atGateways = gateways.map((gateway) => {
         const limits = view.isUnverified && accepted.status === "True" ? backendLimits.get(gateway) : undefined;

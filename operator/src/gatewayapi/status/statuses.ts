@@ -222,7 +222,7 @@ function createListenerContexts(
   routes: Table<readonly ParentConditions[]>,
 ): (gateway: string, parent: ParentKey) => ListenerStatusContext {
   const { Gateway } = store.objects;
-  const affected = createParentAffectedLookup(graph, store.objects.HTTPFilter, filterTargets?.selectingParent);
+  const affected = createParentAffectedLookup(graph, store.objects.HTTPFilter, filterTargets.selectingParent);
   const bucketOf = (parent: string, listener: string) => `${parent} ${listener}`;
   const attached = graph.index("attachedRoutes", routes, (parents) =>
     parents
@@ -245,7 +245,7 @@ function createListenerContexts(
       },
       attachedRoutes: (listener) => attached.get(bucketOf(parent, listener))?.size ?? 0,
       http3: ({ routeTable = "" }) => http3.get(routeTable),
-      split: ({ routeTable = "" }) => splitViews?.get(routeTable),
+      split: ({ routeTable = "" }) => splitViews.get(routeTable),
       fallbackError: () => refusedListeners.get(preferredListenersKey(configuration))?.message,
       overlaps: (listener) => overlapsOf(gateway, parent, listener),
       affected: (listener) => affected(parent, listener),
@@ -267,7 +267,7 @@ function createGatewayStatuses(
   const sets = graph.index("attachedListenerSets", listenerSets, ({ gateway, accepted: { status } }) =>
     status === "True" ? [gateway] : [],
   );
-  const costly = budgets && createCostlyNamespaces(graph, budgets.costs);
+  const costly = createCostlyNamespaces(graph, budgets.costs);
   return deriveStatuses(graph, "Gateway", {
     from: gateways,
     compute: (view, key) => {
@@ -275,10 +275,10 @@ function createGatewayStatuses(
       if (gateway === undefined) return undefined;
       const attachedListenerSets = sets.get(key)?.size ?? 0;
       const hasRoutability = unavailable?.get("Gateway.status.addresses.routability")?.kind !== "absent";
-      const proxyWithHttpsPorts = clientSettings?.get(key)?.httpsPorts && proxies.get(key);
+      const proxyWithHttpsPorts = clientSettings.get(key)?.httpsPorts && proxies.get(key);
       const context = {
         ...contextOf(key, parentKey("Gateway", key)),
-        costly: costly?.get(key),
+        costly: costly.get(key),
         attachedListenerSets,
         hasRoutability,
         ports: () => proxies.get(key)?.ports ?? [],

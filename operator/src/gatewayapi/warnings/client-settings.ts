@@ -40,17 +40,15 @@ export function createClientSettingWarnings(graph: Graph, { virtualHosts, client
     ),
   );
   // Without such a Gateway, a filter's status does not depend on its hosts, of which there may be thousands.
-  const gateways =
-    clientSettings &&
-    graph.index("hinderingGateways", clientSettings, (clients) =>
-      conflicts.flatMap(({ isAt: appliesTo }, index) => (appliesTo(clients) ? `${index}` : [])),
-    );
+  const gateways = graph.index("hinderingGateways", clientSettings, (clients) =>
+    conflicts.flatMap(({ isAt: appliesTo }, index) => (appliesTo(clients) ? `${index}` : [])),
+  );
   return (filter: string): readonly Problem[] =>
     conflicts.flatMap(({ isAt: appliesTo, text }, index) => {
-      if (gateways?.get(`${index}`) === undefined) return [];
+      if (gateways.get(`${index}`) === undefined) return [];
       const [gateway] = [...(hosts.get(`${index} ${filter}`) ?? [])]
         .map((host) => parseRouteTableKey(parseVirtualHostKey(host).routeTable))
-        .filter(({ proxy, port }) => appliesTo(clientSettings?.get(gatewayOf(proxy)) ?? {}, port))
+        .filter(({ proxy, port }) => appliesTo(clientSettings.get(gatewayOf(proxy)) ?? {}, port))
         .map(({ proxy }) => gatewayOf(proxy))
         .toSorted();
       return gateway === undefined ? [] : warningOf("hindered-filter", `Gateway ${gateway} has ${text}`);

@@ -58,7 +58,7 @@ export function createExceptionWarnings(
     const parents = attachments.get(routeKey(kind, key))?.parents ?? [];
     if (route === undefined || parents.length === 0) return;
     const open = parents
-      .flatMap((parent) => guards?.accessAt(routeKey(kind, key), parent) ?? [])
+      .flatMap((parent) => guards.accessAt(routeKey(kind, key), parent))
       .find((each) => each.kind === "excepted");
     if (open)
       yield `${kind} ${key} has no guard of its own in spec.rules[${open.rule}], so unauthenticated clients reach its backends; give it a guard, or ${publicLabelText}`;
@@ -95,7 +95,7 @@ export function createExceptionWarnings(
     const parents = attachments.get(routeKey(kind, key))?.parents ?? [];
     if (parents.every(({ listeners }) => listeners.every(({ hosts }) => hosts.every(isExcepted)))) return false;
     return parents
-      .flatMap((parent) => guards?.accessAt(routeKey(kind, key), parent) ?? [])
+      .flatMap((parent) => guards.accessAt(routeKey(kind, key), parent))
       .filter(({ rule, routeTable }) => routeTable === host.routeTable && route.origin.field === `spec.rules[${rule}]`)
       .flatMap(({ passages = [] }) => passages)
       .some(({ passed }) => {

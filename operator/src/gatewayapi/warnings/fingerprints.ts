@@ -19,7 +19,7 @@ export function createFingerprintWarnings(graph: Graph, { virtualHosts, proxies,
   return (filter: string): readonly Problem[] => {
     const [gateway] = [...(using.get(filter) ?? [])]
       .flatMap((host): string | [] => virtualHosts.get(host)?.proxy ?? [])
-      .filter((key) => proxies?.get(key) && !computesFingerprints({ ...proxies.get(key), ...telemetry?.get(key) }))
+      .filter((key) => proxies.get(key) && !computesFingerprints({ ...proxies.get(key), ...telemetry.get(key) }))
       .toSorted();
     if (gateway === undefined) return [];
     const message = `TLS fingerprints are empty at Gateway ${gateway}; set clients.tlsFingerprints: true in its MeshConfig`;

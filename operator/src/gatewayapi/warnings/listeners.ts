@@ -128,7 +128,7 @@ export function createListenerWarnings(
     siblings: readonly ParentView[],
   ): Generator<Problem> {
     // With `requireGuards`, such a rule fails closed, and already has an error.
-    if (guards === undefined || guards.requirements.get(parent.gateway)) return;
+    if (guards.requirements.get(parent.gateway)) return;
     const own = guards.accessAt(key, parent);
     const unguarded = own.filter(({ kind }) => kind === "unguarded");
     const everywhere =
@@ -174,7 +174,7 @@ export function createListenerWarnings(
     const siblings = parents.filter(({ gateway }) => gateway === parent.gateway);
     const mayDiffer =
       (siblings.length > 1 || parent.listeners.length > 1) &&
-      siblings.some((each) => guards?.listeners.get(each.parent));
+      siblings.some((each) => guards.listeners.get(each.parent));
     if (mayDiffer || routes.some((route) => credentialsOf(route).length > 0))
       yield* unguardedRules(key, view, parent, siblings);
   };

@@ -85,7 +85,7 @@ export function createLoginWarnings(graph: Graph, store: Store, { virtualHosts, 
   function plaintextAddressesOf({ host, routeTable }: VirtualHost): readonly string[] {
     const { proxy, port, httpsListener } = parseRouteTableKey(routeTable);
     if (httpsListener !== undefined || !configurationTraits(proxy).isAtEdge || isLocal(host)) return [];
-    if (clientSettings?.get(gatewayOf(proxy))?.trustedProxies) return [];
+    if (clientSettings.get(gatewayOf(proxy))?.trustedProxies) return [];
     return [`${host === anyHost ? "" : `${host} on `}port ${port} of Gateway ${gatewayOf(proxy)}`];
   }
 

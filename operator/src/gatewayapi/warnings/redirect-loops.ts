@@ -19,7 +19,7 @@ export function redirectLoopWarnings(
     const { listener, port, hosts, routeTable } = at;
     const targetPort = action.port ?? (action.scheme === undefined ? port : { http: 80, https: 443 }[action.scheme]);
     if (targetPort !== port) return [];
-    const scheme = !isPlainHttp(at) || clientSettings?.get(gateway)?.httpsPorts?.includes(port) ? "https" : "http";
+    const scheme = !isPlainHttp(at) || clientSettings.get(gateway)?.httpsPorts?.includes(port) ? "https" : "http";
     if ((action.scheme ?? scheme) !== scheme) return [];
     // Another route may take the redirected requests first.
     const isFirstAt = (host: string) =>

@@ -59,7 +59,7 @@ function reportRoutes(translated: Translated, options: ConditionOptions): void {
     if (route === undefined) continue;
     for (const parent of attachments.get(routeKey)?.parents ?? []) {
       reportRejectedParent(kind, key, parent, route.spec.parentRefs ?? [], { ...options, store });
-      const view = translated.rulesAt?.(routeKey, parent);
+      const view = translated.rulesAt(routeKey, parent);
       if (view === undefined) continue;
       for (const problem of problemsOfRules(view)) reporter.reportProblem(kind, key, problem);
       // A MeshConfig that the files lack may lift a denial that is only the default.

@@ -159,7 +159,7 @@ function hostOwnershipReason(
 ): LossReason | undefined {
   if (entry?.owner.kind !== "Gateway" || ref.kind === "TCPRoute" || ref.kind === "UDPRoute") return undefined;
   const namespace = namespaceOf(ref.key);
-  const share = hostShares?.shareOf(entry.owner.key, namespace, host) ?? "all";
+  const share = hostShares.shareOf(entry.owner.key, namespace, host);
   if (share === "all") return undefined;
   const routes = rules.get(routeKeyOf(ref))?.rules.flatMap((rule) => rule.routes) ?? [];
   if (routesWithinShare(share, routes).length > 0) return undefined;

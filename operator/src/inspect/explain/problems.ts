@@ -38,7 +38,7 @@ export function rulesAtGateway(
 ): readonly RulesAtParent[] {
   const key = routeKeyOf(route);
   const parents = context.attachments.get(key)?.parents.filter((parent) => parent.gateway === gateway) ?? [];
-  return parents.flatMap((parent) => context.rulesAt?.(key, parent) ?? []);
+  return parents.flatMap((parent) => context.rulesAt(key, parent) ?? []);
 }
 
 /** The errors of a rule, or of a whole route. Without a `routeTable`, any listener counts. */

@@ -42,12 +42,12 @@ export type Caller = {
  */
 export function mtlsPortOfCluster({ ir, enrolments }: ExplainContext, cluster: string): EnrolledPort | undefined {
   const backend = ir.clusters.get(cluster)?.mtls && backendOfCluster(cluster);
-  return backend && enrolments?.ports.get(enrolledPortKey({ service: formatBackendName(backend), port: backend.port }));
+  return backend && enrolments.ports.get(enrolledPortKey({ service: formatBackendName(backend), port: backend.port }));
 }
 
 /** Adds a step that names the caller's mTLS identity. Returns false if the receiver is sure to refuse that caller. */
 function explainCaller({ context, draft, proxy, namespace = "" }: Caller, port: EnrolledPort): boolean {
-  const domain = context.enrolments?.trust.get(nodesConfiguration)?.trustDomain ?? "";
+  const domain = context.enrolments.trust.get(nodesConfiguration)?.trustDomain ?? "";
   const isGateway = configurationTraits(proxy).parentKind === "Gateway";
   const id = isGateway ? gatewaySpiffeId(domain, gatewayOf(proxy)) : serviceAccountSpiffeId(domain, namespace, "");
   const policy = { kind: "ServicePolicy", key: port.policy, field: "spec.mtls" };

@@ -50,8 +50,7 @@ function entriesOfClass(requestClass: RequestClass | UndecidedClass): readonly E
     outcome?.rule ? routeKeyOf(outcome.rule.ref) : "",
   )?.parents;
   const isFallback = parents?.every(({ listeners }) => listeners.every(({ hosts }) => !hosts.includes(host))) ?? false;
-  const hasOwner =
-    (requestClass.selected[1].configuration.hostShares?.shareOf(gateway ?? "", "*", host) ?? "all") !== "all";
+  const hasOwner = requestClass.selected[1].configuration.hostShares.shareOf(gateway ?? "", "*", host) !== "all";
   const common = {
     isFallback,
     hasOwner,

@@ -24,10 +24,10 @@ function describeWidenedAccess(versions: Pair<ReviewVersion>, gateways: Pair<str
     gateway: gateways[at],
     shares: versions[at].configuration.hostShares,
   }));
-  const named = sides.flatMap(({ gateway, shares }) => shares?.namespacesAt(gateway, host) ?? []);
+  const named = sides.flatMap(({ gateway, shares }) => shares.namespacesAt(gateway, host));
   const all = distinct([anyOtherNamespace, ...named]).map((namespace) => ({
     namespace,
-    pair: mapPair(sides, ({ gateway, shares }) => shares?.shareOf(gateway, namespace, host) ?? "all"),
+    pair: mapPair(sides, ({ gateway, shares }) => shares.shareOf(gateway, namespace, host)),
   }));
   const gains = all.map(({ namespace, pair }) => ({ namespace, gain: addedShare(pair) }));
   const hadOwner = all.some(({ pair: [before] }) => before === "all");
@@ -68,10 +68,10 @@ export function weakenedHostOwnerChanges(
   const [{ configuration: before }, after] = versions;
   return [...before.gateways.keys()].toSorted().flatMap((earlier) => {
     const gateway = renamed.get(earlier) ?? earlier;
-    if (!before.hostShares?.hasOwners(earlier) || !after.configuration.gateways.get(gateway)?.served) return [];
+    if (!before.hostShares.hasOwners(earlier) || !after.configuration.gateways.get(gateway)?.served) return [];
     const listed = [
       ...before.hostShares.listedWithin(earlier, "*"),
-      ...(after.configuration.hostShares?.listedWithin(gateway, "*") ?? []),
+      ...after.configuration.hostShares.listedWithin(gateway, "*"),
     ];
     const causes = findOwnerChangeCauses(after, gateway, changed).map((ref) => locateObject(after, ref));
     return distinct(["*", ...listed]).flatMap((url): DiffChange | [] => {

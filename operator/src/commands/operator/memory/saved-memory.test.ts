@@ -50,7 +50,7 @@ const login = objectOf(
 const servedBy = ({ ir, translation }: Reconciler) => ({
   proxy: ir.proxies.get("a/gw"),
   listener: ir.listeners.get("a/gw|80"),
-  requirement: translation.guards?.requirements.get("a/gw"),
+  requirement: translation.guards.requirements.get("a/gw"),
 });
 
 describe("persistLastKnownGood()", () => {

@@ -8,7 +8,7 @@ import { listenerId, parseObjectName, toObjectName } from "./names.ts";
 
 export function* gatewayItems(translation: Translation): Generator<GatewayItem | ListenerItem> {
   const { listenerGroups, statuses, budgets } = translation;
-  const namespaceCosts = [...(budgets?.costs.keys() ?? [])].flatMap((key) => budgets?.costs.get(key) ?? []);
+  const namespaceCosts = [...budgets.costs.keys()].flatMap((key) => budgets.costs.get(key) ?? []);
   const costsByGateway = Map.groupBy(namespaceCosts, ({ gateway }) => gateway);
   for (const parent of listenerGroups.keys()) {
     const { gateway = "", listeners = [] } = listenerGroups.get(parent) ?? {};

@@ -60,8 +60,8 @@ export function createDashboardModel(options: ModelOptions): DashboardModel {
     translation.attachments,
     ir.secrets,
     ir.listeners,
+    translation.budgets.costs,
   ].map((table) => table.watch());
-  if (translation.budgets) topologyInputs.push(translation.budgets.costs.watch());
   reconciler.onRound(() => {
     if (topologyInputs.filter((changes) => changes.take().size > 0).length > 0) topologySection.outdate();
     backends.outdate();

@@ -118,7 +118,7 @@ function listenerEffects(
 }
 
 function failClosedCausesOf({ closedRules }: Translation, route: string, index: number): readonly string[] {
-  const ruleItems = closedRules?.get(route)?.filter(({ rule }) => rule === `spec.rules[${index}]`) ?? [];
+  const ruleItems = closedRules.get(route)?.filter(({ rule }) => rule === `spec.rules[${index}]`) ?? [];
   return [...new Set(ruleItems.map(({ cause }) => cause.message))];
 }
 
