@@ -18,7 +18,7 @@ describe("buildReleaseFiles()", () => {
       "gatewright-chart/templates/operator.yaml",
       "gatewright-chart/templates/class-settings.yaml",
     ]);
-    assert.deepEqual(having(/--gateway-class=gatewright-chart/), ["install.yaml"]);
+    assert.deepEqual(having(/--gateway-class=gatewright/), ["install.yaml"]);
     assert.match(
       files.get("base.yaml") ?? "",
       /kind: Namespace\nmetadata:\n {2}annotations:\n.*Delete=false\n.*prune: disabled/,
