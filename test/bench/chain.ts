@@ -55,7 +55,7 @@ type Variant = {
   readonly removal?: Removal;
   readonly hosts?: number;
   readonly path?: string;
-  readonly extensions?: Route["extensions"];
+  readonly filters?: Route["filters"];
 };
 
 const withoutAll: Removal = (field, value) => Object.values(parts).reduce((left, remove) => remove(field, left), value);
@@ -76,7 +76,7 @@ const variants: readonly Variant[] = [
   ...Object.entries(parts).map(([part, removal]) => ({ title: `without ${part}`, removal })),
   { title: "without all of these", removal: withoutAll },
   { title: "with a rule for one path", path: "/app" },
-  { title: "with a guard", extensions: [guard] },
+  { title: "with a guard", filters: [guard] },
   { title: "with 10,000 hosts", hosts: mostRoutes },
 ];
 
@@ -87,7 +87,7 @@ type Config = { readonly static_resources: { readonly listeners: JsonObject[]; r
 function configOf(
   port: number,
   backendPort: number,
-  { removal = fields(), hosts = 1, path = "/", extensions = [] }: Variant,
+  { removal = fields(), hosts = 1, path = "/", filters }: Variant,
 ): Config {
   const graph = createGraph();
   const { ir, apply } = createIrSources(graph);
@@ -101,7 +101,7 @@ function configOf(
     origin: { kind: "HTTPRoute", namespace: "team-a", name: "app" },
     match: { path: { kind: "prefix", value: path }, headers: [], queryParams: [] },
     action: { kind: "forward", backends: [{ cluster, weight: 1 }], mirrors: [] },
-    extensions,
+    ...(filters && { filters }),
   };
   apply({
     ...parseIrFragment({ virtualHosts: hostsOf(hosts).map((host) => ({ proxy, routeTable, host, routes: [route] })) }),

@@ -37,7 +37,6 @@ const route = (path: string, more: Partial<Route> = {}, cluster = "team-a/one|80
   origin: { kind: "HTTPRoute", namespace: "team-a", name: "test" },
   match: { path: { kind: "prefix", value: path }, headers: [], queryParams: [] },
   action: { kind: "forward", backends: [{ cluster, weight: 1 }], mirrors: [] },
-  extensions: [],
   ...more,
 });
 
@@ -149,7 +148,7 @@ describe("xDS over ADS, with real traffic", function () {
         { proxy, discovery: "inline", name: tlsTable("b") },
       ],
       virtualHosts: [
-        virtualHost(httpTable, "a", route("/stamped", { extensions: [stamp("1"), tenant] }), route("/")),
+        virtualHost(httpTable, "a", route("/stamped", { filters: [stamp("1"), tenant] }), route("/")),
         virtualHost(httpTable, "kinds", route("/rpc", {}, "team-a/rpc|80"), route("/socket", {}, "team-a/socket|80")),
         virtualHost(httpTable, "fat", {
           ...route("/"),
@@ -194,7 +193,7 @@ describe("xDS over ADS, with real traffic", function () {
     world.apply(withRoutes("a", route("/")));
     await eventually(host("a"), "/stamped", ({ headers }) => headers["x-stamp"] === undefined);
     const updates = await stat("listener_manager.lds.update_success");
-    world.apply(withRoutes("a", route("/stamped", { extensions: [stamp("2")] }), route("/")));
+    world.apply(withRoutes("a", route("/stamped", { filters: [stamp("2")] }), route("/")));
     await eventually(host("a"), "/stamped", ({ headers }) => headers["x-stamp"] === "2");
     world.apply(withRoutes("a", route("/")));
     await eventually(host("a"), "/stamped", ({ headers }) => headers["x-stamp"] === undefined);

@@ -29,7 +29,6 @@ const route = (match: RouteMatch, action: RouteAction = forward(), more: Partial
   origin: { kind: "HTTPRoute", namespace: "team-a", name: "test" },
   match,
   action,
-  extensions: [],
   ...more,
 });
 const cluster = (name: string): Cluster => ({

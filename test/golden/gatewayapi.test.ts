@@ -1,6 +1,12 @@
 // Objects in (`gatewayapi/*.in.yaml`, and beside them a document of `kind: Case`), IR and statuses out (`gatewayapi/*.out.yaml`).
 import assert from "node:assert/strict";
-import { type Ir, nodesConfiguration, parseListenerKey, type RouteAction } from "../../operator/src/core/ir/index.ts";
+import {
+  filtersOfRule,
+  type Ir,
+  nodesConfiguration,
+  parseListenerKey,
+  type RouteAction,
+} from "../../operator/src/core/ir/index.ts";
 import { isEnvoyFilter } from "../../operator/src/filters/index.ts";
 import { createXdsTables, staticConfig } from "../../operator/src/xds/index.ts";
 import { brokenRules } from "../support/envoy-rules.ts";
@@ -136,7 +142,7 @@ const hasExtensions = ({ virtualHosts }: Ir): boolean =>
   [...virtualHosts.keys()].some((key) => {
     const { routes = [], filters = [] } = virtualHosts.get(key) ?? {};
     return (
-      routes.some(({ extensions, action }) => extensions.length > 0 || hasFilters(action)) ||
+      routes.some((route) => filtersOfRule(route).some(({ origin }) => origin) || hasFilters(route.action)) ||
       filters.some(isEnvoyFilter)
     );
   });

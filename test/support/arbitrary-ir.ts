@@ -229,10 +229,12 @@ const route: fc.Arbitrary<Route> = record(
     requestHeaders: headerChange,
     responseHeaders: headerChange,
     cors,
-    filters: fc.uniqueArray(fc.oneof(externalAuth, session), { selector: ({ filter }) => filter, minLength: 1 }),
-    extensions,
+    filters: fc
+      .tuple(fc.uniqueArray(fc.oneof(externalAuth, session), { selector: ({ filter }) => filter }), extensions)
+      .map((lists) => lists.flat())
+      .filter((all) => all.length > 0),
   },
-  ["name", "origin", "match", "action", "extensions"],
+  ["name", "origin", "match", "action"],
 );
 
 const requestFilter: fc.Arbitrary<RequestFilter> = fc.oneof(

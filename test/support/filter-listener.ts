@@ -38,7 +38,7 @@ export function listenerWithFilter(filter: string, config: ExtensionConfig): Sta
     origin,
     match: { path: { kind: "prefix", value: "/" }, headers: [], queryParams: [] },
     action: { kind: "respond", status: 404 },
-    extensions: [stated],
+    filters: [stated],
   };
   const layout = createFilterLayout({ proxy: "infra/gw", routeTable: "test", host: "*", routes: [route] });
   const all = {

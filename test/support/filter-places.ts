@@ -87,10 +87,10 @@ export function filterPlaces(kinds: ReadonlyMap<string, FilterView>): Readonly<R
 }
 
 /** The filters that a request passes on a route. CORS, and filters that run early, have entries at the chain's start. */
-function passedOn({ action, filters = [], extensions }: Route): readonly string[] | undefined {
+function passedOn({ action, filters = [] }: Route): readonly string[] | undefined {
   if (action.kind !== "forward") return undefined;
   const { first = [], last = [] } = action.backends[0]?.filters ?? {};
-  const all = [...first, ...filters, ...extensions, ...last];
+  const all = [...first, ...filters, ...last];
   const cors = all.filter((each) => traitsOf(each).isCors);
   return namesOf([...cors, ...all.filter(({ isEarly }) => isEarly), ...all]);
 }

@@ -105,7 +105,6 @@ export function parseIrFragment(json: IrFragment): IrFragment {
     routes: host.routes.map((route) => ({
       ...route,
       ...(route.filters && { filters: route.filters.map(parseFilter) }),
-      extensions: route.extensions.map(parseFilter),
     })),
     ...(host.filters && { filters: host.filters.map(parseFilter) }),
   }));
@@ -117,7 +116,7 @@ export function parseIrFragment(json: IrFragment): IrFragment {
   };
 }
 
-const parseFilter = <F extends RequestFilter>(filter: F): F =>
+const parseFilter = (filter: RequestFilter): RequestFilter =>
   isFields(filter.config) && "@type" in filter.config ? { ...filter, config: extensionConfig(filter.config) } : filter;
 
 function extensionConfig(config: unknown): ExtensionConfig {

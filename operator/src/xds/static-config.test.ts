@@ -38,7 +38,6 @@ const fragment = (discovery: "inline" | "vhds"): IrFragment => ({
           origin: { kind: "HTTPRoute", namespace: "team-a", name: "r" },
           match: { path: { kind: "prefix", value: "/" }, headers: [], queryParams: [] },
           action: { kind: "forward", backends: [{ cluster: "team-a/app|80", weight: 1 }], mirrors: [] },
-          extensions: [],
         },
       ],
     },

@@ -34,7 +34,6 @@ const route = (name: string, cluster: string, more: Partial<Route> = {}): Route 
   origin: { kind: "HTTPRoute", namespace: "team-a", name },
   match: { path: { kind: "prefix", value: "/" }, headers: [], queryParams: [] },
   action: { kind: "forward", backends: [{ cluster, weight: 1 }], mirrors: [] },
-  extensions: [],
   ...more,
 });
 

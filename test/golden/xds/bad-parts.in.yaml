@@ -19,21 +19,17 @@ ir:
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /host-added }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
           requestHeaders: { set: [], add: [{ name: host, value: x }], remove: [] }
         - name: team-a/app/2/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /pseudo }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
           responseHeaders: { set: [], add: [], remove: [":status"] }
         - name: team-a/app/5/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: regex, value: "/query(" }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
         - name: team-a/app/6/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /good }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []

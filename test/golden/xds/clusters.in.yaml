@@ -28,4 +28,3 @@ ir:
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: / }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/plain|80, weight: 1 }, { cluster: team-a/grpc|80, weight: 1 }, { cluster: team-a/ws|80, weight: 1 }, { cluster: team-a/ext|443, weight: 1 }], mirrors: [{ cluster: team-a/plain|80|rule-retries, fraction: { numerator: 1, denominator: 1 } }] }
-          extensions: []

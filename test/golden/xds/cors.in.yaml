@@ -19,17 +19,14 @@ ir:
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /some }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
           cors: { allowOrigins: ["https://a.example.com", "https://*.example.org", "http://b.example.com:80"], allowMethods: [GET, PUT], allowHeaders: [x-a, x-b], exposeHeaders: [x-c], allowCredentials: true, maxAgeSeconds: 3600 }
         - name: team-a/app/2/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /any }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
           cors: { allowOrigins: ["*"], allowMethods: ["*"], allowHeaders: ["*"], exposeHeaders: ["*", x-c], allowCredentials: true, maxAgeSeconds: 5 }
         - name: team-a/app/3/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /put }, method: PUT, headers: [{ name: x-v, kind: exact, value: "1" }], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
           cors: { allowOrigins: ["*"], allowMethods: [PUT], allowHeaders: [], exposeHeaders: [], allowCredentials: false, maxAgeSeconds: 5 }

@@ -19,34 +19,27 @@ ir:
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: exact, value: /caf%C3%A9 }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
         - name: team-a/app/2/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /a%20b }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
         - name: team-a/app/3/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /caf%C3%A9 }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
         - name: team-a/app/4/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /caf%C3%A9 }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [], rewrite: { path: { kind: prefix, value: "/a\\1" } } }
-          extensions: []
         - name: team-a/app/5/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /caf%C3%A9 }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [], rewrite: { path: { kind: prefix, value: / } } }
-          extensions: []
         - name: team-a/app/6/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /caf%C3%A9 }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [], rewrite: { path: { kind: fullPath, value: /b } } }
-          extensions: []
         - name: team-a/app/7/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /caf%C3%A9 }, headers: [], queryParams: [] }
           action: { kind: redirect, path: { kind: prefix, value: /tea }, status: 302 }
-          extensions: []

@@ -19,12 +19,10 @@ ir:
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: / }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
           requestHeaders: { set: [{ name: x-set, value: "50% of %REQ(x)%" }], add: [{ name: x-add, value: "" }], remove: [x-gone] }
           responseHeaders: { set: [{ name: x-set, value: v }], add: [{ name: set-cookie, value: a=b }], remove: [server] }
         - name: team-a/app/2/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /host }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
           requestHeaders: { set: [{ name: host, value: inner.example.com }, { name: x-set, value: v }], add: [], remove: [] }

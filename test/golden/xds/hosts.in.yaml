@@ -19,7 +19,6 @@ ir:
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: / }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
     - proxy: infra/gw
       routeTable: infra/gw|80
       host: "*.example.com"
@@ -28,7 +27,6 @@ ir:
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: / }, headers: [], queryParams: [] }
           action: { kind: respond, status: 500 }
-          extensions: []
     - proxy: infra/gw
       routeTable: infra/gw|80
       host: "a.example.com"

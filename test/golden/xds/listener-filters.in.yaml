@@ -33,7 +33,7 @@ ir:
           match: { path: { kind: prefix, value: / }, headers: [{ kind: exact, name: x-tenant, value: gold }], queryParams: [] }
           action: { kind: respond, status: 200 }
           cors: { allowOrigins: ["*"], allowMethods: [GET], allowHeaders: [], exposeHeaders: [], allowCredentials: false, maxAgeSeconds: 5 }
-          extensions:
+          filters:
             - filter: envoy.filters.http.buffer
               origin: { kind: HTTPFilter, namespace: infra, name: small }
               config: { "@type": type.googleapis.com/envoy.extensions.filters.http.buffer.v3.BufferPerRoute, buffer: { max_request_bytes: 10 } }

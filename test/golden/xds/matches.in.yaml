@@ -19,24 +19,19 @@ ir:
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: exact, value: /exact }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
         - name: team-a/app/2/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /a }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
         - name: team-a/app/3/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: regex, value: "/v[0-9]+/.*" }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
         - name: team-a/app/4/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: / }, method: POST, headers: [{ name: x-version, kind: exact, value: beta }, { name: x-user, kind: regex, value: "b.*" }], queryParams: [{ name: page, kind: exact, value: "1" }, { name: sort, kind: regex, value: "(asc|desc)" }] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []
         - name: team-a/app/5/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: / }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [] }
-          extensions: []

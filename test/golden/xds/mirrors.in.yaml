@@ -20,4 +20,3 @@ ir:
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: / }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }], mirrors: [{ cluster: team-a/app2|80, fraction: { numerator: 1, denominator: 1 } }, { cluster: team-a/app2|80, fraction: { numerator: 1, denominator: 3 } }] }
-          extensions: []

@@ -10,7 +10,6 @@ ir:
           origin: { kind: HTTPRoute, namespace: infra, name: app }
           match: { path: { kind: prefix, value: /admin }, headers: [], queryParams: [] }
           action: { kind: respond, status: 204 }
-          extensions: []
         - name: infra/app/1/0
           origin: { kind: HTTPRoute, namespace: infra, name: app }
           match: { path: { kind: prefix, value: / }, headers: [], queryParams: [] }
@@ -21,5 +20,4 @@ ir:
               config:
                 "@type": type.googleapis.com/envoy.extensions.filters.http.ip_tagging.v3.IPTagging
                 ip_tags: [{ ip_tag_name: office, ip_list: [{ address_prefix: 192.0.2.0, prefix_len: 24 }] }]
-          extensions: []
 show: [virtualHost]

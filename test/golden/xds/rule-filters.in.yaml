@@ -17,7 +17,6 @@ ir:
             - filter: externalAuth
               servers: [{ cluster: "infra/asker|80", authority: asker.infra.svc }]
               config: { protocol: http, requestHeaders: [], responseHeaders: [x-user] }
-          extensions:
             - filter: envoy.filters.http.rbac
               origin: { kind: HTTPFilter, namespace: infra, name: guard }
               config: { "@type": type.googleapis.com/envoy.extensions.filters.http.rbac.v3.RBACPerRoute }
@@ -25,21 +24,19 @@ ir:
           origin: { kind: HTTPRoute, namespace: infra, name: app }
           match: { path: { kind: prefix, value: /sessions }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: infra/asker|80, weight: 1 }], mirrors: [] }
-          filters: [{ filter: sessionPersistence, config: { kind: session, carrier: cookie, name: kept, path: /sessions, lifetimeSeconds: 60 } }]
-          # One of our own filters, in the order of the class.
-          extensions: [{ filter: respond, config: { status: 403 }, origin: { kind: HTTPFilter, namespace: infra, name: own } }]
+          filters:
+            - { filter: sessionPersistence, config: { kind: session, carrier: cookie, name: kept, path: /sessions, lifetimeSeconds: 60 } }
+            - { filter: respond, config: { status: 403 }, origin: { kind: HTTPFilter, namespace: infra, name: own } }
         - name: infra/app/2/0
           origin: { kind: HTTPRoute, namespace: infra, name: app }
           match: { path: { kind: prefix, value: /split }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: infra/app|split|weighted, weight: 3 }], failing: { weight: 1, total: 4 }, mirrors: [] }
           filters: [{ filter: sessionPersistence, config: { kind: session, carrier: cookie, name: split, path: / } }]
-          extensions: []
         - name: infra/app/3/0
           origin: { kind: HTTPRoute, namespace: infra, name: app }
           match: { path: { kind: prefix, value: /drained }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: infra/app|split|weighted, weight: 0 }], failing: { weight: 1, total: 1 }, mirrors: [] }
           filters: [{ filter: sessionPersistence, config: { kind: session, carrier: header, name: x-session } }]
-          extensions: []
   endpoints:
     - cluster: infra/app|split|weighted
       addresses: [{ address: 192.0.2.1, port: 8000, weight: 300 }, { address: 192.0.2.2, port: 8000, weight: 1, isDraining: true }]

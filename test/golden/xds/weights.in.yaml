@@ -20,12 +20,10 @@ ir:
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /split }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 90 }, { cluster: team-a/app2|80, weight: 10 }], mirrors: [] }
-          extensions: []
         - name: team-a/app/2/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /half-broken }, headers: [], queryParams: [] }
           action: { kind: forward, backends: [{ cluster: team-a/app|80, weight: 1 }, { cluster: team-a/app2|80, weight: 1 }], failing: { weight: 2, total: 4 }, mirrors: [] }
-          extensions: []
         - name: team-a/app/3/0
           origin: { kind: HTTPRoute, namespace: team-a, name: app }
           match: { path: { kind: prefix, value: /changed }, headers: [], queryParams: [] }
@@ -39,4 +37,3 @@ ir:
                 requestHeaders: { set: [{ name: x-a, value: "100%" }], add: [{ name: x-b, value: b }], remove: [x-c] }
                 responseHeaders: { set: [], add: [{ name: x-d, value: d }], remove: [] }
               - { cluster: team-a/app2|80, weight: 3, hostRewrite: app2.example.com }
-          extensions: []

@@ -13,7 +13,7 @@ const routeAt = (path: PathMatch, method: string, isGuarded: boolean): Route => 
   origin: { kind: "HTTPRoute", namespace: "a", name: path.value },
   match: { path, method, headers: [], queryParams: [] },
   action: { kind: "forward", backends: [{ cluster: "a/app|80", weight: 1 }], mirrors: [] },
-  extensions: isGuarded ? [login] : [],
+  ...(isGuarded && { filters: [login] }),
 });
 
 const german: Route = {
@@ -59,7 +59,7 @@ describe("the routes of a host", () => {
       name: "token",
       origin: { ...byPassword.origin, name: "token" },
       match: { ...byPassword.match, headers: [{ name: "x-token", kind: "regex", value: ".+" }] },
-      extensions: [{ ...login, origin: { ...login.origin, name: "token" } }],
+      filters: [{ ...login, origin: { ...login.origin, name: "token" } }],
     };
     const routes = [byToken, byPassword, german];
     const planned = planRoutes({ proxy: configurationOf("a/gw"), routeTable: "table", host: "*", routes });

@@ -8,6 +8,7 @@ import {
   pathChangeOf,
   type RequestFilter,
   type Route,
+  withRuleFilters,
 } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
 import {
@@ -33,10 +34,11 @@ export type BorrowedFilters = { readonly base: Route; readonly added: FilterList
 
 /** Returns a copy of the rewriting route that runs the borrowed filters. `explain` and access logs name both rules. */
 export const withBorrowedFilters = (rewriting: Route, guarded: Route, { base, added }: BorrowedFilters): Route => ({
-  ...rewriting,
+  ...withRuleFilters(rewriting, [
+    ...filtersOfRule(base),
+    ...added.map((each) => ({ origin: guarded.origin, ...each })),
+  ]),
   name: `${rewriting.name} like ${guarded.name}`,
-  extensions: [...base.extensions, ...added.map((each) => ({ origin: guarded.origin, ...each }))],
-  ...(base.filters && { filters: base.filters }),
   ...(base.extensionNamespaces && { extensionNamespaces: base.extensionNamespaces }),
   ...mergedHeaderRemovals(base, rewriting),
 });

@@ -90,9 +90,9 @@ export function warnOfRewrittenPath(
       (targetsService || (servesSameBackendPath(matchedRuleOf(received)) && isFilterMeantFor(matchedRuleOf(received)))),
   );
   // The rule may run a second copy of the policy, for the rewritten paths.
-  const hasCopy = ({ name, extensions }: Route) =>
+  const hasCopy = ({ name, filters = [] }: Route) =>
     name.startsWith(`${route.name} like `) &&
-    extensions.some(({ origin, config }) => deepEqual(origin, filter.origin) && !deepEqual(config, filter.config));
+    filters.some(({ origin, config }) => deepEqual(origin, filter.origin) && !deepEqual(config, filter.config));
   if (weakerRewrite === undefined || routesServedOn(host).some(hasCopy)) return undefined;
   const rewriteText = filter.hasSecrets ? "a path that it admits to one" : weakerRewrite.join(" to ");
   return [

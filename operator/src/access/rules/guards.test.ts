@@ -9,7 +9,6 @@ const configuring = (config?: string): Route => ({
   origin,
   match: { path: { kind: "prefix", value: "/" }, headers: [], queryParams: [] },
   action: { kind: "forward", backends: [{ cluster: "a/app|80", weight: 1 }], mirrors: [] },
-  extensions: [],
   ...(config && { overrides: [{ origin, extension: "firewall", config, builds: [] }] }),
 });
 

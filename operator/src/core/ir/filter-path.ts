@@ -6,7 +6,7 @@ import type { WeightedBackend } from "./route-action.ts";
 import type { Route, VirtualHost } from "./route.ts";
 
 export type FilterList = readonly RequestFilter[];
-type RuleFilterLists = Pick<Route, "filters" | "extensions">;
+type RuleFilterList = Pick<Route, "filters">;
 type HostFilterList = Pick<VirtualHost, "filters">;
 
 /**
@@ -42,14 +42,14 @@ export const filtersAfter = (path: FilterPath, owner: keyof FilterPath): FilterL
   listOwners.slice(listOwners.indexOf(owner) + 1).flatMap((each) => path[each]);
 
 /** The filters of the route's rule, in the order in which they run. */
-export const filtersOfRule = ({ filters = [], extensions }: RuleFilterLists): FilterList => [...filters, ...extensions];
+export const filtersOfRule = ({ filters = [] }: RuleFilterList): FilterList => filters;
 
 /** A route that has only this action and, if given, filters of its own. */
 export const routeWithOnlyAction = (
   { name, origin, match }: Pick<Route, "name" | "origin" | "match">,
   action: Route["action"],
   filters?: FilterList,
-): Route => ({ name, origin, match, action, ...(filters && { filters }), extensions: [] });
+): Route => ({ name, origin, match, action, ...(filters && { filters }) });
 
 export const filterListsOfBackend = ({ first, last }: BackendFilters = { first: [], last: [] }): BackendLists => ({
   serviceChecks: first,
@@ -128,15 +128,18 @@ export const filtersOfHost = ({ filters = [], routes }: Pick<VirtualHost, "filte
 ];
 
 /** Changes or drops single filters of a list. */
-export type FilterListMap = <F extends RequestFilter>(list: readonly F[]) => readonly F[];
+export type FilterListMap = (list: FilterList) => FilterList;
 
-/** Maps the filters of a rule. */
-export function mapRuleFilters<R extends RuleFilterLists>(rule: R, map: FilterListMap): R {
-  const filters = map(rule.filters ?? []);
-  const copy: R & { filters?: FilterList } = { ...rule, filters, extensions: map(rule.extensions) };
+/** Replaces the filters of a rule. */
+export function withRuleFilters<R extends object>(rule: R, filters: FilterList): R & RuleFilterList {
+  const copy: R & { filters?: FilterList } = { ...rule, filters };
   if (filters.length === 0) delete copy.filters;
   return copy;
 }
+
+/** Maps the filters of a rule. */
+export const mapRuleFilters = <R extends RuleFilterList>(rule: R, map: FilterListMap): R =>
+  withRuleFilters(rule, map(filtersOfRule(rule)));
 
 /** Maps the filters of a backendRef and of its Service. The result is empty if no filter remains. */
 export function mapBackendFilters(

@@ -229,6 +229,7 @@ export {
   mapBackends,
   mapRouteFilters,
   mapRuleFilters,
+  withRuleFilters,
   namespaceOfDestination,
   routeBackendsOf,
   routeWithOnlyAction,

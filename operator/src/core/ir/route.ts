@@ -73,10 +73,8 @@ export type Route = {
   readonly requestHeaders?: HeaderChange;
   readonly responseHeaders?: HeaderChange;
   readonly cors?: CorsPolicy;
-  /** These filters run in this order, before those in `extensions`. Never empty. */
+  /** The rule's filters, which run in this order. Never empty. */
   readonly filters?: readonly RequestFilter[];
-  /** The rule's other HTTPFilters, which run in this order. */
-  readonly extensions: readonly RouteExtension[];
   /** The route's own configurations of dynamic modules. Never empty. */
   readonly overrides?: readonly ModuleOverride[];
   /** The size of the buffer that the route's TrafficExtensions ask for, or that larger reads from clients need. */

@@ -85,7 +85,7 @@ type WeighedFilters = readonly RequestFilter[];
 /** A route has one list of filters, unless its backends have filters: then each has a list, with those of the rule. */
 function filterListsOf(route: Route): readonly WeighedFilters[] {
   const isByBackend = routeBackendsOf(route).some(({ filters }) => filters);
-  if (!isByBackend && route.filters === undefined && route.extensions.length === 0) return [];
+  if (!isByBackend && route.filters === undefined) return [];
   return filterPathsOf({}, route)
     .slice(0, isByBackend ? undefined : 1)
     .map(filtersInOrder);

@@ -7,10 +7,11 @@ import {
   routeBackendsOf,
   serviceChecksOf,
   withBackendFilterLists,
+  withRuleFilters,
 } from "../../core/ir/index.ts";
 import { isFilterOf, keptHeaders, type KeptHeadersConfig, saveAndRestoreHeaderFilters } from "../../filters/index.ts";
 import { flagEarlyFilters } from "../order/index.ts";
-import { restoreUserForExtensions, withRuleFilters } from "../routes/index.ts";
+import { restoreUserForExtensions } from "../routes/index.ts";
 
 /**
  * A rule's filters are not moved ahead of a Service's filters or of a call to an authorization server, since those

@@ -69,10 +69,7 @@ export const filtersHiddenFrom = (namespace: string, filters: readonly RequestFi
 /**
  * The filters that the route's author has put on a rule and its backendRef, and that could read or change any header.
  */
-export const routeAuthorFilters = (
-  rule: Pick<Route, "filters" | "extensions">,
-  backend: WeightedBackend,
-): readonly RequestFilter[] =>
+export const routeAuthorFilters = (rule: Pick<Route, "filters">, backend: WeightedBackend): readonly RequestFilter[] =>
   [...filtersOfRule(rule), ...filterListsOfBackend(backend.filters).backendRef].filter(
     (filter) =>
       !isFilterOf(sessionPersistence, filter) && !traitsOf(filter).isCors && !traitsOf(filter).storesResponses,
@@ -92,9 +89,7 @@ export const describeFilter = ({ filter, origin }: RequestFilter): string =>
     : `${origin.kind} ${origin.namespace}/${origin.name}`;
 
 /** The headers that the author of a rule changes by name, for any of its backends. */
-export const headersChangedByAuthor = (
-  rule: Pick<Route, "action" | "filters" | "extensions" | "requestHeaders">,
-): readonly string[] =>
+export const headersChangedByAuthor = (rule: Pick<Route, "action" | "filters" | "requestHeaders">): readonly string[] =>
   routeBackendsOf(rule).flatMap((backend) => [
     ...modifiedHeaderNames(rule.requestHeaders, backend.requestHeaders),
     ...routeAuthorFilters(rule, backend).flatMap(namedHeaderWrites),

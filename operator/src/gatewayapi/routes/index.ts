@@ -24,7 +24,7 @@ export {
 export { createFailover, type Failover, indexFailoverBackends } from "./forwarding/failover.ts";
 export { readerWithCredentials, readerWithFailover, withBackendCredentials } from "./forwarding/forwarded.ts";
 export { buildInboundRule, type ReceivedRule } from "./hosts/received-rule.ts";
-export { withFiltersInRunOrder, withRuleFilters } from "./running-order.ts";
+export { withFiltersInRunOrder } from "./running-order.ts";
 export { restoreUserForExtensions } from "./guards/service-logins.ts";
 export { withFilterOrderErrors } from "./written-order.ts";
 export { delaysFailover, missedFailoverWarning } from "./forwarding/slow-failover.ts";

@@ -11,33 +11,26 @@ import {
   type RequestFilter,
   type Route,
   routeBackendsOf,
-  type RouteExtension,
   serviceChecksOf,
   withBackendFilterLists,
   withRuleExceptions,
+  withRuleFilters,
 } from "../../core/ir/index.ts";
 import { callsAuthServer, decidesByClaims, isFilterOf, sessionPersistence, traitsOf } from "../../filters/index.ts";
 import { type FilterLists, orderFilters, providesClaimsFor, withRepeatedChecks } from "../order/index.ts";
 import type { ClassFilters } from "../views.ts";
 
-const isExtension = (filter: RequestFilter): filter is RouteExtension =>
-  filter.origin !== undefined && !callsAuthServer(filter) && !traitsOf(filter).replacesResponses;
-
 export const isSessionFilter = (filter: RequestFilter): boolean => isFilterOf(sessionPersistence, filter);
 
 /**
- * Replaces the filters of a rule. Released programs read them from two fields of the route. So `filters` gets those up
- * to the last one that calls a server for authentication or an error page, or that is not an HTTPFilter, followed by
- * `session`.
+ * Adds the filter of a rule's session, which no list states. It follows the last filter that calls an authentication
+ * server, serves error pages, or is not an HTTPFilter.
  */
-export function withRuleFilters<R extends object>(
-  rule: R,
-  all: FilterList,
-  session: FilterList = [],
-): R & Pick<Route, "filters" | "extensions"> {
-  const end = all.findLastIndex((filter) => !isExtension(filter)) + 1;
-  const filters = [...all.slice(0, end), ...session];
-  return { ...rule, ...(filters.length > 0 && { filters }), extensions: all.slice(end).filter(isExtension) };
+export function withSessionFilter(filters: FilterList, session: FilterList): FilterList {
+  const last = filters.findLastIndex(
+    (filter) => filter.origin === undefined || callsAuthServer(filter) || traitsOf(filter).replacesResponses,
+  );
+  return filters.toSpliced(last + 1, 0, ...session);
 }
 
 /**
@@ -68,7 +61,7 @@ export function withFiltersInRunOrder(
     ? checks.flat()
     : [];
   const orderedRuleFilters = inOrder("rule", { targeting, written }, [...listenerFilters, ...commonServiceChecks]);
-  const ordered = withRuleFilters(route, orderedRuleFilters, session);
+  const ordered = withRuleFilters(route, withSessionFilter(orderedRuleFilters, session));
   const rule = filtersOfRule(ordered);
   const listener = listenerFilters.map((filter) => withRuleExceptions(route.origin, filter));
   const repeated = withRepeatedChecks(rule, listener);

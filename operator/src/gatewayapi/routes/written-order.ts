@@ -6,6 +6,7 @@ import {
   type RequestFilter,
   type Route,
   type VirtualHost,
+  withRuleFilters,
 } from "../../core/ir/index.ts";
 import { headerModifier, isFilterOf, keptHeaders } from "../../filters/index.ts";
 import { withRuleProblems } from "../conditions.ts";
@@ -13,7 +14,7 @@ import { formatList } from "../messages.ts";
 import { orderFilters, orderProblemsIn, swapEffectOf, toWrittenFilter } from "../order/index.ts";
 import { describeProblems, type FieldNote, type Problem } from "../problem.ts";
 import type { RulesView, RuleView, WrittenFilter, WrittenList } from "../views.ts";
-import { isSessionFilter, withRuleFilters } from "./running-order.ts";
+import { isSessionFilter, withSessionFilter } from "./running-order.ts";
 import { failClosedRoute } from "./close.ts";
 
 const filtersIn = (entries: readonly WrittenFilter[]): readonly RequestFilter[] =>
@@ -49,7 +50,7 @@ function withHeaderModifierAt(index: number, { requestHeaders, ...route }: Route
   const modifier = { filter: headerModifier.name, config: requestHeaders };
   const at = all.filter(({ isTargeting }) => isTargeting).length + index;
   const written = all.filter((filter) => !isSessionFilter(filter)).toSpliced(at, 0, modifier);
-  return withRuleFilters(route, written, all.filter(isSessionFilter));
+  return withRuleFilters(route, withSessionFilter(written, all.filter(isSessionFilter)));
 }
 
 const asProblem = (note: FieldNote): Problem => ({ reason: "IncompatibleFilters", ...note });

@@ -193,7 +193,7 @@ function outcomesOfRule(
   const { name, origin, match } = declared;
   // A rule that Envoy would reject is sent as one that returns 500.
   const isRejected = action.case === "directResponse" && declared.action.kind !== "respond";
-  const failing: Rule = { name, origin, match, action: { kind: "respond", status: 500 }, extensions: [] };
+  const failing: Rule = { name, origin, match, action: { kind: "respond", status: 500 } };
   const route = isRejected ? failing : declared;
   const { rule, reason } = toMatchedRule(selection, originToRef(origin), name);
   const remainder = isSubstituteResponse(route.action) ? [] : remainingSettings(selection.host, route);

@@ -11,12 +11,11 @@ const plain: Route = {
   origin,
   match: { path: { kind: "prefix", value: "/" }, headers: [], queryParams: [] },
   action: { kind: "forward", backends: [{ cluster: "shop/app/80", weight: 1 }], mirrors: [] },
-  extensions: [],
 };
 
 const cached: Route = {
   ...plain,
-  extensions: [{ filter: "cache", config: { sharesAfterLogin: false, version: "" }, origin }],
+  filters: [{ filter: "cache", config: { sharesAfterLogin: false, version: "" }, origin }],
 };
 
 const host: VirtualHost = {

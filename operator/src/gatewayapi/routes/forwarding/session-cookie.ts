@@ -1,6 +1,6 @@
-import { filtersOfRule, type Route, type SessionCookies } from "../../../core/ir/index.ts";
+import { filtersOfRule, type Route, type SessionCookies, withRuleFilters } from "../../../core/ir/index.ts";
 import { isFilterOf, sessionPersistence as sessionFilter } from "../../../filters/index.ts";
-import { isSessionFilter, withRuleFilters } from "../running-order.ts";
+import { isSessionFilter } from "../running-order.ts";
 
 /** Sets `Secure` and `SameSite` on a route's session cookie, from the listener's scheme and the Gateway's settings. */
 export function withCookieAttributes(route: Route, scheme: string, { secure, sameSite }: SessionCookies = {}): Route {

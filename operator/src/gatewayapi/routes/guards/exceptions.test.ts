@@ -54,7 +54,7 @@ function holds(stated: Case): boolean {
       ...more,
     },
     ...(sets && { requestHeaders: { set: [{ name: sets, value: "/admin" }], add: [], remove: [] } }),
-    extensions: script === "rule" ? [lua] : [],
+    ...(script === "rule" && { filters: [lua] }),
   });
   const { filters, routes } = withHostExceptions({
     proxy: proxy ?? configurationOf("a/gw"),

@@ -15,7 +15,7 @@ export const reachesForeignGuards = (rule: Pick<Route, "action">, namespace: str
 
 /** Describes the rule's changes of these headers, which have no effect because they are undone. */
 export function forwardingHeaderWarnings(
-  rule: Pick<Route, "action" | "filters" | "extensions" | "requestHeaders">,
+  rule: Pick<Route, "action" | "filters" | "requestHeaders">,
   namespace: string,
 ): readonly string[] {
   if (!reachesForeignGuards(rule, namespace)) return [];

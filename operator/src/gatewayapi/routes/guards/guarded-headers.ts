@@ -60,7 +60,7 @@ const identityHeadersOf = (filters: readonly RequestFilter[]): readonly string[]
 
 function createHeaderProtector(headers: readonly string[]) {
   const guardedHeaders = [...new Set(headers)].toSorted();
-  return <F extends RequestFilter>(filters: readonly F[]): readonly F[] =>
+  return (filters: readonly RequestFilter[]): readonly RequestFilter[] =>
     filters.map((filter) => (headers.length > 0 && changesAnyHeader(filter) ? { ...filter, guardedHeaders } : filter));
 }
 

@@ -9,6 +9,7 @@ import {
   routeBackendsOf,
   type WeightedBackend,
   withBackendFilterLists,
+  withRuleFilters,
 } from "../../../core/ir/index.ts";
 import {
   callsAuthServer,
@@ -30,7 +31,6 @@ import {
 } from "../added-headers.ts";
 import { xfccHeaderName } from "./certificate-header.ts";
 import { hasEndpointPicker } from "../forwarding/pickers.ts";
-import { withRuleFilters } from "../running-order.ts";
 import { restoreUserForServers } from "./service-logins.ts";
 import { clientHeaders, headersToPreserve } from "./skipped-logins.ts";
 

@@ -9,11 +9,11 @@ import {
   routeBackendsOf,
   serviceChecksOf,
   withBackendFilterLists,
+  withRuleFilters,
 } from "../../../core/ir/index.ts";
 import { callsAuthServer, isFilterOf, keptHeaders, saveAndRestoreHeaderFilters } from "../../../filters/index.ts";
 import { namespaceOfCluster } from "../../backends/index.ts";
 import { addedHeadersOf, authFiltersIn, filtersOutsideNamespace, namedHeaderWrites } from "../added-headers.ts";
-import { withRuleFilters } from "../running-order.ts";
 import { headersToPreserve } from "./skipped-logins.ts";
 
 /**

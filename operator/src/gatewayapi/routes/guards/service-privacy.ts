@@ -36,7 +36,7 @@ import type { References } from "../references.ts";
 import type { RuleReport } from "../report.ts";
 import { clientHeaders, mayTakeOverHeaders } from "./skipped-logins.ts";
 
-type RuleBehaviour = Pick<Route, "action" | "filters" | "extensions" | "requestHeaders">;
+type RuleBehaviour = Pick<Route, "action" | "filters" | "requestHeaders">;
 
 type PrivacyContext = { readonly namespace: string; readonly references: References; readonly report: RuleReport };
 

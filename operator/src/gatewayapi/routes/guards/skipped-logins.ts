@@ -14,7 +14,7 @@ import { namedHeaderWrites, routeAuthorFilters } from "../added-headers.ts";
 import { xfccHeaderName } from "./certificate-header.ts";
 import { forwardingHeaders } from "./forwarding-headers.ts";
 
-type NamespacedRule = Pick<Route, "action" | "filters" | "extensions"> & { readonly namespace: string };
+type NamespacedRule = Pick<Route, "action" | "filters"> & { readonly namespace: string };
 
 /**
  * The headers in which Envoy says who the client is. No authentication filter owns them, so skipping one never releases

@@ -8,7 +8,6 @@ const base: CandidateRoute = {
     origin: { kind: "HTTPRoute", namespace: "n", name: "r" },
     match: { path: { kind: "prefix", value: "/" }, headers: [], queryParams: [] },
     action: { kind: "respond", status: 500 },
-    extensions: [],
   },
   rank: { path: "prefix", pathLength: 1, hasMethod: false, headerCount: 0, queryParamCount: 0, rule: 0, match: 0 },
   statedHost: "*",

@@ -65,7 +65,6 @@ describe("resolveRedirectPort()", () => {
       origin: { kind: "HTTPRoute", namespace: "n", name: "r" },
       match: { path: { kind: "prefix", value: "/" }, headers: [], queryParams: [] },
       action: { kind: "redirect", status: 302, ...action },
-      extensions: [],
     };
     return resolveRedirectPort(route, listener).action;
   };
@@ -116,7 +115,6 @@ describe("resolveRedirectPort()", () => {
       origin: { kind: "HTTPRoute", namespace: "n", name: "r" },
       match: { path: { kind: "prefix", value: "/" }, headers: [], queryParams: [] },
       action: { kind: "respond", status: 500 },
-      extensions: [],
     };
     assert.equal(resolveRedirectPort(route, http8080), route);
   });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import { filterRef } from "../../../../../test/support/manifest.ts";
-import type { Cluster, ForwardAction, Route } from "../../../core/ir/index.ts";
+import type { Cluster, ForwardAction, Route, RouteExtension } from "../../../core/ir/index.ts";
 import type { References } from "../references.ts";
 import { translateRule } from "./rule.ts";
 import { describeProblem } from "../../problem.ts";
@@ -29,7 +29,7 @@ const cluster = (name: string): Cluster => ({
 });
 
 /** The filter's name in Envoy is that of the object up to a dash. */
-const extension = (name: string): Route["extensions"][number] => ({
+const extension = (name: string): RouteExtension => ({
   filter: name.split("-")[0] ?? "",
   config: { typeUrl: name, value: new Uint8Array() },
   origin: { kind: "HTTPFilter", namespace: "n", name },
@@ -171,7 +171,7 @@ describe("translateRule()", () => {
     assert.deepEqual(route?.requestHeaders, { set: [{ name: "x-a", value: "1" }], add: [], remove: [] });
     assert.deepEqual(route?.responseHeaders, { set: [], add: [], remove: ["x-b"] });
     assert.deepEqual(route?.cors?.allowOrigins, ["*"]);
-    assert.deepEqual(route?.extensions, [extension("f-1"), extension("g-1")]);
+    assert.deepEqual(route?.filters, [extension("f-1"), extension("g-1")]);
     assert.deepEqual(route?.action, {
       kind: "forward",
       backends: [{ cluster: "n/app|80|rule-retries", weight: 1 }],
@@ -518,7 +518,7 @@ describe("translateRule()", () => {
         },
       ]);
       assert.deepEqual(routes[0]?.action, { ...closed, causes: unresolved });
-      assert.deepEqual(routes[0].extensions, []);
+      assert.equal(routes[0].filters, undefined);
       assert.equal(routes[0].requestHeaders, undefined);
     });
 
@@ -541,7 +541,7 @@ describe("translateRule()", () => {
     it("keeps the filters of a rule whose backends are all invalid", () => {
       const { routes, unresolved } = translate({ filters: [filterRef("f")], backendRefs: [{ name: "missing" }] });
       assert.deepEqual(routes[0]?.action, { ...closed, standsFor: [], causes: unresolved });
-      assert.deepEqual(routes[0].extensions, [extension("f")]);
+      assert.deepEqual(routes[0].filters, [extension("f")]);
     });
   });
 });

@@ -11,6 +11,7 @@ import {
   type Route,
   type RouteAction,
   type SessionPersistence,
+  withRuleFilters,
 } from "../../../core/ir/index.ts";
 import { objectKey, withoutSpareCapacity } from "../../../core/lib/index.ts";
 import { directResponseHeaders, restrictsAccess, sessionPersistence, traitsOf } from "../../../filters/index.ts";
@@ -24,7 +25,7 @@ import { hasRegex, rankOf, translateMatch } from "../matches/match.ts";
 import { withRewritesAtPickers } from "../forwarding/pickers.ts";
 import type { References } from "../references.ts";
 import { createRuleReport, type RuleProblems, type RuleReport } from "../report.ts";
-import { withRuleFilters } from "../running-order.ts";
+import { withSessionFilter } from "../running-order.ts";
 import { hideServiceHeaders } from "../guards/service-privacy.ts";
 import { gateCombinationsOf, routeCopyForSkips } from "../guards/skipped-settings.ts";
 import { isCloseApproximation, regexesOfMatch, withSimplifiedRegexes } from "./stand-ins.ts";
@@ -178,13 +179,7 @@ const failClosedBehaviour = (
   location: RuleLocation,
   references: References,
   causes: readonly Cause[],
-) =>
-  withRecordedBackends(
-    rule,
-    location,
-    references,
-    withRuleFilters({ action: failClosedAction(location.kind, causes) }, []),
-  );
+) => withRecordedBackends(rule, location, references, { action: failClosedAction(location.kind, causes) });
 
 /** Records the backends of a rule that responds itself. References that are not permitted are ignored. */
 function withRecordedBackends(
@@ -293,17 +288,17 @@ export const failClosedOversizedRule = (
     };
   });
 
-type RouteBehaviour = Pick<
-  Route,
-  "action" | "filters" | "extensions" | "overrides" | "requestHeaders" | "responseHeaders" | "cors"
->;
+type RouteBehaviour = Pick<Route, "action" | "filters" | "overrides" | "requestHeaders" | "responseHeaders" | "cors">;
 
 const behaviourOf = (
   { requestHeaders, responseHeaders, cors, requests, overrides, answer: fixedResponse }: TranslatedFilters,
   action: RouteAction,
   session: SessionPersistence | undefined,
 ): RouteBehaviour => ({
-  ...withRuleFilters({ action }, requests, session && [{ filter: sessionPersistence.name, config: session }]),
+  ...withRuleFilters(
+    { action },
+    withSessionFilter(requests, session ? [{ filter: sessionPersistence.name, config: session }] : []),
+  ),
   ...(overrides && { overrides }),
   ...(requestHeaders !== undefined && { requestHeaders }),
   ...(responseHeaders !== undefined && { responseHeaders }),

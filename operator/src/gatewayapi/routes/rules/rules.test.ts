@@ -158,7 +158,7 @@ describe("rules", () => {
       putFilter(httpFilter("late", mutation));
       assert.deepEqual(actions(), ["forward"]);
       assert.deepEqual(view().resolvedRefs, { kind: "ok" });
-      assert.deepEqual(view().rules[0]?.routes[0]?.route.extensions, [
+      assert.deepEqual(view().rules[0]?.routes[0]?.route.filters, [
         {
           filter: mutation.filter,
           config: { typeUrl: mutation.filter, value: Buffer.from('{"@type":"mutation"}') },

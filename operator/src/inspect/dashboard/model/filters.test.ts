@@ -23,9 +23,7 @@ describe("describeFilters()", () => {
     const receiver = { policy: "shop/cart", filters: [{ key: "shop/admins", isGuard: true }] };
     const action = { kind: "forward", backends: [{ cluster: "c", weight: 1, receiver }], mirrors: [] };
     assert.deepEqual(
-      describeFilters({ action, extensions: [] } as never).map(
-        ({ name, role, object }) => `${name}: ${role} ${object?.kind}`,
-      ),
+      describeFilters({ action } as never).map(({ name, role, object }) => `${name}: ${role} ${object?.kind}`),
       ["mTLS: guard ServicePolicy", "admins at the pod's node: guard HTTPFilter"],
     );
   });
