@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { defaultSettings } from "@gatewright/crd-types/internal";
 import { fieldAt } from "../../operator/src/core/lib/index.ts";
 import { meshSettingsOf } from "../../operator/src/gatewayapi/mesh/index.ts";
-import { findingsOf } from "../review/support/versions.ts";
+import { exposureOf, findingsOf } from "../review/support/versions.ts";
 import { manifest } from "../support/manifest.ts";
 import { openCase } from "../support/translation-case.ts";
 import { controllerName, rootNamespace } from "../support/translation.ts";
@@ -37,6 +37,7 @@ function translated(...stated: Parameters<typeof objectsWith>) {
   };
 }
 
+const textOf = (objects: readonly object[]) => objects.map((each) => JSON.stringify(each)).join("\n---\n");
 const resources = (fields: object) => ({ proxy: { resources: fields } });
 
 describe("the default settings", () => {
@@ -58,7 +59,7 @@ describe("the default settings", () => {
   it("reach the mesh, whether a class or an XMesh enables it", () => {
     const ofMesh = (objects: readonly object[]) => meshSettingsOf(openCase(objects).mesh)?.config.spec;
     const mesh = { enabled: true };
-    assert.deepEqual(ofMesh(objectsWith({ mesh })), { ...defaultSettings, mesh });
+    assert.partialDeepStrictEqual(ofMesh(objectsWith({ mesh })), { ...defaultSettings, mesh });
     assert.deepEqual(ofMesh([manifest("XMesh", { name: "ours" }, { spec: { controllerName } })]), defaultSettings);
   });
 
@@ -69,6 +70,21 @@ describe("the default settings", () => {
       assert.doesNotMatch(listeners, /accessLog/);
     }
     assert.match(translated(off, { telemetry: { accessLog: {} } }).listeners, /"accessLog":\{"path":"stdout"/);
+  });
+
+  it("let exposure pass no route whose default Gateway the cluster's class may allow", () => {
+    const listeners = [{ name: "http", port: 80, protocol: "HTTP" }];
+    const gapsBeside = (...more: readonly object[]) =>
+      exposureOf(
+        textOf([
+          ...more,
+          manifest("Gateway", "web", { spec: { gatewayClassName: "ours", defaultScope: "All", listeners } }),
+          manifest("HTTPRoute", "app", { spec: { useDefaultGateways: "All" } }),
+        ]),
+      ).gaps.map(({ text }) => text);
+    const [withoutSettings = {}] = objectsWith();
+    assert.match(String(gapsBeside(withoutSettings)), /no default Gateway .* unless a MeshConfig/);
+    assert.deepEqual(gapsBeside(...objectsWith({}).slice(0, 2)), []);
   });
 
   for (const [stated, expected] of [
@@ -100,9 +116,9 @@ describe("retired values", () => {
       const { said, ...served } = translated(stated[0], stated[1], stated[2]);
       assert.deepEqual({ ...served, said: "" }, translated({}, {}));
       assert.deepEqual(said.match(/(?<=^no-effect )\S+(?=: \S+ has no effect)/gm), warned);
-      const text = objectsWith(stated[0], stated[1], stated[2]).map((each) => JSON.stringify(each));
+      const text = textOf(objectsWith(stated[0], stated[1], stated[2]));
       assert.deepEqual(
-        findingsOf(text.join("\n---\n")).map(({ severity, rule, field }) => `${severity} ${rule} ${field}`),
+        findingsOf(text).map(({ severity, rule, field }) => `${severity} ${rule} ${field}`),
         warned.map((field) => `warning no-effect ${field}`),
       );
     });

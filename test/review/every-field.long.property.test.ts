@@ -21,7 +21,9 @@ import { options } from "./support/versions.ts";
 /** The fields that change what Envoy is sent, or how it is run, but not what happens to a request. */
 const withoutEffect = [
   /^MeshConfig\.telemetry\b/,
-  /^MeshConfig\.(proxy\.splitRouteTables|clients\.fastPath)\b/,
+  /^MeshConfig\.proxy\.splitRouteTables\b/,
+  // These fields are retired.
+  /^MeshConfig\.(gatewayOverrides|extensionFilters\.ordering|clients\.(fastPath|errorPageSkipsPrograms|limitUnsentData))\b/,
   /^(?:listener|rule|HTTPFilter\.rbac\.policies)\.name$/,
 ];
 

@@ -43,7 +43,6 @@ const mistakes: readonly (readonly [rule: string, text: string])[] = [
   ],
   ["no-copied-headers", gateway + shop(rule("/", "app", [externalAuth]))],
   ["no-copied-headers", gatewayWith([listener("HTTP", 80, { filters: { requests: [externalAuth] } })])],
-  ["open-default", gatewayWith([listener("HTTP", 80)], { defaultScope: "All" })],
   ["pruned-guard", keptGateway + manifest("HTTPFilter", "edge/login", { ...basicAuth, targetRefs: [web] })],
 ];
 

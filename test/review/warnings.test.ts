@@ -667,7 +667,7 @@ describeRule("memory-limit", {
     limited({ memory: "256Mi" }, { maxRequestHeadersKiB: 16 }) + filtered(remembering(1e3, ofHeader)),
   ],
   "long keys without a memory limit": [
-    limited({}) + filtered(remembering(1e4, ofHeader)),
+    limited({ memory: "0" }) + filtered(remembering(1e4, ofHeader)),
     /can need 2506 MiB of Envoy's heap, which is limited to 2048 MiB/,
   ],
   "a limit without keys": [countedOn([80], "128Mi", {})],
@@ -676,7 +676,7 @@ describeRule("memory-limit", {
     /64 workers, each with a cache of 32 MiB, needs a memory limit of 9216 MiB, but has 2048 MiB/,
   ],
   "a cache in two workers": [limited({ memory: "2Gi" }) + filtered({ cache: {} })],
-  "a cache without a memory limit": [limited({ cpu: "64" }) + filtered({ cache: {} })],
+  "a cache without a memory limit": [limited({ cpu: "64", memory: "0" }) + filtered({ cache: {} })],
   "64 workers with one script": [limited({ cpu: "64", memory: "2Gi" }) + scripted],
   "a script in workers that barely fit": [limited({ cpu: "64", memory: "100Mi" }) + scripted, /1 Lua script,/],
   "large buffers for clients": [

@@ -9,7 +9,6 @@ import {
   gatewayWith,
   jwt,
   listener,
-  login,
   oidc,
   route,
   rule,
@@ -79,11 +78,9 @@ const setWith = (ofListener: object) =>
 const askingAtListener = (auth: object) =>
   gatewayWith([listener("HTTP", 80, { filters: { requests: [auth] } })]) + shop(rule("/"));
 
-const ranges = { service: { loadBalancerSourceRanges: ["192.0.2.0/24"] } };
-const ownService = { proxy: { service: { externalTrafficPolicy: "Local" } } };
-const overriding = (ofClass: object, own: object) =>
-  settings({ proxy: ranges, gatewayOverrides: "Replace", ...ofClass }) +
-  manifest("MeshConfig", "edge/own", own) +
+const overriding = (tls: object) =>
+  settings({ clients: { tls: { minVersion: "1.3" } } }) +
+  manifest("MeshConfig", "edge/own", { clients: { tls } }) +
   gatewayWith([listener("HTTP", 80)], {
     infrastructure: { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "own" } },
   }) +
@@ -128,11 +125,7 @@ const kept = (ofGuard: object) =>
   manifest("HTTPFilter", "edge/login", { ...basicAuth, targetRefs: [{ kind: "Gateway", name: "web" }] }, ofGuard) +
   shop(rule("/"));
 
-const asDefault =
-  gatewayWith([listener("HTTP", 80)], { defaultScope: "All" }) + login + shop(rule("/", "app", ["login"]));
-
 const ownToken = filter("token", forShop) + shop(rule("/", "app", ["token"]));
-const byAddress = allowing("192.0.2.0/24");
 
 export const guardCases = {
   "forged-address": {
@@ -288,14 +281,11 @@ export const guardCases = {
     },
   },
   "dropped-protection": {
-    "a Gateway's own settings": {
-      warned: overriding({}, ownService),
+    "a Gateway's own TLS versions": {
+      warned: overriding({ minVersion: "1.2", maxVersion: "1.3" }),
       followed: {
-        "copy these settings to it": overriding(
-          {},
-          { proxy: { service: { ...ownService.proxy.service, ...ranges.service } } },
-        ),
-        "set spec.gatewayOverrides: Merge for the class": overriding({ gatewayOverrides: "Merge" }, ownService),
+        "set minVersion to 1.3 in that MeshConfig": overriding({ minVersion: "1.3", maxVersion: "1.3" }),
+        "confirm 1.2 by removing maxVersion": overriding({ minVersion: "1.2" }),
       },
     },
   },
@@ -349,15 +339,6 @@ export const guardCases = {
       followed: {
         "list the headers that the backend needs": asking(externalAuth()),
         "write [] for none": asking(externalAuth({ allowedResponseHeaders: [] })),
-      },
-    },
-  },
-  "open-default": {
-    "a default Gateway": {
-      warned: settings() + asDefault,
-      followed: {
-        "list the namespaces in spec.defaultGateways.namespaces of the class's MeshConfig":
-          settings({ defaultGateways: { namespaces: ["edge"] } }) + asDefault,
       },
     },
   },

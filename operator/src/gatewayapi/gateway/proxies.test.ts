@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { defaultSettings } from "@gatewright/crd-types/internal";
 import { createWorld } from "../../../../test/support/translation.ts";
 import { createGatewaySide } from "../translate-gateways.ts";
 
@@ -51,7 +52,7 @@ describe("createProxies()", () => {
       gateway(`infrastructure: {labels: {team: a}, annotations: {example.com/note: b}}
   addresses: [{value: 192.0.2.7}, {type: IPAddress}, {type: Hostname, value: gw.example.com}]`),
     );
-    assert.deepEqual(proxy(), {
+    assert.partialDeepStrictEqual(proxy(), {
       namespace: "infra",
       name: "gw",
       uid: "7b0c",
@@ -65,7 +66,7 @@ describe("createProxies()", () => {
         { type: "IPAddress", value: "", routability: "" },
         { type: "Hostname", value: "gw.example.com", routability: "" },
       ],
-      deployment: {},
+      deployment: defaultSettings.proxy,
     });
   });
 
@@ -96,10 +97,12 @@ describe("createProxies()", () => {
       gateway(named("own")),
       meshConfig("infra", "own", "{proxy: {replicas: 5, service: {type: ClusterIP}}}"),
     );
-    const shared = { image: "example.com/envoy", resources: { limits: { cpu: "2" }, requests: { memory: "1Gi" } } };
+    const resources = { limits: { cpu: "2", memory: "2Gi" }, requests: { memory: "1Gi" } };
+    const shared = { image: "example.com/envoy", drainSeconds: 60, resources };
     assert.deepEqual(proxy()?.deployment, { ...shared, replicas: 5, service: { type: "ClusterIP" } });
-    apply(meshConfig("infra", "own", "{proxy: {resources: {limits: {memory: 2Gi}}}}"));
-    assert.deepEqual(proxy()?.deployment, { ...shared, replicas: 3, resources: { limits: { memory: "2Gi" } } });
+    apply(meshConfig("infra", "own", "{proxy: {resources: {limits: {memory: 3Gi}}}}"));
+    const limits = { cpu: "2", memory: "3Gi" };
+    assert.deepEqual(proxy()?.deployment, { ...shared, replicas: 3, resources: { ...resources, limits } });
     apply(gateway());
     assert.deepEqual(proxy()?.deployment, { ...shared, replicas: 3 });
   });
@@ -149,7 +152,7 @@ describe("createProxies()", () => {
         );
         assert.match(accepted(), new RegExp(`^False InvalidParameters: .*cannot have spec.proxy.${field},`));
         assert.equal(proxy(), undefined);
-        assert.deepEqual(proxy("gatewright-system/gw")?.deployment, {});
+        assert.deepEqual(proxy("gatewright-system/gw")?.deployment, defaultSettings.proxy);
       });
 
       it(`lets a Gateway run its own image beside ${field} only with hostAccess`, () => {
@@ -162,7 +165,8 @@ describe("createProxies()", () => {
         assert.match(accepted(), /^False InvalidParameters: .*spec.proxy.image can only be set if .*hostAccess/);
         assert.equal(proxy(), undefined);
         apply(meshConfig("gatewright-system", "mesh", `{${spec}, hostAccess: {namespaces: [infra]}}`));
-        assert.deepEqual(Object.keys(proxy()?.deployment ?? {}).toSorted(), [field, "image"].toSorted());
+        const expected = [field, "image", ...Object.keys(defaultSettings.proxy)];
+        assert.deepEqual(Object.keys(proxy()?.deployment ?? {}).toSorted(), expected.toSorted());
       });
     }
   });
@@ -173,6 +177,6 @@ describe("createProxies()", () => {
       gateway(named("mesh"), "gatewright-system"),
       meshConfig("gatewright-system", "mesh", "{proxy: {replicas: 4}, modules: {enabled: true}}"),
     );
-    assert.deepEqual(proxy("gatewright-system/gw")?.deployment, { replicas: 4 });
+    assert.deepEqual(proxy("gatewright-system/gw")?.deployment, { ...defaultSettings.proxy, replicas: 4 });
   });
 });

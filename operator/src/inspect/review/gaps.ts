@@ -1,8 +1,8 @@
 // Finds gaps: the parts of the input whose effect `diff` and `exposure` cannot see, such as invalid files or detached
 // routes. If these were not reported, an empty report would be read as "no change".
 import { hash } from "node:crypto";
-import { deepEqual, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../../core/lib/index.ts";
-import { isStoredKind } from "../../core/store/index.ts";
+import { deepEqual, fieldAt, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../../core/lib/index.ts";
+import { isStoredKind, storeKeyOf } from "../../core/store/index.ts";
 import { disallowedFilterProblems } from "../../gatewayapi/index.ts";
 import type { Finding, Input } from "../check/index.ts";
 import { routeKeyOf } from "../explain/index.ts";
@@ -202,13 +202,27 @@ function uncertainRefusalReason(
     : undefined;
 }
 
+/** Why a route lacks a default Gateway here, although it may have one in the cluster. */
+function uncertainDefaultGatewayReason(version: ReviewVersion, ref: ObjectFieldRef): string | undefined {
+  const { configuration, isComplete, objects } = version;
+  const { gateways, classes, store } = configuration;
+  if (isComplete || fieldAt(getStoredObject(store, ref), "spec", "useDefaultGateways") !== "All") return undefined;
+  const [refusal] = [...gateways.keys()].toSorted().flatMap((key) => {
+    const stated = classes.get(gateways.get(key)?.className ?? "")?.stated;
+    return stated && objects.has(`MeshConfig ${storeKeyOf(stated)}`)
+      ? []
+      : falseConditionMessages(configuration, { kind: "Gateway", key }, "DefaultGateway");
+  });
+  return refusal && `${refusal.split(";")[0]}, unless a MeshConfig that is not in the input allows it`;
+}
+
 /** Why the effect of an object cannot be seen in this version. Undefined if it can. */
 const unknownEffectReason = (version: ReviewVersion, ref: ObjectFieldRef): string | undefined =>
-  detachmentReason(version, ref) ?? uncertainRefusalReason(version, ref);
+  uncertainDefaultGatewayReason(version, ref) ?? detachmentReason(version, ref) ?? uncertainRefusalReason(version, ref);
 
 /** Whether an object belongs to another implementation, or to no Gateway. */
 export const isDetached = (version: ReviewVersion, ref: ObjectFieldRef): boolean =>
-  detachmentReason(version, ref) !== undefined;
+  detachmentReason(version, ref) !== undefined && uncertainDefaultGatewayReason(version, ref) === undefined;
 
 /** Those of the objects whose effect can be seen in none of the versions that have them. */
 export const unknownEffectGaps = (
