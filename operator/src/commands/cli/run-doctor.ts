@@ -9,6 +9,7 @@ import {
 import { connectForCommand } from "./connect-command.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { defaultController as controllerName } from "./options.ts";
+import { productVersion } from "./version.ts";
 
 export type DoctorCommandOptions = {
   readonly kubeconfig?: string;
@@ -57,6 +58,7 @@ async function diagnose(
       isProduction: production,
       controllerName,
       kubernetesVersion: reached.version,
+      version: productVersion(),
       nowMs: Date.now(),
     });
   } finally {

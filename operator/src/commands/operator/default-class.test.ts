@@ -53,19 +53,15 @@ describe("createDefaultClass()", () => {
     if (known) await bring(known);
     reconciler.synced();
     await settled();
-    const stored = () => [
-      fieldAt(api.get(path), "metadata", "annotations", "gatewright.dev/defaults"),
-      fieldAt(api.get(path), "spec", "parametersRef"),
-    ];
-    const inEffect = () => reconciler.translation.classes.get("edge")?.defaults;
+    const stored = () => fieldAt(api.get(path), "spec", "parametersRef");
     const wait = () => clock.advance(60_000).then(settled);
-    return { api, create, bring, watch, wait, stored, inEffect };
+    return { api, create, bring, watch, wait, stored };
   }
 
-  it("creates a missing class with the name of the defaults, and an empty MeshConfig", async () => {
+  it("creates a missing class with an empty MeshConfig", async () => {
     const { api, create, stored } = await open(named);
     await create();
-    assert.deepEqual([...stored(), api.get(settingsPath)?.["spec"]], ["0.8", parametersRef, {}]);
+    assert.deepEqual([stored(), api.get(settingsPath)?.["spec"]], [parametersRef, {}]);
   });
 
   it("first creates a Lease without a holder, by which other operators know the namespace", async () => {
@@ -89,32 +85,18 @@ describe("createDefaultClass()", () => {
     const all = [await open({}, { known }), await open(named, { known: ofAdministrator }), await open({})];
     for (const { create } of all) await create();
     await all[2]?.bring(known);
-    for (const { stored, inEffect } of all) assert.deepEqual([...stored(), inEffect()], ["0.8", parametersRef, "0.8"]);
+    for (const { stored } of all) assert.deepEqual(stored(), parametersRef);
   });
 
-  it("keeps the name or the reference that a new class has", async () => {
-    const ofValues = { ...parametersRef, name: "chart-values" };
-    const metadata = { ...ofChart, annotations: { "gatewright.dev/defaults": "none" } };
-    for (const [known, expected] of [
-      [{ metadata: ofChart, spec: { controllerName, parametersRef: ofValues } }, ["0.8", ofValues]],
-      [{ metadata, spec: { controllerName } }, ["none", parametersRef]],
-    ] as const) {
-      const { create, stored } = await open({}, { known });
-      await create();
-      assert.deepEqual(stored(), expected);
-    }
-  });
-
-  it("names a class that was refused so far, with its Gateways, because its MeshConfig comes later", async () => {
-    const conditions = [{ type: "Accepted", status: "False" }];
-    const known = { metadata: ofChart, spec: { controllerName, parametersRef }, status: { conditions } };
-    const { create, stored } = await open({}, { known, others: gatewayWith({ conditions, listeners: [] }) });
+  it("keeps the reference that a new class has", async () => {
+    const spec = { controllerName, parametersRef: { ...parametersRef, name: "chart-values" } };
+    const { api, create } = await open({}, { known: { metadata: ofChart, spec } });
     await create();
-    assert.deepEqual(stored(), ["0.8", parametersRef]);
+    assert.deepEqual(api.requests, []);
   });
 
   it("waits for the CRD of MeshConfig, although the class is served meanwhile", async () => {
-    const { api, create, bring, watch, wait, stored, inEffect } = await open(named);
+    const { api, create, bring, watch, wait, stored } = await open(named);
     const install = api.intercept((each) =>
       each.path.endsWith("meshconfigs") ? failure(404, "NotFound", "no") : undefined,
     );
@@ -124,16 +106,16 @@ describe("createDefaultClass()", () => {
       ...(api.get(path) as unknown as Class),
       status: { conditions: [{ type: "Accepted", status: "True" }] },
     });
-    assert.deepEqual([...stored(), inEffect()], ["0.8", undefined, "0.8"]);
+    assert.deepEqual(stored(), undefined);
     install();
     await wait();
-    assert.deepEqual(stored(), ["0.8", parametersRef]);
+    assert.deepEqual(stored(), parametersRef);
   });
 
   it("sends nothing without a name, or for a class that has served or is another one", async () => {
     const status = { conditions: [{ type: "Accepted", status: "True", observedGeneration: 1 }] };
     const known = { metadata: ofChart, spec: { controllerName } };
-    for (const { api, create, inEffect } of [
+    for (const { api, create } of [
       await open({}),
       await open({}, { known: { ...known, metadata: { name: "edge" } } }),
       await open(named, { known: { ...known, status } }),
@@ -141,7 +123,7 @@ describe("createDefaultClass()", () => {
       await open({}, { known: { ...known, spec: { controllerName: "example.com/other" } } }),
     ]) {
       await create();
-      assert.deepEqual([api.requests, inEffect()], [[], undefined]);
+      assert.deepEqual(api.requests, []);
     }
   });
 
@@ -151,7 +133,7 @@ describe("createDefaultClass()", () => {
     for (const { api, create, watch, stored } of [await open(named, { others }), await open(named, { kept })]) {
       await create();
       await watch();
-      assert.deepEqual([...stored(), api.get(settingsPath)], [undefined, undefined, undefined]);
+      assert.deepEqual([stored(), api.get(settingsPath)], [undefined, undefined]);
     }
   });
 
@@ -160,7 +142,7 @@ describe("createDefaultClass()", () => {
     const spec = { requireGuards: true };
     api.put(settingsPath, { metadata: { name: "default", namespace: "root" }, spec });
     await create();
-    assert.deepEqual([...stored(), api.get(settingsPath)?.["spec"]], ["0.8", parametersRef, spec]);
+    assert.deepEqual([stored(), api.get(settingsPath)?.["spec"]], [parametersRef, spec]);
   });
 
   it("does not overwrite a class that somebody has just created", async () => {
@@ -178,6 +160,6 @@ describe("createDefaultClass()", () => {
     assert.equal(api.get(path), undefined);
     allow();
     await wait();
-    assert.deepEqual(stored(), ["0.8", parametersRef]);
+    assert.deepEqual(stored(), parametersRef);
   });
 });

@@ -2,12 +2,12 @@
 // docs/adr/0116-a-class-keeps-its-settings.md
 import { kinds } from "@gatewright/crd-types";
 import type { GatewayClass } from "@gatewright/crd-types/gateway/v1";
-import { defaultsAnnotation, latestDefaults } from "@gatewright/crd-types/internal";
 import { type ApiServer, resourcePath } from "../../cluster/kubernetes/index.ts";
 import { classifyResponse, createApplyQueue } from "../../cluster/writer/kubernetes/index.ts";
 import { type Clock, fieldOf, fieldsOf, listOf, type Logger } from "../../core/lib/index.ts";
-import { classOfServedGateway, lastKnownGood } from "../../gatewayapi/index.ts";
+import { lastKnownGood } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
+import { classOfServedGateway } from "../../stored/index.ts";
 
 export type DefaultClassOptions = {
   readonly api: ApiServer;
@@ -34,8 +34,8 @@ export type DefaultClass = {
 
 /**
  * Creates the installation's GatewayClass unless it exists. Whenever the class of a new installation appears, it gets
- * the name of the latest defaults, and a reference to the MeshConfig `default`, which is created empty if it is
- * missing. Every replica does this before it is ready, so that the class exists when the rollout ends.
+ * a reference to the MeshConfig `default`, which is created empty if it is missing. Every replica does this before it
+ * is ready, so that the class exists when the rollout ends.
  */
 export function createDefaultClass(options: DefaultClassOptions): DefaultClass {
   const { api, gatewayClass, controllerName, namespace, reconciler, logger, clock } = options;
@@ -85,50 +85,27 @@ export function createDefaultClass(options: DefaultClassOptions): DefaultClass {
       body,
     });
 
-  function sendClassWrite(
-    name: string,
-    existing: GatewayClass | undefined,
-    setsDefaultsName: boolean,
-    setsRef: boolean,
-  ) {
-    const defaultsMetadata = setsDefaultsName && { annotations: { [defaultsAnnotation]: latestDefaults } };
+  function sendClassWrite(name: string, existing: GatewayClass | undefined, setsRef: boolean) {
     const spec = { ...(setsRef && { parametersRef }) };
     // With the resourceVersion, the patch fails rather than overwrite what somebody has just set.
-    if (existing)
-      return patch(name, {
-        metadata: { resourceVersion: existing.metadata.resourceVersion, ...defaultsMetadata },
-        spec,
-      });
+    if (existing) return patch(name, { metadata: { resourceVersion: existing.metadata.resourceVersion }, spec });
     const { apiVersion, kind } = kinds.GatewayClass;
     // The class gets no description, since a user who applied a different one would get a field conflict.
-    const body = { apiVersion, kind, metadata: { name, ...defaultsMetadata }, spec: { controllerName, ...spec } };
+    const body = { apiVersion, kind, metadata: { name }, spec: { controllerName, ...spec } };
     return api.request({ method: "POST", path: resourcePath(kinds.GatewayClass), body });
   }
 
-  /** Gives up field ownership of what we wrote, or a server-side apply of other values would conflict. */
-  async function releaseFieldOwnership(
-    name: string,
-    written: unknown,
-    setsDefaultsName: boolean,
-    setsRef: boolean,
-    tries = 5,
-  ): Promise<void> {
+  /** Gives up field ownership of the reference, or a server-side apply of another one would conflict. */
+  async function releaseFieldOwnership(name: string, written: unknown, tries = 5): Promise<void> {
     const { resourceVersion, managedFields: entries } = fieldsOf(fieldOf(written, "metadata"));
-    const owned = [
-      ...(setsDefaultsName ? [["f:metadata", "f:annotations", `f:${defaultsAnnotation}`]] : []),
-      ...(setsRef ? [["f:spec", "f:parametersRef"]] : []),
-    ];
-    const managedFields = listOf(entries).map((entry) =>
-      owned.reduce((rest, path) => removeFieldAt(rest, ["fieldsV1", ...path]), entry),
-    );
-    if (owned.length === 0 || managedFields.length === 0) return;
+    const managedFields = listOf(entries).map((each) => removeFieldAt(each, ["fieldsV1", "f:spec", "f:parametersRef"]));
+    if (managedFields.length === 0) return;
     const { kind } = await classifyResponse(patch(name, { metadata: { resourceVersion, managedFields } }));
     if (kind === "done") return;
     // The leader writes the status of the class at the same time.
     const path = resourcePath({ ...kinds.GatewayClass, name });
     const read = kind === "conflict" && tries > 1 && (await classifyResponse(api.request({ method: "GET", path })));
-    if (read && read.kind === "done")
-      await releaseFieldOwnership(name, read.object, setsDefaultsName, setsRef, tries - 1);
+    if (read && read.kind === "done") await releaseFieldOwnership(name, read.object, tries - 1);
     else logger.warn({ gatewayClass: name, err: kind }, "cannot release the field ownership of the class's settings");
   }
 
@@ -142,27 +119,18 @@ export function createDefaultClass(options: DefaultClassOptions): DefaultClass {
       return undefined;
     }
     if (existing === undefined && name !== pendingClassName) return undefined;
-    const settings =
-      needsInitialSettings && existing?.spec.parametersRef === undefined ? await createDefaultMeshConfig() : "none";
-    const setsDefaultsName = needsInitialSettings && existing?.metadata.annotations?.[defaultsAnnotation] === undefined;
+    const settings = needsInitialSettings ? await createDefaultMeshConfig() : "none";
     const setsRef = settings === "done";
-    const isWritten =
-      (existing !== undefined && !setsDefaultsName && !setsRef) ||
-      (await saveClass(name, existing, setsDefaultsName, setsRef));
+    const isWritten = (existing !== undefined && !setsRef) || (await saveClass(name, existing, setsRef));
     if (isWritten && name === pendingClassName) pendingClassName = undefined;
     return isWritten && settings !== "retry" ? undefined : queue.nextRetryMs(name, false);
   }
 
   /** Returns false if it has to be tried again. */
-  async function saveClass(
-    name: string,
-    existing: GatewayClass | undefined,
-    setsDefaultsName: boolean,
-    setsRef: boolean,
-  ) {
-    const outcome = await classifyResponse(sendClassWrite(name, existing, setsDefaultsName, setsRef));
+  async function saveClass(name: string, existing: GatewayClass | undefined, setsRef: boolean) {
+    const outcome = await classifyResponse(sendClassWrite(name, existing, setsRef));
     if (outcome.kind === "done") {
-      await releaseFieldOwnership(name, outcome.object, setsDefaultsName, setsRef);
+      if (setsRef) await releaseFieldOwnership(name, outcome.object);
       logger.info(
         { gatewayClass: name },
         existing ? "applied the initial settings to the GatewayClass" : "created the GatewayClass",
@@ -176,8 +144,8 @@ export function createDefaultClass(options: DefaultClassOptions): DefaultClass {
     return false;
   }
 
-  function enqueueNewClasses(setsDefaultsName: Iterable<string>): void {
-    for (const name of setsDefaultsName) if (views.get(name)?.isNew) queue.wake(name);
+  function enqueueNewClasses(names: Iterable<string>): void {
+    for (const name of names) if (views.get(name)?.isNew) queue.wake(name);
   }
 
   return {

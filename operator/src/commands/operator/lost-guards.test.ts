@@ -6,7 +6,7 @@ import { createWorld } from "../../../../test/support/translation.ts";
 import { createTranslation } from "../../gatewayapi/index.ts";
 import { checkExtension } from "../../xds/index.ts";
 import { createLostGuards } from "./lost-guards.ts";
-import type { ConfigMapData } from "./saved-data.ts";
+import type { ConfigMapData } from "../../stored/index.ts";
 
 const apiVersion = "gateway.networking.k8s.io/v1";
 const gateway = JSON.stringify({

@@ -13,7 +13,8 @@ import {
 } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import { eventSubjectOf } from "./regarding.ts";
-import { type ConfigMapData, joinText, type SavedData, splitText } from "./saved-data.ts";
+import { type ConfigMapData, joinText, splitText } from "../../stored/index.ts";
+import type { SavedData } from "./saved-data.ts";
 
 export type LostGuards = {
   /** Call it after each round. */

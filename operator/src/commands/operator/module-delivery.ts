@@ -55,33 +55,21 @@ export function createOperatorDelivery(
 /** Returns a function that fetches an entry from the module cache of the other replicas, which are behind `server`. */
 export function createPeerCache(
   server: Pick<OperatorAccess, "address" | "servername">,
-  identity: Pick<OperatorIdentity, "bundle" | "replicaCertificate" | "proxySecretData">,
+  identity: Pick<OperatorIdentity, "bundle" | "replicaCertificate">,
 ) {
-  async function replicaCredentials() {
-    const { certificate, privateKey } = await identity.replicaCertificate();
-    return { cert: Buffer.from(certificate), key: Buffer.from(privateKey.reveal()) };
-  }
-  let legacySecretData: ReturnType<OperatorIdentity["proxySecretData"]> | undefined;
-  /** Returns the certificate by which replicas of earlier releases recognize each other. */
-  async function legacyReplicaCredentials() {
-    legacySecretData ??= identity.proxySecretData("replica", undefined);
-    const { "tls.crt": cert = "", "tls.key": key = "" } = await legacySecretData;
-    return { cert: Buffer.from(cert, "base64"), key: Buffer.from(key, "base64") };
-  }
   return async (key: string, part: "record" | "file", signal: AbortSignal) => {
-    const get = async (getCredentials: typeof replicaCredentials) =>
-      getFromMirror(
-        { ...server, ca: Buffer.from(identity.bundle()), ...(await getCredentials()) },
-        mirrorCachePath(key, part),
-        signal,
-      );
+    async function get() {
+      const { certificate, privateKey } = await identity.replicaCertificate();
+      const credentials = { cert: Buffer.from(certificate), key: Buffer.from(privateKey.reveal()) };
+      const access = { ...server, ca: Buffer.from(identity.bundle()), ...credentials };
+      return getFromMirror(access, mirrorCachePath(key, part), signal);
+    }
     // Try twice, because during a rollout the Service may pick a replica that is just ending.
-    const getWithRetry = (getCredentials: typeof replicaCredentials) =>
-      get(getCredentials).catch(() => get(getCredentials));
-    let response = await getWithRetry(replicaCredentials);
+    const getWithRetry = () => get().catch(get);
+    let response = await getWithRetry();
     for (let attempt = 1; response.status === 404 && attempt < peerAttempts; attempt++) {
       response.body.resume();
-      response = await getWithRetry(attempt % 2 === 0 ? replicaCredentials : legacyReplicaCredentials);
+      response = await getWithRetry();
     }
     return response;
   };
@@ -123,10 +111,7 @@ export const withEnvoyReports = (
   },
 });
 
-/**
- * A module's rollback is shared as an entry with `of: "proxy"` and this key. No proxy has the key, so earlier releases
- * ignore the entry. A new value of `of` would make them reject the whole ConfigMap.
- */
+/** A module's rollback is shared as an entry with `of: "proxy"` and this key, which no proxy has. */
 const rollbackKey = "withdrawn";
 
 const rollbackEntry = (withdrawal: object): SharedEntry => ({
@@ -136,7 +121,6 @@ const rollbackEntry = (withdrawal: object): SharedEntry => ({
   message: JSON.stringify(withdrawal),
 });
 
-/** The CPU architecture is in `message`, where earlier releases ignore it. They would take `content` for a version. */
 const reportToEntry = ({ proxy, envoyVersion, architecture, failure }: EnvoyReport): SharedEntry => ({
   of: "proxy",
   key: proxy,

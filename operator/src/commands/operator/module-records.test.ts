@@ -10,17 +10,20 @@ import { createModuleRecords } from "./module-records.ts";
 const hashes = `system/gatewright-modules-${hash("sha256", "c").slice(0, 8)}`;
 const served = (settings: string) => ({ url: "u", sha256: "s", use: "http", settings, sinceMs: 1 }) as const;
 
-const copiesIn = (configMap: unknown): unknown =>
-  JSON.parse(Object.values((configMap as { data: Record<string, string> }).data).join(""));
-
 /** A replica that reads what it writes. The API server refuses more than 1 MiB, as a real one does. */
 function open() {
   const clock = createManualTime();
   const configMaps = new Map<string, unknown>();
-  const state = { own: new Map<string, TrialRecord>(), read: new Map<string, TrialRecord>(), isLeader: false };
+  const state = {
+    own: new Map<string, TrialRecord>(),
+    read: new Map<string, TrialRecord>(),
+    isLeader: false,
+    wasEmpty: false,
+  };
   const put = (key: string, object: unknown): void => {
     if (object === undefined) configMaps.delete(key);
     else configMaps.set(key, object);
+    state.wasEmpty ||= configMaps.size === 0;
     records.observe([{ kind: "ConfigMap", key, object } as Change]);
   };
   const request: ApiServer["request"] = async ({ path, body }) => {
@@ -73,7 +76,7 @@ describe("the records of modules", () => {
     );
   });
 
-  it("are read in the form of 0.2.0, which stays for a rollback", async () => {
+  it("are read in the form of 0.2.0, and saved in ours before that is removed", async () => {
     const { state, configMaps, put, save } = open();
     const withdrawal = { reason: "Crashed", message: "SIGSEGV", edit: "e", revisions: ["r"] };
     const earlier = { served: [served("x".repeat(9_000))], withdrawal, verdicts: { id: { untried: "no pod" } } };
@@ -81,8 +84,8 @@ describe("the records of modules", () => {
     put(hashes, { data: { "trials-0": text.slice(0, 8_000), "trials-1": text.slice(8_000) } });
     assert.deepEqual([...state.read], [["class a/b", earlier]]);
     await save(state.read);
-    assert.deepEqual([[...state.read], configMaps.size], [[["class a/b", earlier]], 2]);
-    assert.deepEqual(copiesIn(configMaps.get(hashes)), { "class a/b": earlier });
+    assert.deepEqual([[...state.read], configMaps.size, configMaps.has(hashes)], [[["class a/b", earlier]], 1, false]);
+    assert.equal(state.wasEmpty, false);
   });
 
   it("come from the ConfigMap of an extension rather than its copy, unless 0.2.0 has led since", async () => {

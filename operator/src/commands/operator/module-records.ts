@@ -4,7 +4,14 @@ import { hash } from "node:crypto";
 import { type Delivery, type ModuleRecord, readTrialRecord, type TrialRecord } from "../../serve/delivery/index.ts";
 import { fieldsOf, parseJson, textOf } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
-import { type ConfigMapData, createSavedData, joinText, type SavedDataOptions, splitText } from "./saved-data.ts";
+import {
+  type ConfigMapData,
+  hashesConfigMapId,
+  latestTrialRecords,
+  splitText,
+  trialEntriesIn,
+} from "../../stored/index.ts";
+import { createSavedData, type SavedDataOptions } from "./saved-data.ts";
 
 export type ModuleRecordsOptions = SavedDataOptions & {
   readonly modules: Pick<Delivery, "records" | "restore"> & {
@@ -20,8 +27,6 @@ export type ModuleRecords = {
   readonly close: () => void;
 };
 
-/** The id of the ConfigMap with the hashes of all files. */
-const hashesConfigMapId = "";
 /** The most that we put into one ConfigMap, safely below its limit of 1 MiB. */
 const maxBytes = 900_000;
 
@@ -41,13 +46,12 @@ export function createModuleRecords(options: ModuleRecordsOptions): ModuleRecord
     if (!isLeader()) return;
     const records = [...modules.trials.records()];
     const perExtension = new Map(records.flatMap(([key, record]) => formatTestLoadRecord(key, record)));
-    const data = Object.fromEntries([
-      ...[...modules.records()].map(([id, record]) => [id, JSON.stringify(record)] as const),
-      ...formatLegacyCopies(records),
-    ]);
+    const hashes = [...modules.records()].map(([id, record]) => [id, JSON.stringify(record)] as const);
     for (const id of [...stored.keys(), ...due.keys()]) due.set(id, undefined);
     for (const [id, each] of perExtension) due.set(id, each);
-    if (Object.keys(data).length > 0) due.set(hashesConfigMapId, data);
+    // This ConfigMap is written last, since it may hold the only copy of a record until that has its own.
+    due.delete(hashesConfigMapId);
+    due.set(hashesConfigMapId, hashes.length > 0 ? Object.fromEntries(hashes) : undefined);
     flush();
   }
 
@@ -60,18 +64,15 @@ export function createModuleRecords(options: ModuleRecordsOptions): ModuleRecord
       for (const id of ids) {
         const data = stored.get(id);
         if (data === undefined) parsed.delete(id);
-        else parsed.set(id, parseTestLoadRecords(id === hashesConfigMapId ? joinLegacyCopies(data) : joinText(data)));
+        else
+          parsed.set(
+            id,
+            trialEntriesIn(id, data).map(([key, record]) => [key, readTrialRecord(record)]),
+          );
       }
       if (!isServing())
         modules.restore(new Map(Object.entries(stored.get(hashesConfigMapId) ?? {}).flatMap(parseHashRecord)));
-      const legacyCopies = parsed.get(hashesConfigMapId) ?? [];
-      const perExtension = [...parsed].flatMap(([id, records]) => (id === hashesConfigMapId ? [] : records));
-      // Later entries win, so an extension's own ConfigMap replaces its copy in the ConfigMap of hashes. The exception
-      // is a copy without `edit`: only an earlier release writes those, so it was the last leader, and its copy is
-      // newer.
-      modules.trials.restore(
-        new Map([...legacyCopies, ...perExtension, ...legacyCopies.filter(([, { edit }]) => edit === undefined)]),
-      );
+      modules.trials.restore(latestTrialRecords(parsed));
       update();
     },
   };
@@ -86,33 +87,6 @@ function formatTestLoadRecord(key: string, record: TrialRecord): readonly (reado
   if (Buffer.byteLength(text) <= maxBytes) return [[configMapIdOf(key), splitText(text)]];
   return record.served.length > 1 ? formatTestLoadRecord(key, { ...record, served: record.served.slice(0, -1) }) : [];
 }
-
-/**
- * Copies as many records as fit into the ConfigMap with the hashes. Earlier releases read them there, so a rollback
- * needs them.
- */
-function formatLegacyCopies(
-  records: readonly (readonly [string, TrialRecord])[],
-): readonly (readonly [string, string])[] {
-  const legacyCopies: Record<string, TrialRecord> = {};
-  let freeBytes = maxBytes;
-  for (const [key, { isTrying: _, ...record }] of records) {
-    const bytes = Buffer.byteLength(JSON.stringify({ [key]: record }));
-    if (bytes > freeBytes) continue;
-    freeBytes -= bytes;
-    legacyCopies[key] = record;
-  }
-  const pieces = freeBytes === maxBytes ? {} : splitText(JSON.stringify(legacyCopies));
-  return Object.entries(pieces).map(([at, piece]) => [`trials-${at}`, piece]);
-}
-
-const joinLegacyCopies = (data: ConfigMapData): string =>
-  Object.keys(data)
-    .map((_, at) => data[`trials-${at}`] ?? "")
-    .join("");
-
-const parseTestLoadRecords = (text: string) =>
-  Object.entries(fieldsOf(parseJson(text))).map(([key, record]) => [key, readTrialRecord(record)] as const);
 
 function parseHashRecord([id, text]: readonly [string, string]): readonly [string, ModuleRecord][] {
   const { sha256, acceptsRouteConfig, startsThreads, verifiedUnder } = fieldsOf(parseJson(text));

@@ -6,7 +6,10 @@ import {
 } from "../../cluster/kubernetes/index.ts";
 import type { OperatorOptions } from "./options.ts";
 
-export const isNamespaceScoped = ({ watchNamespaces, watchNamespaceLabel }: OperatorOptions): boolean =>
+export const isNamespaceScoped = ({
+  watchNamespaces,
+  watchNamespaceLabel,
+}: Pick<OperatorOptions, "watchNamespaces" | "watchNamespaceLabel">): boolean =>
   watchNamespaces !== undefined || watchNamespaceLabel !== undefined;
 
 /**

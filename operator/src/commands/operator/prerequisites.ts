@@ -6,6 +6,7 @@ import { webhookServerName } from "../../serve/admission/index.ts";
 import { abortable } from "./abortable.ts";
 import { loadOperatorIdentity } from "./authority.ts";
 import { waitForCluster } from "./connect.ts";
+import { waitForConsent } from "./consent-gate.ts";
 import type { SecretValue } from "./generated-secret.ts";
 import type { OperatorOptions } from "./options.ts";
 import { retryAtStart } from "./retry-at-start.ts";
@@ -21,9 +22,12 @@ export type Prerequisites = {
   readonly discovery: Discovery;
 };
 
+/** Gets what the start is waiting for. `isForPerson`: only an administrator can end the wait. */
+export type OnStartStep = (doing: string, isForPerson?: boolean) => void;
+
 export async function loadPrerequisites(
   options: OperatorOptions,
-  onStep: (doing: string) => void,
+  onStep: OnStartStep,
   signal: AbortSignal,
 ): Promise<Prerequisites | undefined> {
   const cluster = await waitForCluster(options, signal);
@@ -42,6 +46,9 @@ export async function loadPrerequisites(
   // Discovery runs while the CA is read: it mostly waits for the API server, whereas certificates mostly need the CPU.
   const discovered = discovery.start();
   try {
+    onStep("checking whether the upgrade needs consent");
+    await abortable(waitForConsent({ ...options, api, namespace, onWait: onStep, signal }), signal);
+    if (signal.aborted) throw signal.reason;
     onStep("reading the CA");
     const serverNames = [...new Set([adsName, webhookServerName(namespace)])];
     const identity = await loadOperatorIdentity(options, api, { namespace, serverNames }, signal);

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { type AddressInfo, connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
+import { credentials } from "@grpc/grpc-js";
 import { type KindName, kinds } from "@gatewright/crd-types";
 import { freePort } from "../../../../test/support/free-port.ts";
 import { manifest } from "../../../../test/support/manifest.ts";
@@ -11,10 +12,18 @@ import { checkMetrics } from "../../../../test/support/promtool.ts";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
 import { temporaryFolder } from "../../../../test/support/temporary-folder.ts";
 import { until } from "../../../../test/support/wait.ts";
+import { createIdentity } from "../../cluster/identity/index.ts";
 import { infraKinds } from "../../cluster/infra/index.ts";
-import { type HttpServer, startHttpServer } from "../../cluster/kubernetes/testing/index.ts";
+import {
+  createFakeApiServer,
+  createRecorder,
+  type HttpServer,
+  startHttpServer,
+} from "../../cluster/kubernetes/testing/index.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
+import { typeTraits } from "../../serve/ads/resource-types.ts";
+import { encodeRequest, Wire } from "../../serve/ads/testing/wire.ts";
 import { type OperatorEnd, type OperatorOptions, runOperator } from "./index.ts";
 
 const namespace = "gatewright-system";
@@ -113,6 +122,51 @@ describe("runOperator()", () => {
     });
   }
 
+  it("serves only the Envoys of the current generation, and only nodes with a certificate of their own", async () => {
+    const [adsPort, { logger, lines }, api] = [await freePort(), createRecorder(), createFakeApiServer()];
+    const started = Promise.withResolvers<void>();
+    const { ended, end } = await start({ adsPort, logger, onStarted: started.resolve });
+    api.put(`/api/v1/namespaces/${namespace}/secrets/ca`, { data: authority });
+    const identity = await createIdentity({
+      api,
+      logger: silentLogger,
+      namespace,
+      secretName: "ca",
+      serverNames: ["a.test"],
+    });
+    async function connectAs(key: string, cluster: string): Promise<Wire> {
+      const data = await identity.proxySecretData(key, undefined);
+      const [ca, privateKey, chain] = ["ca.crt", "tls.key", "tls.crt"].map((name) =>
+        Buffer.from(data[name] ?? "", "base64"),
+      );
+      const security = credentials.createSsl(ca, privateKey, chain, { checkServerIdentity: () => undefined });
+      const wire = new Wire(`localhost:${adsPort}`, () => undefined, security);
+      const request = { subscribe: [], unsubscribe: [], initialVersions: new Map(), nonce: "", error: undefined };
+      wire.call.write(encodeRequest({ ...request, typeUrl: typeTraits.cluster.typeUrl }, { id: cluster, cluster }));
+      return wire;
+    }
+    try {
+      await started.promise;
+      const refused = [
+        ...["", "@fixed-chains", "@shared-entries", "@next"].map(
+          (suffix) => ["a/gw", suffix, /another generation/] as const,
+        ),
+        ["nodes", "@shared-entries", /needs a certificate of its own/],
+      ] as const;
+      for (const [key, suffix, words] of refused) {
+        const wire = await connectAs(key, key + suffix);
+        assert.match((await wire.ended).details, words);
+        wire.close();
+      }
+      assert.equal(lines("warn").filter((line) => line.includes("rejected an xDS client")).length, refused.length);
+      const current = await connectAs("a/gw", "a/gw@table-lists");
+      await until(() => lines("info").some((line) => line.includes("Envoy connected"))).finally(() => current.close());
+    } finally {
+      end();
+      await ended;
+    }
+  });
+
   it("is ready when all has been read and proxies are served, leads, and ends when it is asked to", async () => {
     needProgram("promtool");
     const [healthPort, metricsPort] = [await freePort(), await freePort()];
@@ -134,6 +188,43 @@ describe("runOperator()", () => {
     end();
     assert.deepEqual(await ended, { kind: "ended" });
     await until(async () => server.watches() === 0);
+  });
+
+  it("stays live but unready, and writes nothing, until it has the consent that an upgrade needs", async function () {
+    this.timeout(30_000);
+    const status = { conditions: [{ type: "Accepted", status: "True" }] };
+    const spec = { controllerName: "gatewright.dev/gateway-controller" };
+    server.put("gatewayclasses", { metadata: { name: "old" }, spec, status });
+    const listeners = [{ name: "http", port: 80, protocol: "HTTP" }];
+    server.put("gateways", {
+      metadata: { namespace: "shop", name: "web" },
+      spec: { gatewayClassName: "old", listeners },
+      status: { ...status, listeners: [] },
+    });
+    const [healthPort, adsPort] = [await freePort(), await freePort()];
+    const warnings: string[] = [];
+    const logger = { ...silentLogger, warn: (_: object, message: string) => void warnings.push(message) };
+    const { ended, end } = await start({ healthPort, adsPort, logger });
+    const probe = async (path: string) => (await fetch(`http://127.0.0.1:${healthPort}${path}`)).status;
+    try {
+      await until(() => warnings.some((each) => each.includes("kubectl annotate gatewayclass old ")));
+      assert.deepEqual(await Promise.all(["/healthz", "/startedz", "/readyz"].map(probe)), [200, 200, 503]);
+      await assert.rejects(once(connect(adsPort, "127.0.0.1"), "connect"), { code: "ECONNREFUSED" });
+      assert.deepEqual([...new Set(server.requests.map(({ method }) => method))], ["GET"]);
+      const annotations = { "gatewright.dev/defaults": "0.8" };
+      server.put("gatewayclasses", { metadata: { name: "old", annotations }, spec, status });
+      await until(async () => (await probe("/readyz")) === 200);
+    } finally {
+      end();
+    }
+    assert.deepEqual(await ended, { kind: "ended" });
+  });
+
+  it("takes a list that it may not read for no consent, and can be stopped meanwhile", async () => {
+    server.intercept(({ path }) => (path.endsWith("/configmaps") ? { status: 403, body: {} } : undefined));
+    const warn = (_: object, message: string) => (message.startsWith("ConfigMap cannot be read") ? end() : undefined);
+    const { ended, end } = await start({ logger: { ...silentLogger, warn } });
+    assert.deepEqual([await ended, server.watches()], [{ kind: "ended" }, 0]);
   });
 
   it("leaves no port open if it is asked to end while it opens them", async () => {

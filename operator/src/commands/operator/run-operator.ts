@@ -18,11 +18,13 @@ import { type RunningOperator, startOperator } from "./start-operator.ts";
 export async function runOperator(options: OperatorOptions): Promise<OperatorEnd> {
   const ending = new AbortController();
   const stopListening = options.onEndRequest(() => ending.abort());
-  const progress: StartProgress = { doing: "reaching the API server" };
+  const progress: StartProgress = { doing: "reaching the API server", hasWaited: false };
   const metrics = createMetrics();
   const open: HttpEndpoints[] = [];
   try {
-    open.push(await listenOn("--health-port", () => serveHealth(options.healthPort, readinessChecksOf(progress))));
+    // A restart would not help a replica that waits for a person.
+    const health = () => serveHealth(options.healthPort, readinessChecksOf(progress), {}, () => progress.hasWaited);
+    open.push(await listenOn("--health-port", health));
     open.push(await listenOn("--metrics-port", () => serveMetrics(options.metricsPort, metrics)));
     await serveUntilShutdown(withImagesInRegistry(options), { progress, metrics }, ending.signal);
     return { kind: "ended" };
@@ -47,14 +49,18 @@ function withImagesInRegistry(options: OperatorOptions): OperatorOptions {
 }
 
 /** The state that the health endpoint reports. */
-type StartProgress = { doing: string; operator?: RunningOperator };
+type StartProgress = { doing: string; hasWaited: boolean; operator?: RunningOperator };
 
 async function serveUntilShutdown(
   options: OperatorOptions,
   { progress, metrics }: { readonly progress: StartProgress; readonly metrics: Metrics },
   signal: AbortSignal,
 ): Promise<void> {
-  const operator = await startOperator(options, { metrics, onStep: (doing) => (progress.doing = doing) }, signal);
+  function onStep(doing: string, isForPerson = false): void {
+    progress.doing = doing;
+    progress.hasWaited ||= isForPerson;
+  }
+  const operator = await startOperator(options, { metrics, onStep }, signal);
   if (operator === undefined) return;
   progress.operator = operator;
   try {

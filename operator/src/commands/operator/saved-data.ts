@@ -1,8 +1,8 @@
 // A key-value store in ConfigMaps, for state that must outlast all replicas of the operator.
-import { hash } from "node:crypto";
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../cluster/kubernetes/index.ts";
 import { type Clock, controllerAnnotation, deepEqual, type Logger } from "../../core/lib/index.ts";
 import { type Change, objectKey } from "../../core/store/index.ts";
+import { type ConfigMapData, savedNamePrefix, type SavedTopic } from "../../stored/index.ts";
 
 export type SavedDataOptions = {
   readonly api: ApiServer;
@@ -12,8 +12,6 @@ export type SavedDataOptions = {
   readonly logger: Logger;
   readonly clock: Clock;
 };
-
-export type ConfigMapData = Readonly<Record<string, string>>;
 
 export type SavedData = {
   /** The data that the cluster has, by id. The id is the end of the ConfigMap's name. */
@@ -34,13 +32,9 @@ export type SavedData = {
 const retryMs = 5_000;
 
 /** All replicas read; the leader writes, one change at a time. Certificates go into Secrets, in Base64. */
-export function createSavedData(
-  topic: "guards" | "certificates" | "keys" | "modules" | "settings" | "specs" | "losses",
-  options: SavedDataOptions,
-  onWritten?: () => void,
-): SavedData {
+export function createSavedData(topic: SavedTopic, options: SavedDataOptions, onWritten?: () => void): SavedData {
   const { api, namespace, controllerName, isLeader, logger, clock } = options;
-  const prefix = `gatewright-${topic}-${hash("sha256", controllerName).slice(0, 8)}${topic === "keys" ? "-" : ""}`;
+  const prefix = savedNamePrefix(topic, controllerName);
   const [savedKind, plural] = topic === "certificates" ? ["Secret", "secrets"] : ["ConfigMap", "configmaps"];
   const keyPrefix = objectKey(namespace, prefix);
   const stored = new Map<string, ConfigMapData>();
@@ -120,12 +114,3 @@ export function createSavedData(
     close: () => void (isClosed = true),
   };
 }
-
-/**
- * Splits a text into short entries of a ConfigMap, because the operator drops long values when it reads one. The
- * entries' names are numbers, which an object keeps in order.
- */
-export const splitText = (text: string): ConfigMapData =>
-  Object.fromEntries((text.match(/.{1,8000}/gsu) ?? []).entries());
-
-export const joinText = (data: ConfigMapData): string => Object.values(data).join("");

@@ -1,7 +1,8 @@
 // Saves the last good JWKS of each identity provider in a ConfigMap, for restarts while the provider is down.
 import type { Change } from "../../core/store/index.ts";
 import type { ProviderCache } from "../../providers/index.ts";
-import { createSavedData, joinText, type SavedDataOptions, splitText } from "./saved-data.ts";
+import { joinText, splitText } from "../../stored/index.ts";
+import { createSavedData, type SavedDataOptions } from "./saved-data.ts";
 
 export type SavedKeysOptions = SavedDataOptions & { readonly isWanted: (id: string) => boolean };
 

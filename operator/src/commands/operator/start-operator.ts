@@ -13,7 +13,7 @@ import { systemClock } from "../../core/lib/index.ts";
 import type { Metrics } from "../../core/telemetry/index.ts";
 import { prepareDashboard } from "./dashboard.ts";
 import { createEndpointEvents } from "./endpoint-events.ts";
-import { loadPrerequisites } from "./prerequisites.ts";
+import { loadPrerequisites, type OnStartStep } from "./prerequisites.ts";
 import type { OperatorOptions } from "./options.ts";
 import type { OperatorParts } from "./parts/assembly.ts";
 import { distributeChanges } from "./parts/changes.ts";
@@ -42,10 +42,10 @@ export type RunningOperator = {
   readonly close: () => Promise<void>;
 };
 
-/** `onStep` gets what the start is waiting for. Returns undefined if it was stopped meanwhile. */
+/** Returns undefined if it was stopped meanwhile. */
 export async function startOperator(
   options: OperatorOptions,
-  { metrics, onStep }: { readonly metrics: Metrics; readonly onStep: (doing: string) => void },
+  { metrics, onStep }: { readonly metrics: Metrics; readonly onStep: OnStartStep },
   signal: AbortSignal,
 ): Promise<RunningOperator | undefined> {
   const prerequisites = await loadPrerequisites(options, onStep, signal);

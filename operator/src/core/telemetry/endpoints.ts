@@ -16,12 +16,13 @@ const plainTextType = "text/plain; charset=utf-8";
 
 /**
  * Serves `/healthz`, which always succeeds, and `/readyz`, which returns 503 with the reasons unless all `checks` pass.
- * `documents` are further paths, with JSON.
+ * `/startedz` is like `/readyz`, but also succeeds if `countsAsStarted`. `documents` are further paths, with JSON.
  */
 export function serveHealth(
   port: number,
   checks: readonly ReadinessCheck[],
   documents: Readonly<Record<string, () => object | Promise<object>>> = {},
+  countsAsStarted = () => false,
 ): Promise<HttpEndpoints> {
   const ready = (): EndpointResponse => {
     const { healthy, text } = healthOf(checks);
@@ -32,7 +33,9 @@ export function serveHealth(
     async () => ({ status: 200, contentType: "application/json", body: JSON.stringify(await read()) }),
   ]);
   const alive = () => ({ status: 200, contentType: plainTextType, body: "ok\n" });
-  return serve(port, { ...Object.fromEntries(jsonEndpoints), "/healthz": alive, "/readyz": ready });
+  const started = () => (countsAsStarted() ? alive() : ready());
+  const probes = { "/healthz": alive, "/readyz": ready, "/startedz": started };
+  return serve(port, { ...Object.fromEntries(jsonEndpoints), ...probes });
 }
 
 /** Serves `/metrics` for Prometheus. */

@@ -14,6 +14,8 @@ export type DoctorOptions = {
   readonly kubernetesVersion: string;
   /** The controller name to assume if the operator has no flag for it. */
   readonly controllerName: string;
+  /** Of Gatewright. Default: one that no cluster runs. */
+  readonly version?: string;
   readonly nowMs: number;
   /** Set if no request may go to the identity providers of OIDC filters. */
   readonly skipsProviders?: boolean;

@@ -3,7 +3,7 @@ import { counted, printable } from "../../core/lib/index.ts";
 import { doctorChecks } from "./checks/list.ts";
 import { createClusterFacts, type DoctorOptions } from "./cluster-facts.ts";
 import { createClusterReader, UnreadableError } from "./reader.ts";
-import type { DoctorResult } from "./result.ts";
+import { type DoctorResult, unknownResult } from "./result.ts";
 
 export type DoctorReport = {
   readonly server: string;
@@ -16,14 +16,14 @@ export async function runDoctorChecks(api: ApiServer, options: DoctorOptions): P
   const cluster = createClusterFacts(createClusterReader(api), options);
   const results = await Promise.all(
     Object.entries(doctorChecks).map(async ([check, run]) =>
-      (await run(cluster).catch(unknownResult)).map((result) => Object.assign({ check }, result)),
+      (await run(cluster).catch(resultOfFailure)).map((result) => Object.assign({ check }, result)),
     ),
   );
   return { server: api.address, namespace: options.namespace, results: results.flat() };
 }
 
-function unknownResult(error: unknown): readonly DoctorResult[] {
-  if (error instanceof UnreadableError) return [{ verdict: "unknown", message: error.message }];
+function resultOfFailure(error: unknown): readonly DoctorResult[] {
+  if (error instanceof UnreadableError) return [unknownResult(error.message)];
   throw error;
 }
 

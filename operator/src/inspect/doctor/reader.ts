@@ -2,11 +2,13 @@ import {
   apiFailure,
   type ApiRequest,
   type ApiServer,
+  ClusterError,
   isSuccess,
   resourcePath,
   type ResourcePath,
 } from "../../cluster/kubernetes/index.ts";
 import { fieldOf, listOf, textOf } from "../../core/lib/index.ts";
+import { type ClusterSnapshot, readSnapshot } from "../explain/kubernetes/index.ts";
 
 /** The API server has refused what a check needs. */
 export class UnreadableError extends Error {
@@ -24,6 +26,8 @@ export type ClusterReader = {
   readonly get: <T>(path: ResourcePath) => Promise<T | undefined>;
   /** Empty if the kind does not exist. */
   readonly list: <T>(path: ResourcePath, options?: Pick<ApiRequest, "query" | "accept">) => Promise<readonly T[]>;
+  /** All objects that translation reads. */
+  readonly snapshot: () => Promise<ClusterSnapshot>;
   /** Resolves to why the API server would reject the request, if it would. */
   readonly dryRun: (method: "POST" | "PATCH", path: ResourcePath, body: object) => Promise<string | undefined>;
   /** Returns the rights that the subject lacks. The default subject is the user. */
@@ -68,6 +72,10 @@ export function createClusterReader(api: ApiServer): ClusterReader {
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion
       return items as T[];
     },
+    snapshot: () =>
+      readSnapshot(api, []).catch((error: unknown) => {
+        throw error instanceof ClusterError ? new UnreadableError(error.message) : error;
+      }),
     dryRun: async (method, path, body) => {
       const contentType = method === "PATCH" ? "application/merge-patch+json" : "application/json";
       const response = await api.request({

@@ -6,7 +6,7 @@ import type { Assignment, AssignmentFailure } from "../relay/index.ts";
 import { readArchitecture } from "./envoy-reports.ts";
 import { readModuleFailure } from "./trial-record.ts";
 
-// On the wire, an assignment is called `order`. Agents of earlier releases depend on that.
+// On the wire, an assignment is called `order`.
 export const assignmentsMethod = "/gatewright.modules.v1.Modules/StreamOrders";
 
 /** An agent adds this to Envoy's `node.client_features`. The operator then leaves modules to the agent. */
@@ -17,7 +17,7 @@ export type AgentReport = {
   readonly nodeId: string;
   readonly nodeCluster: string;
   readonly envoyVersion: string;
-  /** Agents of earlier releases do not report their CPU architecture. */
+  /** The agent's CPU architecture. */
   readonly architecture?: string;
   readonly failures: readonly AssignmentFailure[];
 };

@@ -57,7 +57,7 @@ export function withClassArchitecture(
 export const oneBuildPerArchitecture = (builds: readonly BuildForArchitecture[]): readonly BuildForArchitecture[] =>
   builds.filter(({ architecture }, at) => builds.findIndex((each) => each.architecture === architecture) === at);
 
-/** The id of a saved record. For the class's architecture it is the id of the assignment, as in earlier releases. */
+/** The id of a saved record. For the class's architecture it is the id of the assignment. */
 export const moduleRecordId = (id: string, architecture: string, wanted: WantedModule): string =>
   architecture === classArchitectureOf(wanted)
     ? fetchingAssignmentOf(id)

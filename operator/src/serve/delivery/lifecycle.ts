@@ -346,7 +346,7 @@ function mergeRollback(lifecycle: ModuleLifecycle, reported: Withdrawal | undefi
 function applyRecord(lifecycle: ModuleLifecycle, record: TrialRecord): ModuleLifecycle {
   const isKnown = (revision: Revision) => lifecycle.served.some((each) => revisionId(each) === revisionId(revision));
   const served = record.served.map((each) => ({
-    // Earlier releases recorded neither the image nor the CPU architecture.
+    // A stored record may lack the image and the CPU architecture.
     envoy: lifecycle.envoy,
     ...(each.kind !== "wasm" && { processors: { [classArchitectureOf(lifecycle.wanted)]: {} } }),
     ...each,
@@ -360,8 +360,8 @@ function applyRecord(lifecycle: ModuleLifecycle, record: TrialRecord): ModuleLif
 }
 
 /**
- * Whether the replica that wrote a record knew the current edit. Records of earlier releases do not say, so their
- * revision is compared instead.
+ * Whether the replica that wrote a record knew the current edit. If the record does not say, its revision is compared
+ * instead.
  */
 export const isRecordCurrent = (lifecycle: ModuleLifecycle, { edit, served }: TrialRecord): boolean =>
   edit === undefined ? isDesiredRevision(lifecycle, served[0]) : edit === lifecycle.edit;

@@ -132,8 +132,7 @@ export class Trials {
     if (record?.withdrawal?.edit === "")
       return { ...record, withdrawal: { ...record.withdrawal, edit: lifecycle.edit } };
     if (record !== undefined || !this.#assignments.wasServed(key, lifecycle.wanted)) return record;
-    // Earlier releases stored no trial records, only the hashes of what they served. Treat such a module as having
-    // passed.
+    // Only the hash is saved, but Envoys have run the module, so it counts as having passed.
     const served = { ...revisionOf(lifecycle.wanted), sinceMs: 0 };
     return { served: [served], verdicts: sameVerdictForPairs(overridePairsOf(lifecycle, served), {}) };
   }

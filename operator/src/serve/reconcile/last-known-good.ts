@@ -5,7 +5,6 @@ import {
   type LastKnownGood,
   lastKnownGoodKey,
   type LastKnownGoodName,
-  meshConfigWithoutDefaults,
   supersedes,
   toSavedMeshConfig,
   type Translation,
@@ -137,12 +136,9 @@ const desiredEntryByKind: Readonly<
   GatewayClass: (key, tables) => {
     const view = tables.translation.classes.get(key);
     if (!view?.isInEffect) return undefined;
-    const { defaults, isNew } = view;
-    const optionalFields = { ...(defaults && { defaults }), ...(isNew && { isNew }) };
-    return withRevision(
-      { kind: "GatewayClass", key, config: toSavedMeshConfig(meshConfigWithoutDefaults(view)), ...optionalFields },
-      tables,
-    );
+    const { stated, isNew } = view;
+    const config = toSavedMeshConfig(stated);
+    return withRevision({ kind: "GatewayClass", key, config, ...(isNew && { isNew }) }, tables);
   },
   XMesh: (key, tables) => {
     const config = tables.translation.xmeshes.get(key)?.config;

@@ -5,6 +5,7 @@
 import type { ApiServer } from "../../kubernetes/index.ts";
 import { fieldOf, fieldsOf, listOf, type Logger, namespaceOf, textOf } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
+import { deletedGuardsMessage, isFilterAffectedType, mentionsDeletedGuards } from "../../../stored/index.ts";
 import type { ChangeOrder } from "./change-order.ts";
 import { crdPath, goneState, readDeletionState } from "./lifetimes.ts";
 import { parentKinds, routeKinds, type StoredResource, withStoreFields } from "./protection.ts";
@@ -29,11 +30,6 @@ export type StartupFailClosed = {
 const targetKinds: readonly StoredKind[] = [...routeKinds, ...parentKinds];
 
 const namespaceDeletedMessage = "the namespace was being deleted when the operator started, so its guards may be gone";
-/**
- * Release 0.5.0 recognizes an object that fails closed only by these words, so upgrades and rollbacks need them
- * unchanged.
- */
-const crdDeletedMessage = "the HTTPFilters that targeted this object were deleted with their CRD";
 
 const guardsDeletedReason = "GuardsDeleted";
 
@@ -69,7 +65,7 @@ export function createStartupFailClosed({
     return withStoreFields(
       change,
       object,
-      unreadFieldEntry("spec", `${crdDeletedMessage}; create one again, or edit this spec`, guardsDeletedReason),
+      unreadFieldEntry("spec", `${deletedGuardsMessage}; create one again, or edit this spec`, guardsDeletedReason),
     );
   }
 
@@ -100,7 +96,7 @@ export function createStartupFailClosed({
       );
     for (const change of crdState === undefined ? [] : findUntargetedWithFilterStatus().filter(hasLostFilters)) {
       objectsWithLostFilters.set(`${change.kind} ${change.key}`, change);
-      logger.warn({}, `${change.kind} ${change.key} is closed: ${crdDeletedMessage}`);
+      logger.warn({}, `${change.kind} ${change.key} is closed: ${deletedGuardsMessage}`);
     }
     const terminating = [...targetKinds, "Service" as const].flatMap((kind) =>
       changesOf(kind, (_, key) => isTerminating(namespaceOf(key))),
@@ -153,10 +149,10 @@ function conditionsOf(object: StoredResource | undefined): readonly RawCondition
 }
 
 const isFilterAffectedCondition = ({ type, status }: RawCondition): boolean =>
-  status === "True" && textOf(type).endsWith("HTTPFilterAffected");
+  status === "True" && isFilterAffectedType(textOf(type));
 
 const saysGuardsDeleted = ({ reason, message }: RawCondition): boolean =>
-  reason === guardsDeletedReason || textOf(message).includes(crdDeletedMessage);
+  reason === guardsDeletedReason || mentionsDeletedGuards(textOf(message));
 
 const mentionsFilters = (condition: RawCondition): boolean =>
   isFilterAffectedCondition(condition) || saysGuardsDeleted(condition);

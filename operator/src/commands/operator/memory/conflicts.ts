@@ -3,7 +3,8 @@
 import { type Clock, deepEqual } from "../../../core/lib/index.ts";
 import { lastKnownGoodKey, type LastKnownGoodName, supersedes } from "../../../gatewayapi/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
-import type { ConfigMapData, SavedData } from "../saved-data.ts";
+import type { ConfigMapData } from "../../../stored/index.ts";
+import type { SavedData } from "../saved-data.ts";
 import { type CopyTopic, decodeLastKnownGood, encodeLastKnownGood, splitCopyName } from "./copies.ts";
 
 export type CopyConflictsOptions = {

@@ -1,11 +1,10 @@
 // Encodes last known good objects (settings, certificates, auth filters, pruned specs) for the ConfigMaps and Secrets
-// that keep them across restarts. Each release must read the copies that other releases write.
+// that keep them across restarts.
 import { hash } from "node:crypto";
-import { isDefaultsName } from "@gatewright/crd-types/internal";
 import { isRawObject } from "../../../cluster/kubernetes/index.ts";
 import { readClusterObject } from "../../../cluster/source/kubernetes/index.ts";
-import { fieldOf, fieldsOf, ownLabels, parseJson, textOf } from "../../../core/lib/index.ts";
-import { type Change, isStoredKind, objectKey } from "../../../core/store/index.ts";
+import { fieldOf, fieldsOf, parseJson, textOf } from "../../../core/lib/index.ts";
+import { type Change, isStoredKind } from "../../../core/store/index.ts";
 import {
   type LastKnownGood,
   lastKnownGoodKey,
@@ -14,7 +13,13 @@ import {
   parseTlsSecret,
   toSavedMeshConfig,
 } from "../../../gatewayapi/index.ts";
-import { type ConfigMapData, joinText, splitText } from "../saved-data.ts";
+import {
+  type ConfigMapData,
+  formatSettingsCopy,
+  joinText,
+  readSettingsCopy,
+  splitText,
+} from "../../../stored/index.ts";
 
 const topicByKind = {
   GatewayClass: "settings",
@@ -56,16 +61,15 @@ export function encodeLastKnownGood(entry: LastKnownGood): ConfigMapData | undef
     const metadata = { ...object?.metadata, resourceVersion: "1" };
     return splitText(JSON.stringify({ ...object, metadata, status: undefined }));
   }
-  const { kind, key: name, config, ...more } = entry;
-  return config && splitText(JSON.stringify({ owner: { kind, name, ...more }, ...config.metadata, spec: config.spec }));
+  const { config, ...owner } = entry;
+  return config && formatSettingsCopy(owner, config);
 }
 
 /** Undefined if the copy is damaged. */
 export function decodeLastKnownGood(topic: CopyTopic, data: ConfigMapData): LastKnownGood | undefined {
   if (topic === "certificates") return parseCertificate(data);
-  const saved = fieldsOf(parseJson(joinText(data)));
-  if (topic === "settings") return parseSettings(saved);
-  const { kept: _, unread: __, pruned: ___, ...object } = saved;
+  if (topic === "settings") return parseSettings(data);
+  const { kept: _, unread: __, pruned: ___, ...object } = fieldsOf(parseJson(joinText(data)));
   const change = parseObject(object);
   return change && { kind: topic === "guards" ? "Guard" : "Spec", key: `${change.kind} ${change.key}`, change };
 }
@@ -85,47 +89,20 @@ function parseCertificate(data: ConfigMapData): LastKnownGood | undefined {
   return certificate.kind === "usable" ? { kind: "Secret", key, certificate } : undefined;
 }
 
-function parseSettings({
-  owner,
-  name,
-  namespace,
-  spec,
-  ...version
-}: ReturnType<typeof fieldsOf>): LastKnownGood | undefined {
-  const metadata = { ...version, name: textOf(name), namespace: textOf(namespace), resourceVersion: "" };
-  const configOf = (fields: unknown) => {
-    const object = parseObject({ kind: "MeshConfig", metadata, spec: fieldsOf(fields) })?.object;
+function parseSettings(data: ConfigMapData): LastKnownGood | undefined {
+  const copy = readSettingsCopy(data);
+  if (copy === undefined) return undefined;
+  const metadata = { ...copy.metadata, resourceVersion: "" };
+  const configOf = (spec: unknown) => {
+    const object = parseObject({ kind: "MeshConfig", metadata, spec: fieldsOf(spec) })?.object;
     return object?.kind === "MeshConfig" ? toSavedMeshConfig(object) : undefined;
   };
-  const config = configOf(spec);
+  const config = configOf(copy.spec);
   if (config === undefined) return undefined;
-  // Earlier releases ignore the fields of `owner` that they do not know.
-  const { kind, name: key, uid, className, revision, defaults, isNew, stated } = fieldsOf(owner);
-  const common = { key: textOf(key), config, ...parseRevision(revision) };
+  const { kind, key, owner } = copy;
+  const { uid, className, revision, isNew, stated } = owner;
+  const common = { key, config, ...parseRevision(revision) };
+  if (kind !== "Gateway") return { kind, ...common, ...(isNew === true && { isNew }) };
   const statedSpec = stated === undefined ? undefined : configOf(stated)?.spec;
-  if (kind === "Gateway")
-    return {
-      kind,
-      uid: textOf(uid),
-      className: textOf(className),
-      ...common,
-      ...(statedSpec && { stated: statedSpec }),
-    };
-  const defaultsFields = {
-    ...(isDefaultsName(defaults) && { defaults }),
-    ...(isNew === true && { isNew: true as const }),
-  };
-  return kind === "GatewayClass" || kind === "XMesh" ? { kind, ...common, ...defaultsFields } : undefined;
-}
-
-/**
- * Releases up to 0.5.0 saved nothing about Gateways. But a Gateway's Service shows that it was served, and by which
- * class.
- */
-export function inferGatewayFromService({ object }: Change): LastKnownGood | undefined {
-  if (object?.kind !== "Service" || object.metadata.labels?.[ownLabels.managedBy] !== "gatewright") return undefined;
-  const { namespace = "", labels, ownerReferences } = object.metadata;
-  const owner = ownerReferences?.find(({ kind }) => kind === "Gateway");
-  const className = labels[ownLabels.gatewayClass] ?? "";
-  return owner && { kind: "Gateway", key: objectKey(namespace, owner.name), uid: owner.uid, className };
+  return { kind, uid: textOf(uid), className: textOf(className), ...common, ...(statedSpec && { stated: statedSpec }) };
 }

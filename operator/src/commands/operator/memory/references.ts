@@ -1,7 +1,6 @@
-// Writes back a GatewayClass's `parametersRef` and defaults annotation when a tool applies the class without them:
+// Writes back a GatewayClass's `parametersRef` when a tool applies the class without it:
 // docs/adr/0116-a-class-keeps-its-settings.md
 import { kinds } from "@gatewright/crd-types";
-import { defaultsAnnotation } from "@gatewright/crd-types/internal";
 import { type ApiServer, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import { classifyResponse, createApplyQueue, type EventRecorder } from "../../../cluster/writer/kubernetes/index.ts";
 import type { Clock, Logger } from "../../../core/lib/index.ts";
@@ -25,8 +24,8 @@ export type ClassRefRestorer = {
 };
 
 /**
- * Creates the controller that restores them. The class's settings stay in effect meanwhile. A reference can be removed
- * only if its MeshConfig has no settings, and the annotation only if it is `none`.
+ * Creates the controller that restores it. The class's settings stay in effect meanwhile. A reference can be removed
+ * only if its MeshConfig has no settings.
  */
 export function createClassRefRestorer(options: ClassRefRestorerOptions): ClassRefRestorer {
   const { api, reconciler, events, isLeader, logger, clock } = options;
@@ -36,24 +35,22 @@ export function createClassRefRestorer(options: ClassRefRestorerOptions): ClassR
     clock,
     maxInFlight: 1,
     mayRun: isLeader,
-    work: restoreSettings,
+    work: restoreRef,
     onError: (gatewayClass, error) =>
       logger.error({ gatewayClass, err: error }, "failed to restore the parametersRef; this is a bug"),
   });
 
-  function findRemovedSettings(name: string) {
+  function findRemovedRef(name: string) {
     const [object, view] = [classes.get(name), reconciler.translation.classes.get(name)];
     if (object === undefined || view === undefined) return undefined;
     const parametersRef = object.spec.parametersRef ? undefined : lastGoodParametersRef(reconciler, name);
-    const hasDefaultsName = view.isNew ?? object.metadata.annotations?.[defaultsAnnotation] !== undefined;
-    const defaults = hasDefaultsName ? undefined : view.defaults;
-    return (parametersRef ?? defaults) && { object, parametersRef, defaults };
+    return parametersRef && { object, parametersRef };
   }
 
-  async function restoreSettings(name: string): Promise<number | undefined> {
-    const removed = await reconciler.read(() => findRemovedSettings(name));
+  async function restoreRef(name: string): Promise<number | undefined> {
+    const removed = await reconciler.read(() => findRemovedRef(name));
     if (removed === undefined) return undefined;
-    const { object, parametersRef, defaults } = removed;
+    const { object, parametersRef } = removed;
     const { resourceVersion = "" } = object.metadata;
     const outcome = await classifyResponse(
       api.request({
@@ -61,10 +58,7 @@ export function createClassRefRestorer(options: ClassRefRestorerOptions): ClassR
         path: resourcePath({ ...kinds.GatewayClass, name }),
         contentType: "application/merge-patch+json",
         // With the resourceVersion, the patch fails rather than overwrite what somebody has just set.
-        body: {
-          metadata: { resourceVersion, ...(defaults && { annotations: { [defaultsAnnotation]: defaults } }) },
-          ...(parametersRef && { spec: { parametersRef } }),
-        },
+        body: { metadata: { resourceVersion }, spec: { parametersRef } },
       }),
     );
     if (outcome.kind === "gone") return undefined;
@@ -72,18 +66,11 @@ export function createClassRefRestorer(options: ClassRefRestorerOptions): ClassR
     if (outcome.kind !== "done") {
       logger.warn(
         { gatewayClass: name, err: outcome.message },
-        `cannot restore the ${parametersRef ? "parametersRef" : "annotation"} of a GatewayClass; its settings stay in effect`,
+        "cannot restore the parametersRef of a GatewayClass; its settings stay in effect",
       );
       return queue.nextRetryMs(name, true);
     }
-    const note = [
-      parametersRef &&
-        `spec.parametersRef was removed, so the reference to MeshConfig ${parametersRef.namespace}/${parametersRef.name} was restored. To use the default settings, refer to a MeshConfig without a spec`,
-      defaults &&
-        `the annotation ${defaultsAnnotation} was removed, so "${defaults}" was restored. To do without these defaults, set it to "none"`,
-    ]
-      .filter((sentence) => sentence !== undefined)
-      .join("; ");
+    const note = `spec.parametersRef was removed, so the reference to MeshConfig ${parametersRef.namespace}/${parametersRef.name} was restored. To use the default settings, refer to a MeshConfig without a spec`;
     logger.warn({ gatewayClass: name }, note);
     events.tell(eventSubjectOf(name, object), {
       type: "Warning",
@@ -95,7 +82,7 @@ export function createClassRefRestorer(options: ClassRefRestorerOptions): ClassR
   }
 
   reconciler.onRound(() => {
-    for (const name of changed.take()) if (findRemovedSettings(name)) queue.wake(name);
+    for (const name of changed.take()) if (findRemovedRef(name)) queue.wake(name);
   });
 
   return { update: queue.resume, close: queue.close };

@@ -7,15 +7,10 @@ import { type Change, isStoredKind, prunedFieldsOf, retentionCauseOf } from "../
 import type { MetricDefinition } from "../../../core/telemetry/index.ts";
 import { describePruned, lastKnownGoodKey, type LastKnownGoodName, prunedAdvice } from "../../../gatewayapi/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
+import { gatewayServedBy } from "../../../stored/index.ts";
 import { eventSubjectOf } from "../regarding.ts";
 import { createSavedData, type SavedDataOptions } from "../saved-data.ts";
-import {
-  type CopyTopic,
-  decodeLastKnownGood,
-  encodeLastKnownGood,
-  inferGatewayFromService,
-  splitCopyName,
-} from "./copies.ts";
+import { type CopyTopic, decodeLastKnownGood, encodeLastKnownGood, splitCopyName } from "./copies.ts";
 import { createCopyConflicts } from "./conflicts.ts";
 
 export type PersisterOptions = SavedDataOptions & {
@@ -111,8 +106,10 @@ export function persistLastKnownGood(options: PersisterOptions): LastKnownGoodPe
   return {
     observe: (changes) => {
       for (const savedData of allStores) for (const id of savedData.observe(changes)) loadCopy(savedData, id);
-      for (const gateway of hasStarted ? [] : changes.flatMap((change) => inferGatewayFromService(change) ?? []))
-        if (!storesByTopic.settings.names.has(splitCopyName(gateway).id)) memory?.restore(gateway);
+      for (const { object } of hasStarted ? [] : changes) {
+        const gateway = object?.kind === "Service" ? gatewayServedBy(object) : undefined;
+        if (gateway && !storesByTopic.settings.names.has(splitCopyName(gateway).id)) memory?.restore(gateway);
+      }
       flush();
     },
     update: flush,

@@ -26,10 +26,6 @@ const specOf = (config?: string, controller = controllerName) => ({
 });
 const gatewayClass = (...args: Parameters<typeof specOf>) =>
   objectOf("gateway.networking.k8s.io/v1", "GatewayClass", { name: "ours" }, specOf(...args));
-const namedClass = (name: string, config?: string) => {
-  const metadata = { name: "ours", annotations: { "gatewright.dev/defaults": name } };
-  return objectOf("gateway.networking.k8s.io/v1", "GatewayClass", metadata, specOf(config));
-};
 const xmesh = (config?: string) =>
   objectOf("gateway.networking.x-k8s.io/v1alpha1", "XMesh", { name: "ours" }, specOf(config));
 const meshConfig = (spec: object, name = "default") =>
@@ -170,34 +166,14 @@ describe("the settings of a class", () => {
       assert.deepEqual([...(await start([gatewayClass("missing")])).modes], ["off"]);
     });
 
-  for (const [what, objects] of [
-    ["its annotation is removed", [gatewayClass("default"), closed]],
-    ["it gets an unknown name", [namedClass("0.9", "default"), closed]],
-    ["its annotation and its MeshConfig are removed", [gatewayClass("default")]],
-  ] as const)
-    it(`keep the name of their defaults through a restart if ${what}`, async () => {
-      await start([namedClass("0.7", "default"), closed]);
-      const { translation, mode } = await start(objects);
-      const { defaults, mesh } = translation.classes.get("ours") ?? {};
-      assert.deepEqual([defaults, mesh?.spec?.gatewayOverrides, mode()], ["0.7", "Merge", "closed"]);
-    });
-
-  it("get their annotation back with an event, and lose their defaults by the name none", async () => {
-    const { see, translation } = await start([namedClass("0.7")]);
-    await see(gatewayClass());
-    assert.partialDeepStrictEqual(requests.find(({ path }) => path.endsWith("/gatewayclasses/ours"))?.body, {
-      metadata: { annotations: { "gatewright.dev/defaults": "0.7" } },
-    });
-    await see(namedClass("none"));
-    await see(gatewayClass());
-    assert.deepEqual([translation.classes.get("ours")?.mesh, told], [undefined, ["ParametersRestored"]]);
-  });
-
-  it("follow their MeshConfig while the name of the defaults is unknown", async () => {
-    const { see, mode, says } = await start([namedClass("0.7", "default"), meshConfig({})]);
-    await see(namedClass("0.9", "default"), closed);
-    assert.equal(mode(), "closed");
-    assert.match(says(), /InvalidParameters.*no defaults have the name.*keep their last valid/);
+  it("are saved with the name of the defaults, by which release 0.8.0 keeps them after a rollback", async () => {
+    await start([gatewayClass(), xmesh()]);
+    const owners = [...saved.values()].map(({ object }) => JSON.parse(String(fieldAt(object, "data", "0"))).owner);
+    assert.deepEqual(
+      owners,
+      ["GatewayClass", "XMesh"].map((kind) => ({ kind, name: "ours", defaults: "0.8" })),
+    );
+    assert.deepEqual(restored(), []);
   });
 
   it("reach a Gateway that has lost its own MeshConfig, unless they contradict what that has stated", async () => {
@@ -210,27 +186,21 @@ describe("the settings of a class", () => {
       infrastructure: { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "web" } },
       listeners: [{ name: "http", port: 80, protocol: "HTTP" }],
     });
-    await start([namedClass("0.7", "default"), ofClass("20s"), gateway, own]);
-    const { see, translation } = await start([namedClass("0.7", "default"), ofClass("20s"), gateway]);
+    await start([gatewayClass("default"), ofClass("20s"), gateway, own]);
+    const { see, translation } = await start([gatewayClass("default"), ofClass("20s"), gateway]);
     for (const request of ["5s", "1s"]) {
       await see(ofClass(request));
       const { timeouts } = translation.ir.proxies.get("shop/web")?.clients?.routeDefaults?.HTTPRoute ?? {};
       assert.deepEqual(timeouts, { requestTimeoutMs: 5_000, backendTimeoutMs: 2_000 });
     }
-    // Release 0.6.0 reads only `spec`, and takes it for complete.
-    const copies = [...saved.values()].map(({ object }) => JSON.parse(String(fieldAt(object, "data", "0"))));
-    assert.deepEqual(copies.find(({ owner }) => owner.kind === "Gateway").spec.routeDefaults.http.timeouts, {
-      request: "5s",
-      backendRequest: "2s",
-    });
   });
 
   it("get an event if a new reference drops a protection, also if the former MeshConfig goes with it", async () => {
     const guarding = meshConfig({ requireGuards: true });
-    const { see, dropped } = await start([namedClass("0.7", "default"), guarding]);
-    await see(namedClass("0.7", "values"), without(guarding));
+    const { see, dropped } = await start([gatewayClass("default"), guarding]);
+    await see(gatewayClass("values"), without(guarding));
     await see(meshConfig({ proxy: { replicas: 2 } }, "values"));
-    await see(namedClass("0.7", "default"), guarding);
+    await see(gatewayClass("default"), guarding);
     assert.deepEqual(dropped, [
       "the class now refers to MeshConfig values, which lacks spec.requireGuards of MeshConfig default",
     ]);

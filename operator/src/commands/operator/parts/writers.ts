@@ -10,6 +10,7 @@ import {
   type StatusWriter,
 } from "../../../cluster/writer/kubernetes/index.ts";
 import { systemClock } from "../../../core/lib/index.ts";
+import { statusFieldManager } from "../../../stored/index.ts";
 import { reportChangedAddresses } from "../address-events.ts";
 import { replicaNameOf } from "../election.ts";
 import type { EnvoyHealth } from "../envoy-health/envoy-health.ts";
@@ -66,6 +67,7 @@ export function createWriters(
   const statuses = createStatusWriter({
     ...common,
     now,
+    fieldManager: statusFieldManager,
     statuses: reconciler.statuses,
     store: reconciler.store,
     versionOf: (kind) => discovery.served().get(kind)?.version,

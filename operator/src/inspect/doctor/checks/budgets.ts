@@ -5,8 +5,7 @@ import { ok, warning } from "../result.ts";
 const advice =
   "read the statuses of these routes; make them smaller, or change spec.namespaceBudget.configuration in the class's MeshConfig";
 
-export const budgetConditionOf = ({ status }: Gateway) =>
-  status?.conditions?.find(({ type }) => type === "CostlyNamespaces");
+const budgetConditionOf = ({ status }: Gateway) => status?.conditions?.find(({ type }) => type === "CostlyNamespaces");
 
 /** A check of `doctor`: repeats what Gateways' statuses say of each namespace's quota of Envoy configuration. */
 export const checkBudgets: DoctorCheck = async ({ served }) =>

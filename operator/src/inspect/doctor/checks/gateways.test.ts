@@ -92,19 +92,6 @@ describe("the doctor's checks of classes and Gateways", () => {
     assert.deepEqual(await diagnose(lists, { checks: ["budgets"] }), ["warning Gateway shop/web: team-a 90 %"]);
   });
 
-  for (const [reason, configuration, expected] of [
-    ["OverBudget", "1Mi", /^warning .* would refuse all routes .* at Gateway shop\/web;/],
-    ["OverBudget", undefined, /^warning /],
-    ["OverBudget", "0", /^ok /],
-    ["WithinBudget", "1Mi", /^ok /],
-  ] as const)
-    it(`say whether new defaults would refuse routes: ${reason}, with a budget of ${configuration}`, async () => {
-      const gatewayclasses = [classOf("ours", [accepted], { parametersRef: { name: "mesh" } })];
-      const gateways = [gatewayOf("web", [{ ...condition("CostlyNamespaces", "True"), reason }])];
-      const objects = { "meshconfigs/mesh": { spec: configuration ? { namespaceBudget: { configuration } } : {} } };
-      assert.match((await diagnose({ gatewayclasses, gateways }, { checks: ["defaults"], objects })).join(), expected);
-    });
-
   it("fail for Gateways without an operator, unless one runs in another namespace", async () => {
     const gatewayclasses = [classOf("ours", [accepted])];
     const gateways = [gatewayOf("web", [accepted])];

@@ -3,7 +3,6 @@ import { checkAuthorities } from "./authorities.ts";
 import { checkBudgets } from "./budgets.ts";
 import { checkCertificates } from "./certificates.ts";
 import { checkCrdOwners } from "./crd-owners.ts";
-import { checkDefaults } from "./defaults.ts";
 import { checkEnvoys } from "./envoys.ts";
 import { checkGatewayAddresses } from "./gateway-addresses.ts";
 import { checkGatewayApi } from "./gateway-api.ts";
@@ -28,6 +27,7 @@ import { checkRateLimitService } from "./rate-limit-service.ts";
 import { checkRouteTables } from "./route-tables.ts";
 import { checkGatewayServices, checkOperatorService } from "./services.ts";
 import { checkSignatures } from "./signatures.ts";
+import { checkUpgrade } from "./upgrade.ts";
 import { checkWebhook } from "./webhook.ts";
 
 /** All checks, by the name that the output shows. The output lists them in this order. */
@@ -44,7 +44,7 @@ export const doctorChecks: Readonly<Record<string, DoctorCheck>> = {
   authorities: checkAuthorities,
   webhook: checkWebhook,
   "gateway-classes": checkGatewayClasses,
-  defaults: checkDefaults,
+  upgrade: checkUpgrade,
   "gateway-addresses": checkGatewayAddresses,
   gateways: checkGateways,
   "gateway-services": checkGatewayServices,

@@ -3,7 +3,6 @@ import type { ApiServer } from "../../../cluster/kubernetes/index.ts";
 import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
 import { createClusterFacts } from "../cluster-facts.ts";
 import { createClusterReader } from "../reader.ts";
-import { checkDefaults } from "./defaults.ts";
 import { checkNetworkPolicies } from "./network-policies.ts";
 import { checkProduction } from "./production.ts";
 import { checkRateLimitService } from "./rate-limit-service.ts";
@@ -69,7 +68,11 @@ describe("the doctor's checklist for production", () => {
     ["misses the alerts among others", { "system/prometheusrules": list({ spec: {} }) }, /^warning .*alerts$/],
     [
       "names a Gateway that redirects writes",
-      { "system/meshconfigs/default": { spec: { requireGuards: true } } },
+      {
+        "system/meshconfigs/default": {
+          spec: { requireGuards: true, paths: { escapedSlashes: "UnescapeAndRedirect" } },
+        },
+      },
       /^warning .*%2F.*$/,
     ],
     ["names a Gateway that requires no guards", unguarded, /^warning Gateway shop\/web does not require guards.*$/],
@@ -152,20 +155,13 @@ describe("the doctor's checklist for production", () => {
   it("says nothing unless the user asks", async () => assert.equal(await diagnose(unguarded, false), ""));
 });
 
-describe("the doctor, about named defaults", () => {
+describe("the doctor, about the default settings", () => {
   const spec = { controllerName, parametersRef: { name: "default" } };
-  const metadata = { name: "ours", annotations: { "gatewright.dev/defaults": "0.8" } };
+  const metadata = { name: "ours" };
   const named = {
     gatewayclasses: list({ metadata, spec }),
     "system/meshconfigs/default": { spec: { requireGuards: true } },
   };
-
-  it("tells an older class what the name would add, and not what it states", async () => {
-    const said = await diagnose({}, false, checkDefaults);
-    assert.match(said, /^ok GatewayClass ours .*0.8, which would add extensionFilters.ordering: "AsWritten", /);
-    assert.doesNotMatch(said, /escapedSlashes/);
-    assert.equal(await diagnose(named, false, checkDefaults), "");
-  });
 
   it("counts them for the checklist", async () => assert.match(await diagnose(named), /^ok .*$/));
 });

@@ -94,7 +94,7 @@ async function diagnoseGateway(
   const gatewaySettings =
     (reference && (await reader.get<MeshConfig>(resourcePathOf(kinds.MeshConfig, namespace, reference.name)))?.spec) ??
     {};
-  const { escapedSlashes = "UnescapeAndRedirect" } = { ...classSettings.paths, ...gatewaySettings.paths };
+  const { escapedSlashes } = { ...classSettings.paths, ...gatewaySettings.paths };
   if (escapedSlashes === "UnescapeAndRedirect")
     problems.push(
       warning(

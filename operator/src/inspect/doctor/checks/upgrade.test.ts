@@ -1,0 +1,165 @@
+import assert from "node:assert/strict";
+import { changesOf } from "../../../../../test/e2e/support/control-plane.ts";
+import {
+  formerFilters,
+  openRoutes,
+  repairedRoutes,
+  routesThatClose,
+  routesThatOpen,
+} from "../../../../../test/stored/former-behaviour.ts";
+import { bareManifest } from "../../../../../test/support/manifest.ts";
+import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
+import { fieldAt, fieldsOf } from "../../../core/lib/index.ts";
+import type { Change, StoredKind } from "../../../core/store/index.ts";
+import { savedNamePrefix, splitText } from "../../../stored/index.ts";
+import { createClusterFacts } from "../cluster-facts.ts";
+import { createClusterReader } from "../reader.ts";
+import { checkUpgrade } from "./upgrade.ts";
+
+const controllerName = "gatewright.dev/gateway-controller";
+const conditions = [{ type: "Accepted", status: "True" }];
+const statuses: Readonly<Record<string, object>> = {
+  GatewayClass: { conditions },
+  Gateway: { conditions, listeners: [] },
+  HTTPRoute: {
+    parents: [
+      {
+        parentRef: { group: "gateway.networking.k8s.io", kind: "Gateway", name: "former" },
+        controllerName,
+        conditions,
+      },
+    ],
+  },
+};
+
+const gateway = (spec: object = {}) =>
+  bareManifest("Gateway", "former", {
+    gatewayClassName: "c",
+    listeners: [{ name: "http", port: 80, protocol: "HTTP" }],
+    ...spec,
+  });
+const inNamespace = (namespace: string) => (object: object) => ({
+  ...object,
+  metadata: { ...fieldsOf(fieldAt(object, "metadata")), namespace },
+});
+
+type Cluster = {
+  /** The class's settings, and the name of its defaults, as the running release has saved them. */
+  readonly settings?: object;
+  readonly defaults?: string;
+  readonly image?: string;
+  readonly forbidden?: readonly StoredKind[];
+};
+
+/** What the check says of objects that the running release has all accepted. */
+async function diagnose(objects: readonly object[], { settings = {}, defaults, image, forbidden = [] }: Cluster = {}) {
+  const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "m", namespace: "root" };
+  const all = [
+    bareManifest("GatewayClass", "c", { controllerName, parametersRef }),
+    inNamespace("root")(bareManifest("MeshConfig", "m", settings)),
+    ...[bareManifest("Service", "echo", { ports: [{ name: "http", port: 8080 }] }), ...formerFilters, ...objects].map(
+      inNamespace("default"),
+    ),
+  ];
+  const changes = all
+    .flatMap((each) => changesOf(JSON.stringify(each)))
+    .map((each) => ({ ...each, object: { ...each.object, status: statuses[each.kind] } }) as Change);
+  const data = splitText(
+    JSON.stringify({ owner: { kind: "GatewayClass", name: "c", defaults }, name: "m", spec: settings }),
+  );
+  const copy = { metadata: { name: savedNamePrefix("settings", controllerName) }, data };
+  const deployment = { spec: { template: { spec: { containers: [{ name: "operator", image }] } } } };
+  const bodyOf = (plural: string) => {
+    if (plural === "gatewright") return deployment;
+    const ofKind = changes.filter(({ kind }) => new RegExp(`^${kind}e?s$`, "i").test(plural));
+    return { items: plural === "configmaps" ? [copy] : ofKind.map(({ object }) => object) };
+  };
+  const reader = {
+    ...createClusterReader({
+      ...createFakeApiServer(),
+      request: async ({ path }) => ({ status: 200, body: bodyOf(path.split("/").at(-1) ?? "") }),
+    }),
+    snapshot: async () => ({ changes, forbidden, isUnread: () => false }),
+  };
+  const options = { namespace: "root", mesh: false, kubernetesVersion: "", controllerName, nowMs: 0, version: "1.2.3" };
+  const results = await checkUpgrade(createClusterFacts(reader, options));
+  return results.map(
+    ({ verdict, message, advice }) => `${verdict} ${message}${verdict === "error" ? ` | ${advice}` : ""}`,
+  );
+}
+
+function assertLines(lines: readonly string[], patterns: readonly RegExp[]): void {
+  assert.equal(lines.length, patterns.length, lines.join("\n"));
+  for (const [at, pattern] of patterns.entries()) assert.match(lines[at] ?? "", pattern);
+}
+
+const asksConsent = /^error GatewayClass c was last served without .* \| .*: kubectl annotate gatewayclass c /;
+const getsDefaults = /^warning GatewayClass c: it would get the defaults .*paths.escapedSlashes: "KeepUnchanged"/;
+
+describe("the doctor, about an upgrade", () => {
+  it("asks for consent, and names the routes that would open or close", async () => {
+    const routes = [...Object.values(routesThatOpen), ...routesThatClose, ...openRoutes];
+    assertLines(await diagnose([gateway({ defaultScope: "All" }), ...routes]), [
+      asksConsent,
+      getsDefaults,
+      /^warning HTTPRoute default\/cors \(cors.test\): at Gateway default\/former, Accepted would go from True to False \(/,
+      /^warning HTTPRoute default\/default \(default.test\): it may get the requests of HTTPRoute default\/default-admin$/,
+      /^warning HTTPRoute default\/default-admin .*: it would no longer attach to Gateway default\/former; useDefaultGateways /,
+      /^warning HTTPRoute default\/fall-admin \(fall.test\): .* from True to False/,
+      /^warning HTTPRoute default\/modifier .*: in spec.rules\[0\], HTTPFilter admins would no longer run before RequestHeaderModifier/,
+      /^warning HTTPRoute default\/rewrite \(rewrite.test\): .* from True to False/,
+      /^warning HTTPRoute default\/strip .* HTTPFilter strip would no longer run before HTTPFilter admins/,
+    ]);
+  });
+
+  it("does not name the routes once they are repaired", async () =>
+    assertLines(await diagnose([gateway(), ...Object.values(repairedRoutes), ...openRoutes]), [
+      asksConsent,
+      getsDefaults,
+    ]));
+
+  it("names targeting filters that change places, inherited settings, and extensions that start to run", async () => {
+    const targeting = formerFilters.slice(2, 4).map((each) => ({
+      ...each,
+      metadata: { name: `all-${each.metadata.name}` },
+      spec: {
+        ...fieldsOf(fieldAt(each, "spec")),
+        targetRefs: [
+          { kind: "HTTPRoute", name: "fall" },
+          { kind: "Gateway", name: "former" },
+        ],
+      },
+    }));
+    const extension = (name: string, more = {}) =>
+      bareManifest("TrafficExtension", name, {
+        targetRefs: [{ group: "", kind: "Service", name: "echo" }],
+        lua: { inlineCode: "function envoy_on_request() end" },
+        ...more,
+      });
+    const objects = [
+      gateway({ infrastructure: { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "own" } } }),
+      bareManifest("MeshConfig", "own", { proxy: { service: { labels: { team: "a" } } } }),
+      ...openRoutes,
+      ...targeting,
+      extension("implied"),
+      extension("stated", { atGateways: true }),
+    ];
+    const settings = { proxy: { service: { annotations: { scheme: "internet-facing" } } } };
+    assertLines((await diagnose(objects, { settings })).slice(1), [
+      /^warning Gateway default\/former: at listener http, HTTPFilter all-password would no longer run before .*; it would inherit proxy.service.annotations.scheme: "internet-facing"$/,
+      getsDefaults,
+      /^warning HTTPRoute default\/fall .* HTTPFilter all-password would no longer run before HTTPFilter all-lan/,
+      /^warning TrafficExtension default\/implied: it would also run at Gateways, .* Service default\/echo$/,
+    ]);
+  });
+
+  it("only compares the statuses of a class that has the defaults, unless this release has written them", async () => {
+    const objects = [gateway(), routesThatOpen.strip, ...routesThatClose.slice(0, 1)];
+    assertLines(await diagnose(objects, { defaults: "0.8" }), [/^warning HTTPRoute default\/rewrite /]);
+    assertLines(await diagnose(objects.slice(0, 2), { defaults: "0.8" }), [/^ok /]);
+    assertLines(await diagnose(objects, { defaults: "0.8", image: "registry:5000/operator:1.2.3" }), []);
+  });
+
+  it("still asks for consent if it may not read all objects", async () =>
+    assertLines(await diagnose([gateway()], { forbidden: ["Secret"] }), [asksConsent, /^unknown .* every Secret$/]));
+});
