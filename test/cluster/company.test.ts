@@ -162,7 +162,7 @@ function describeCompany(): void {
 
   it("install the operator, and replace the settings of its class without losing any", async () => {
     await installWith({ ...values, meshConfig: {} });
-    assert.equal(await get("gatewayclass/gatewright", ".metadata.annotations.gatewright\\.dev/defaults"), "0.8");
+    assert.equal(await get("gatewayclass/gatewright", ".spec.parametersRef.name"), "default");
     const patch = ["patch", "meshconfig/default", `--namespace=${systemNamespace}`, "--type=merge"];
     // The webhook answers only some time after the rollout.
     await poll(

@@ -67,10 +67,9 @@ function describeExamples(): void {
   it("the guide to GitOps finds no drift", async () => reader.follow(...(await blocksIn("docs/guides/gitops.md"))));
   slow.it("the guide to model servers reaches the pod that the picker names", () => followInferenceGuide(lab, reader));
   // This is last, because it changes the class.
-  it("the guide to bare metal serves on a node's port, and the class keeps its named defaults", async () => {
+  it("the guide to bare metal serves on a node's port, and the class keeps the defaults", async () => {
     await reader.follow(...(await blocksIn("docs/guides/bare-metal.md")));
     assert.equal(await gatewayAddress(), await field("nodes", ".items[0].status.addresses[0].address"));
-    assert.equal(await field("gatewayclass/gatewright", ".metadata.annotations.gatewright\\.dev/defaults"), "0.8");
     assert.equal(await field("daemonset/web-gatewright", "..containers[0].resources.limits.memory"), "2Gi");
   });
 }

@@ -1,7 +1,6 @@
 // Injects faults around an operator in a real cluster, one at a time, while a Gateway gets constant traffic. Unaffected
 // requests must never fail, and after each fault changes must be served and reported again.
 import assert from "node:assert/strict";
-import { formerSettings } from "../../charts/src/helm/stored-settings.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { makeCertificate } from "../support/certificates.ts";
 import { bareManifest, filterRef } from "../support/manifest.ts";
@@ -477,7 +476,7 @@ function describeFaults(): void {
         await faults.applyTo(systemNamespace, {
           ...meshConfig(),
           metadata: { name: "of-class" },
-          spec: formerSettings,
+          spec: {},
         });
         try {
           await pointTo("of-class");

@@ -8,7 +8,6 @@ import { copyRelease } from "../conformance/charts-command.ts";
 import { imageName, loadImage } from "../conformance/installation.ts";
 import { envoyGateway } from "../bench/cluster/sides/envoy-gateway.ts";
 import { buildPrograms, gatewayApiFolder, helmProgram, type Lab, mustRun, runCommand } from "../lab/index.ts";
-import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 import { poll } from "../support/wait.ts";
@@ -48,7 +47,7 @@ function describeInstallation(): void {
     assert.equal(code, 0, stdout + stderr);
     return stdout;
   };
-  const chart = (name = "gatewright-chart") => path.join(folder, name);
+  const chart = () => path.join(folder, "gatewright-chart");
 
   /** Users' objects exist and are served. */
   const serves = async (name = "web") => {
@@ -77,13 +76,10 @@ function describeInstallation(): void {
     ]);
     await lab.kubectl(["wait", "--for=condition=Accepted", "gatewayclass/gatewright", "--timeout=120s"]);
     const settings = ["gatewayclass/gatewright", "meshconfig/default", `--namespace=${systemNamespace}`];
-    const paths = "{.items[0].spec.parametersRef.name} {.items[0].metadata.annotations.gatewright\\.dev/defaults}";
-    assert.equal(await lab.kubectl(["get", ...settings, `--output=jsonpath=${paths}`]), "default 0.8");
-    // An administrator can apply another reference and another name without a conflict.
-    const other = (await classWithMesh())
-      .split("---")[0]
-      ?.replace("name: default", "name: other")
-      .replace("{name: gatewright}", "{name: gatewright, annotations: {gatewright.dev/defaults: none}}");
+    const paths = "{.items[0].spec.parametersRef.name}";
+    assert.equal(await lab.kubectl(["get", ...settings, `--output=jsonpath=${paths}`]), "default");
+    // An administrator can apply another reference without a conflict.
+    const other = (await classWithMesh()).split("---")[0]?.replace("name: default", "name: other");
     await lab.kubectl(["apply", "--server-side", "--dry-run=server", "--filename=-"], other);
     const items = [...backend("echo"), meshConfig(), gateway("web"), route("web", { gateway: "web" })];
     const list = JSON.stringify({ apiVersion: "v1", kind: "List", items });
@@ -138,7 +134,7 @@ function describeInstallation(): void {
   });
 
   slow.it(
-    "by helm template gets its defaults if the class and the CRD of MeshConfig come after the operator",
+    "by helm template gets its MeshConfig if the class and the CRD of MeshConfig come after the operator",
     async () => {
       const rendered = await runHelm("template", "gatewright", chart(), "--include-crds", "--set=replicas=1");
       const objects = parseAllDocuments(rendered).flatMap((document) => document.toJS() ?? []);
@@ -193,32 +189,6 @@ function describeInstallation(): void {
       /sessionPersistence:/,
     );
   });
-
-  slow.it(
-    "by the deprecated chart stops if it has replaced experimental definitions, while their fields can be restored",
-    async () => {
-      const experimental = file("gateway-api-experimental-crds.yaml");
-      await applyFiles("--field-manager=helm", experimental);
-      await untilEstablished(lab);
-      const spec = { rules: [{ sessionPersistence: { cookie: { name: "basket" } } }] };
-      await lab.kubectl(
-        ["create", "--namespace=default", "--filename=-"],
-        JSON.stringify({ ...route("kept", { gateway: "web" }), spec }),
-      );
-      await assert.rejects(
-        runHelm("install", "gatewright", chart("gatewright"), "--create-namespace"),
-        /has just replaced/,
-      );
-      assert.equal(await lab.kubectl(["get", "deployments", `--namespace=${systemNamespace}`, "--output=name"]), "");
-      await applyFiles("--force-conflicts", experimental);
-      await runHelm("install", "gatewright", chart("gatewright"), "--create-namespace", "--server-side=false");
-      await runHelm("upgrade", "gatewright", chart());
-      assert.match(
-        await lab.kubectl(["get", "httproute/kept", "--namespace=default", "--output=yaml"]),
-        /name: basket/,
-      );
-    },
-  );
 
   slow.it("by Helm never changes the CRDs of another chart, which can still upgrade them", async () => {
     const theirs = path.join(folder, "theirs");

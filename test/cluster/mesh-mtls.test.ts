@@ -9,7 +9,6 @@ import { podOf, shellImage } from "../lab/testing/pod.ts";
 import { poll } from "../support/wait.ts";
 import { describeKeptSettings } from "./support/kept-settings.ts";
 import { systemNamespace } from "./support/manifests.ts";
-import { describeMeshUpgrade } from "./support/mesh-upgrade.ts";
 import { account, backend, client, edge, matches, shopOf } from "./support/mtls-shop.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
 import { describeSleep } from "./support/sleep.ts";
@@ -78,7 +77,6 @@ describeInLab("mTLS in a cluster", function () {
   this.timeout(30 * 60_000);
   describe("with two nodes", describeMtls);
   slow.describe("and callers in another", describeTwoClusters);
-  slow.describe("that is upgraded from the last release", describeMeshUpgrade);
   slow.describe("after the operator has slept for eight days", () =>
     describeSleep([cart, policy(edge, ", maxConnectionAge: 2s")].join("---")),
   );

@@ -75,13 +75,11 @@ function describeProxies(): void {
     await installGatewright(lab, { folder, replicas: 1, version: "0.1.0" });
     await grant();
     const parametersRef = { group: "config.aether.io", kind: "MeshConfig", name: "class", namespace: systemNamespace };
-    // Without the memory limit of the named defaults, a LimitRange can give one.
-    const metadata = { annotations: { "gatewright.dev/defaults": "none" } };
     await lab.kubectl([
       "patch",
       "gatewayclass/gatewright",
       "--type=merge",
-      `--patch=${JSON.stringify({ metadata, spec: { parametersRef } })}`,
+      `--patch=${JSON.stringify({ spec: { parametersRef } })}`,
     ]);
     place = await makePlace({ lab }, "shop");
     nodes = await words(
@@ -248,7 +246,8 @@ function describeProxies(): void {
   slow.it("know the memory limit that a LimitRange gives them", async () => {
     const limits = [{ type: "Container", default: { memory: "300Mi" } }];
     await place.apply({ apiVersion: "v1", kind: "LimitRange", metadata: { name: "small" }, spec: { limits } });
-    await configure({});
+    // Without the default limit, a LimitRange can give one.
+    await configure({ resources: { limits: { memory: "0" } } });
     await runs("ReplicaSet///true");
     const [address] = await words("get", "pods", of("steady"), "--output=jsonpath={.items[0].status.podIP}");
     await poll("the heap counts against the limit", async () => {

@@ -18,7 +18,7 @@ import { patienceMs } from "./support/case-places.ts";
 import { cartProbes, type Probe, probeDuring, untilAnswered } from "./support/closed-cart.ts";
 import { systemNamespace } from "./support/manifests.ts";
 import { account, backend, client, matches, shopOf } from "./support/mtls-shop.ts";
-import { buildReleasedVersion, type ReleasedVersion, releases } from "./support/released-version.ts";
+import { buildReleasedVersion, lastRelease, type ReleasedVersion } from "./support/released-version.ts";
 import {
   classWithMesh,
   deployRegistry,
@@ -85,7 +85,7 @@ spec: { targetRefs: [{ name: cart }], mtls: { callers: [${account("web")}, { typ
 const key = "-H 'x-api-key: right'";
 
 /** A lab in which the last release is installed by the commands of its own guide that contain `installer`. */
-function useInstallation(name: string, installer: string, configure: () => Promise<unknown>) {
+function useInstallation(name: string, installer: string, configure: () => Promise<unknown>, moreValues = {}) {
   const { lab, folder, startLab, removeLab } = ownLab(name);
   const closing = new AsyncDisposableStack();
   const { apply, field, programmed } = shopOf(lab);
@@ -108,11 +108,11 @@ function useInstallation(name: string, installer: string, configure: () => Promi
     ]);
 
   async function install(): Promise<void> {
-    released = await buildReleasedVersion((releases.at(-1) ?? assert.fail()).commit);
+    released = await buildReleasedVersion(lastRelease);
     earlier.checkout = released.folder;
     await lab.addImage({ match: "gatewright/released", ...released.image });
     await released.charts("release", `--image=${earlier.image}`, `--output=${earlier.files}`);
-    await writeFile(values, "{mesh: true, replicas: 1}");
+    await writeFile(values, JSON.stringify({ mesh: true, replicas: 1, ...moreValues }));
     const shown = (text: string) => shownIn("guides/install.md", text, released.folder);
     await guide.run(await shown("-f release/gateway-api-experimental-crds.yaml"), earlier);
     await lab.kubectl(["create", `--filename=${earlier.files}/extension-crds.yaml`]);
@@ -219,13 +219,16 @@ function describeKubectl(): void {
 }
 
 function describeHelm(): void {
-  const { lab, current, follow, runForEarlier } = useInstallation("upgrade-helm", "helm install", async () => {
+  const installation = useInstallation("upgrade-helm", "helm install", configure, { defaults: "0.8" });
+  const { lab, current, follow, runForEarlier } = installation;
+
+  async function configure(): Promise<void> {
     const [, meshConfig] = (await classWithMesh()).split("---");
     await lab.kubectl(["apply", "--filename=-"], meshConfig);
     await runForEarlier(await shownIn("reference/meshconfig.md", "kubectl patch gatewayclass"));
-  });
+  }
 
-  it("keeps its values, and a class that was patched", async () => {
+  it("keeps its values but `defaults`, and a class that was patched", async () => {
     await copyRelease(current.files, "0.9.0", current.image);
     await follow("upgrade=helm");
   });

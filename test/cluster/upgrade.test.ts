@@ -1,52 +1,54 @@
-// An upgrade with kubectl from each release that users have, by the commands of docs/guides/upgrade.md, under load.
+// An upgrade with kubectl from the last release and from the first, by the commands of docs/guides/upgrade.md, under load.
 import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import path from "node:path";
 import { supportedReleases } from "@gatewright/crd-types";
-import { copyRelease } from "../conformance/charts-command.ts";
+import { charts, copyRelease } from "../conformance/charts-command.ts";
 import { imageName, loadImage, waitUntilAccepted } from "../conformance/installation.ts";
 import { root } from "../examples/reader.ts";
 import type { UpOptions } from "../lab/index.ts";
 import { untilEstablished } from "../lab/testing/established.ts";
 import { describeInLab, slow } from "../lab/testing/lab-mode.ts";
 import { ownLab } from "../lab/testing/own-lab.ts";
+import { formerFilters, routesThatClose } from "../stored/former-behaviour.ts";
 import { poll } from "../support/wait.ts";
-import { patienceMs } from "./support/case-places.ts";
-import { describeFullBudget } from "./support/full-budget.ts";
+import { makePlace, patienceMs, type Place, says } from "./support/case-places.ts";
+import { type FormerClass, handMadeClass, openFormerClass } from "./support/former-class.ts";
 import { describeKeptInputs } from "./support/kept-inputs.ts";
-import { meshConfig, operatorRole, systemNamespace } from "./support/manifests.ts";
-import { buildReleasedVersion, type ReleasedVersion, releases } from "./support/released-version.ts";
-import { classWithMesh, type Guide, openGuide, upgradeCommands } from "./support/upgrade-guide.ts";
+import { gateway, meshConfig, route, systemNamespace } from "./support/manifests.ts";
+import { buildReleasedVersion, firstRelease, lastRelease, type ReleasedVersion } from "./support/released-version.ts";
+import {
+  classWithMesh,
+  type Guide,
+  openGuide,
+  operatorPods,
+  replacing,
+  upgradeCommands,
+} from "./support/upgrade-guide.ts";
 import { openShop, type UpgradedShop } from "./support/upgraded-shop.ts";
 
 describeInLab("an upgrade", function () {
   this.timeout(30 * 60_000);
-  const describeFor = (release: unknown) => (release === releases.at(-1) ? describe : slow.describe);
-  for (const each of releases) describeFor(each)(`from the release with ${each.title}`, () => describeUpgrade(each));
-  // Earlier releases saved no guards and no certificates.
-  for (const each of releases.slice(5))
-    describeFor(each)(`while the release with ${each.title} keeps a guard, a certificate and settings`, () =>
-      describeKeptInputs(each.commit),
-    );
-  slow.describe("of a namespace that fills its budget", () => describeFullBudget(releases[6].commit));
+  describe("from the last release", () => describeUpgrade(lastRelease));
+  describe("while the last release keeps a guard, a certificate and settings", describeKeptInputs);
+  slow.describe("that was an installation", describeNewInstallation);
+  slow.describe("from the first release", () => describeUpgrade(firstRelease));
   const kubernetes = supportedReleases.kubernetes.oldest;
-  slow.describe("on the oldest Kubernetes", () => describeUpgrade(releases[1], { kubernetes }));
-  slow.describe("into the mode for some namespaces", () => describeUpgrade(releases[1], {}, ["shop"]));
+  slow.describe("on the oldest Kubernetes", () => describeUpgrade(firstRelease, { kubernetes }));
+  slow.describe("into the mode for some namespaces", () => describeUpgrade(firstRelease, {}, ["shop"]));
 });
 
-function describeUpgrade(
-  { commit, hasWebhook, hasLogins, hasMarkedTables }: (typeof releases)[number],
-  options: UpOptions = {},
-  watchNamespaces: readonly string[] = [],
-): void {
+const releasedImage = "gatewright/released:0.1.0";
+
+function describeUpgrade(commit: string, options: UpOptions = {}, watchNamespaces: readonly string[] = []): void {
   const { lab, folder, startLab, removeLab } = ownLab("upgrade");
   const closing = new AsyncDisposableStack();
-  const earlier = { checkout: "", files: path.join(folder, "earlier"), image: "gatewright/released:0.1.0" };
-  // The filter chains of the releases before 0.5.0 cannot run today's routes.
-  const closesConnections = releases.slice(0, 5).some((each) => each.commit === commit);
+  const earlier = { checkout: "", files: path.join(folder, "earlier"), image: releasedImage };
+  const hasLogins = commit === lastRelease;
   let released: ReleasedVersion;
   let guide: Guide;
   let shop: UpgradedShop;
+  let former: FormerClass;
   const apply = (text: string) => lab.kubectl(["apply", "--server-side", "--filename=-"], text);
 
   before(async () => {
@@ -58,40 +60,33 @@ function describeUpgrade(
     await apply(await released.charts("crds", ...(hasLogins ? ["--channel=experimental", "--extension-crds"] : [])));
     await untilEstablished(lab);
     await apply(await released.charts("install", "--no-crds", `--image=${earlier.image}`));
-    // Since 0.4.0, the operator creates the class itself.
     await lab.kubectl(["wait", "--for=create", "gatewayclass/gatewright", "--timeout=240s"]);
     await waitUntilAccepted(lab, "gatewright");
 
     // The class as the docs show it. Its MeshConfig is another, since the files of a release have no mesh.
     const [gatewayClass = ""] = (await classWithMesh()).split("---");
     const settings = { ...meshConfig(), metadata: { name: "default", namespace: systemNamespace } };
-    // The operator of 0.6.0 owns the fields that it has given this MeshConfig.
-    const byForce = ["apply", "--server-side", "--force-conflicts", "--filename=-"];
-    await poll("the webhook answers", () => lab.kubectl(byForce, JSON.stringify(settings)), patienceMs);
+    await poll("the webhook answers", () => apply(JSON.stringify(settings)), patienceMs);
     await apply(gatewayClass);
     shop = await openShop(lab, { folder, hasLogins, hasBundles: options.kubernetes === undefined }, closing);
+    former = await openFormerClass(lab, shop.place, commit === firstRelease);
   });
   after(async () => {
     await closing.disposeAsync();
     await removeLab();
   });
 
-  const traffic = closesConnections ? "closes only open connections" : "fails no request";
-  it(`${traffic}, and keeps guards, settings, stored objects, the CA, Services and addresses`, async () => {
+  it("is announced by doctor, with the routes whose requests would change", () => former.assertDoctorWarns());
+
+  it("waits for consent, fails no request, and keeps guards, settings, stored objects, the CA and addresses", async () => {
     const image = `${imageName}:${await loadImage(lab, { version: "0.9.0" })}`;
     const isLimited = watchNamespaces.length > 0;
     if (isLimited) await writeFile(path.join(folder, "values.yaml"), JSON.stringify({ watchNamespaces }));
     else await copyRelease(folder, "0.9.0", image);
     const commands = await upgradeCommands(isLimited ? "upgrade=options" : "upgrade=files");
-    const settings = () =>
-      lab.kubectl([
-        "get",
-        "gatewayclasses",
-        "--output=jsonpath={.items[*].spec.parametersRef} {.items[*].metadata.annotations.gatewright\\.dev/defaults}",
-      ]);
-    const before = await settings();
-    await shop.changeRelease(() => guide.run(commands, { checkout: root, files: folder, image }), closesConnections);
-    assert.equal(await settings(), before);
+    const upgrade = () => guide.run(commands, { checkout: root, files: folder, image });
+    await shop.changeRelease(() => former.consentDuring(upgrade));
+    await former.assertRefuses();
     const secrets = lab.kubectl([
       "get",
       "secrets",
@@ -101,20 +96,54 @@ function describeUpgrade(
     await (isLimited ? assert.rejects(secrets, /forbidden/) : secrets);
   });
 
+  if (commit !== lastRelease) return;
   it("can be rolled back without a failed request or an open guard", async () => {
-    // The first build has neither a webhook nor files of a release.
-    if (hasWebhook) await released.charts("release", `--image=${earlier.image}`, `--output=${earlier.files}`);
-    await shop.changeRelease(async () => {
-      if (!hasMarkedTables)
-        await lab.kubectl([
-          "delete",
-          "deployment/gatewright",
-          `--namespace=${systemNamespace}`,
-          "--cascade=foreground",
-        ]);
-      if (hasWebhook) return await guide.run(await upgradeCommands("back=files"), earlier);
-      await apply(await released.charts("install", "--no-crds", "--gateway-class=", `--image=${earlier.image}`));
-      await lab.kubectl(["delete", "validatingwebhookconfiguration", operatorRole]);
+    await released.charts("release", `--image=${earlier.image}`, `--output=${earlier.files}`);
+    await shop.changeRelease(async () => guide.run(await upgradeCommands("back=files"), earlier));
+    await former.assertRefuses();
+  });
+}
+
+/** Its classes have no annotation that names their defaults. */
+function describeNewInstallation(): void {
+  const { lab, startLab, removeLab } = ownLab("upgrade-new");
+  const apply = (text: string) => lab.kubectl(["apply", "--server-side", "--filename=-"], text);
+  const system = (...args: readonly string[]) => lab.kubectl([`--namespace=${systemNamespace}`, ...args]);
+  const install = ["install", "--no-crds", "--replicas=1"];
+  let place: Place;
+
+  before(async () => {
+    await startLab({ maxGraceSeconds: 2 });
+    await apply(await charts("crds"));
+    await untilEstablished(lab);
+    await apply(await charts(...install, `--image=${imageName}:${await loadImage(lab, { version: "0.9.0" })}`));
+    await system("rollout", "status", operatorPods.name, "--timeout=240s");
+    place = await makePlace({ lab }, "shop");
+    await place.apply(meshConfig({ replicas: 1 }), gateway("former"), handMadeClass("unused"), ...formerFilters);
+    await place.serves("former");
+  });
+  after(removeLab);
+
+  it("needs no consent for a restart, even if it has saved nothing", async () => {
+    await replacing(lab, [operatorPods], async () => {
+      await system("scale", operatorPods.name, "--replicas=0");
+      await system("wait", "--for=delete", "pods", `--selector=${operatorPods.selector}`, "--timeout=120s");
+      await system("delete", "configmaps", "--selector=app.kubernetes.io/managed-by=gatewright");
+      await system("scale", operatorPods.name, "--replicas=1");
     });
+    // Only the leader writes a status, and it saves the settings first.
+    await place.apply(route("later", { gateway: "former" }));
+    await place.when("httproute/later", says("Accepted", "True"));
+  });
+
+  it("keeps the behaviour of its classes through a rollback, also of one without Gateways", async () => {
+    const released = await buildReleasedVersion(lastRelease);
+    await lab.addImage({ match: "gatewright/released", ...released.image });
+    const earlier = await released.charts(...install, "--gateway-class=", `--image=${releasedImage}`);
+    await replacing(lab, [operatorPods], () => apply(earlier));
+    const hasDefaults = "--for=jsonpath={.metadata.annotations.gatewright\\.dev/defaults}=0.8";
+    await lab.kubectl(["wait", hasDefaults, "gatewayclass/gatewright", "gatewayclass/unused", "--timeout=120s"]);
+    await place.apply(...routesThatClose);
+    await place.when("httproute/rewrite", says("Accepted", "False", "IncompatibleFilters"));
   });
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { parse, parseAllDocuments } from "yaml";
-import { buildReleasedVersion, releases } from "../cluster/support/released-version.ts";
+import { buildReleasedVersion, lastRelease } from "../cluster/support/released-version.ts";
 import { copyRelease } from "../conformance/charts-command.ts";
 import { imageName, loadImage, waitUntilAccepted } from "../conformance/installation.ts";
 import { blocksIn, root } from "../examples/reader.ts";
@@ -135,7 +135,7 @@ describe("the recipe for GitOps", function () {
   ) => assert.equal(await watch(wanted, work), 0);
 
   before(async () => {
-    const released = await buildReleasedVersion(releases.at(-1)?.commit ?? "");
+    const released = await buildReleasedVersion(lastRelease);
     await startLab();
     image = `${imageName}:${await loadImage(lab, { version: "test" })}`;
     await lab.addImage({ match: "gatewright/released", ...released.image });

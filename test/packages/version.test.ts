@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { parse } from "yaml";
-import { releases } from "../cluster/support/released-version.ts";
+import { lastRelease } from "../cluster/support/released-version.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
 const read = (...parts: readonly string[]) => readFileSync(path.join(root, ...parts), "utf8");
@@ -24,7 +24,7 @@ describe("the version", () => {
     assert.equal(/^## (.*)/m.exec(read("CHANGELOG.md"))?.[1], version));
 
   it("is not that of a release", () => {
-    const released = execFileSync("git", ["show", `${releases.at(-1)?.commit}:package.json`], { cwd: root });
+    const released = execFileSync("git", ["show", `${lastRelease}:package.json`], { cwd: root });
     assert.notEqual(
       JSON.parse(released.toString()).version,
       version,

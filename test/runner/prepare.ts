@@ -1,7 +1,7 @@
 // Downloads and builds what the tests use before any of them starts. So the user sees the progress, and no test spends
 // its time limit on a build.
 import path from "node:path";
-import { buildReleasedVersion, releases } from "../cluster/support/released-version.ts";
+import { buildReleasedVersion, firstRelease, lastRelease } from "../cluster/support/released-version.ts";
 import { buildSlowPrograms } from "../cluster/support/slow-programs.ts";
 import { unpackedImage } from "../conformance/unpacked-image.ts";
 import { buildPrograms, mustRun } from "../lab/index.ts";
@@ -24,7 +24,7 @@ export async function prepareTests(labs: typeof labMode, report: (line: string) 
   process.env[builtVariable] = "1";
   if (labs === "none") return;
   await unpackedImage(report);
-  for (const { commit } of labs === "all" ? releases : releases.slice(-1))
+  for (const commit of labs === "all" ? [firstRelease, lastRelease] : [lastRelease])
     await withProgress(`building the release ${commit.slice(0, 7)}, once`, () => buildReleasedVersion(commit));
   if (labs === "all") await buildSlowPrograms(report);
 }

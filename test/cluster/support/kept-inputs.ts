@@ -11,7 +11,7 @@ import { bareManifest } from "../../support/manifest.ts";
 import { makePlace, patienceMs, type Place, says } from "./case-places.ts";
 import { untilEachEnvoy } from "./each-envoy.ts";
 import { backend, gateway, httpsListener, meshConfig, route, secret, systemNamespace } from "./manifests.ts";
-import { buildReleasedVersion } from "./released-version.ts";
+import { buildReleasedVersion, lastRelease } from "./released-version.ts";
 import { operatorPods, replacing } from "./upgrade-guide.ts";
 
 const web = gateway("web", [httpsListener("*.example", "web")]);
@@ -39,7 +39,7 @@ const script = bareManifest("TrafficExtension", "deny", {
   lua: { inlineCode: 'function envoy_on_request(h) h:respond({[":status"] = "401"}, "") end' },
 });
 
-export function describeKeptInputs(commit: string): void {
+export function describeKeptInputs(): void {
   const { lab, startLab, removeLab } = ownLab("kept");
   const apply = (text: string) => lab.kubectl(["apply", "--server-side", "--force-conflicts", "--filename=-"], text);
   const system = (...args: readonly string[]) => lab.kubectl([`--namespace=${systemNamespace}`, ...args]);
@@ -76,7 +76,7 @@ export function describeKeptInputs(commit: string): void {
   }
 
   before(async () => {
-    const released = await buildReleasedVersion(commit);
+    const released = await buildReleasedVersion(lastRelease);
     await startLab({ maxGraceSeconds: 2 });
     await lab.addImage({ match: "gatewright/released", ...released.image });
     await apply((crds = await released.charts("crds", "--extension-crds")));
@@ -142,7 +142,7 @@ export function describeKeptInputs(commit: string): void {
     await shows(copies, /gatewright-guards-.*gatewright-guards-/);
     await replacing(lab, [operatorPods], () => apply(earlier));
     const guarded = { later: "403", kept: "403", scripted: "401", lost: "200" };
-    // The rollback starts new Envoys, and 0.5.0 serves none until the class's MeshConfig is back.
+    // The rollback starts new Envoys.
     await answers(guarded, true);
     await shows(() => system("get", "gatewayclass/gatewright", "--output=json"), /keep their last valid parameters/);
     await apply(JSON.stringify(settings));

@@ -52,11 +52,11 @@ export function describeKeptSettings(lab: Lab, folder: string, enrol: () => Prom
       await applyAsAdmin(printed, "--server-side");
       await nodesFollow();
     });
-    // An earlier operator would not restore the reference, so the class must not have changed even for a moment.
+    // The operator has had nothing to restore.
     assert.equal(await generation(), before);
   });
 
-  it("through the class of an earlier release's files, which removes the reference", async () => {
+  it("through a class that is applied without the reference", async () => {
     const bare = (await classWithMesh()).replace(/ *parametersRef[^]*/, "");
     await probeDuring(lab, probes, async () => {
       await applyAsAdmin(bare, "--server-side");

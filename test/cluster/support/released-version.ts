@@ -1,4 +1,4 @@
-// The releases that users have, built from their sources. The first time takes some minutes.
+// The releases from which upgrades are tested, built from their sources. The first time takes some minutes.
 import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import { mustRun } from "../../lab/index.ts";
@@ -6,72 +6,9 @@ import { sharedCacheFolder } from "../../support/cache-folders.ts";
 import { fromSources } from "../../support/commands.ts";
 import { makeOnce } from "../../support/make-once.ts";
 
-/** Oldest first. */
-export const releases = [
-  {
-    title: "an entry for each filter",
-    commit: "e5c5bc8004f117a72d34093ebd75a67e127b1a16",
-    hasWebhook: false,
-    hasLogins: false,
-    hasMarkedTables: false,
-  },
-  {
-    title: "42 slots",
-    commit: "eefb9af0738bc6acd6dfe1f2d0615498db674aab",
-    hasWebhook: true,
-    hasLogins: false,
-    hasMarkedTables: false,
-  },
-  {
-    title: "logins and modules",
-    commit: "a24eb1e54b79b76e02fc5cca2039ad654017d9c7",
-    hasWebhook: true,
-    hasLogins: true,
-    hasMarkedTables: true,
-  },
-  {
-    title: "mTLS in the mesh",
-    commit: "5a5d26bd8f47bb2004ea0b1349848e8dd47b960c",
-    hasWebhook: true,
-    hasLogins: true,
-    hasMarkedTables: true,
-  },
-  {
-    title: "exceptions and saved settings",
-    commit: "b5248e79925502f6abb4d4eab66d0a39df13d201",
-    hasWebhook: true,
-    hasLogins: true,
-    hasMarkedTables: true,
-  },
-  {
-    title: "required and saved guards",
-    commit: "81db5ab75a13b21b8e3c1542b590ecd6a21b8554",
-    hasWebhook: true,
-    hasLogins: true,
-    hasMarkedTables: true,
-  },
-  {
-    title: "budgets and one memory",
-    commit: "2114fae89ff87db6e61e3fa029f8e6c232d7763d",
-    hasWebhook: true,
-    hasLogins: true,
-    hasMarkedTables: true,
-  },
-  {
-    title: "named defaults",
-    commit: "31439cea99e80c8cd44b11ad404acb20b2d2ac6f",
-    hasWebhook: true,
-    hasLogins: true,
-    hasMarkedTables: true,
-  },
-  {
-    title: "middleware and owners of hosts",
-    commit: "1ee5108a06c4487119d2531febb3a0ce9921e87c",
-    hasWebhook: true,
-    hasLogins: true,
-    hasMarkedTables: true,
-  },
-] as const;
+export const firstRelease = "e5c5bc8004f117a72d34093ebd75a67e127b1a16";
+/** The only one to which a rollback goes. For those in between, test/stored has what they store. */
+export const lastRelease = "1ee5108a06c4487119d2531febb3a0ce9921e87c";
 
 const projectRoot = path.resolve(import.meta.dirname, "../../..");
 

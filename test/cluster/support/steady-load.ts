@@ -15,16 +15,10 @@ export type SteadyTarget = Omit<SteadyOptions, "authority"> & {
 };
 
 export type SteadyLoad = {
-  /**
-   * Every request that is sent while the work is done must be answered with 200. Returns how many were. With
-   * `closesConnections`, those on connections that were open before may get 421 instead.
-   */
-  readonly steadily: (work: () => Promise<unknown>, closesConnections?: boolean) => Promise<number>;
+  /** Every request that is sent while the work is done must be answered with 200. Returns how many were. */
+  readonly steadily: (work: () => Promise<unknown>) => Promise<number>;
   readonly close: () => Promise<void>;
 };
-
-/** A connection counts as new, but may have been accepted just before Envoy replaced its filter chain. */
-const maxJustOpened = 2;
 
 export async function startSteadyLoad(lab: Lab, { certificate, folder, ...target }: SteadyTarget): Promise<SteadyLoad> {
   const authority = path.join(folder, `${target.host}.crt`);
@@ -32,7 +26,7 @@ export async function startSteadyLoad(lab: Lab, { certificate, folder, ...target
   const script = path.join(import.meta.dirname, "steady-client.ts");
   const client = await startAskedProgram<SteadyCommand, SteadyResult>(lab, script, { ...target, authority });
   return {
-    steadily: async (work, closesConnections = false) => {
+    steadily: async (work) => {
       // Discard earlier failures.
       await client.ask({ isCounted: true });
       const startedMs = Date.now();
@@ -41,10 +35,11 @@ export async function startSteadyLoad(lab: Lab, { certificate, folder, ...target
         (error: unknown) => ({ error }),
       );
       const { answered, failures } = await client.ask({ isCounted: false });
-      const misdirected = closesConnections ? failures.filter((each) => each.includes(": status 421 ")) : [];
-      const failed = failures.filter((each) => !misdirected.includes(each));
-      assert.deepEqual(failed, [], [`requests failed between ${startedMs} and ${Date.now()}:`, ...failed].join("\n"));
-      assert.ok(misdirected.filter((each) => each.includes(", new")).length <= maxJustOpened, misdirected.join("\n"));
+      assert.deepEqual(
+        failures,
+        [],
+        [`requests failed between ${startedMs} and ${Date.now()}:`, ...failures].join("\n"),
+      );
       if (problem !== undefined) throw problem.error;
       assert.ok(answered > 0, "nobody asked");
       return answered;

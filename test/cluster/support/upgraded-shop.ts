@@ -97,10 +97,9 @@ export type UpgradedShop = {
   readonly address: string;
   /**
    * Runs work that installs another release. Fails if a request fails or passes a guard meanwhile, or if the new
-   * operator and new Envoys lack something that was stored. Returns the number of requests. See `steadily` for
-   * `closesConnections`.
+   * operator and new Envoys lack something that was stored. Returns the number of requests.
    */
-  readonly changeRelease: (work: () => Promise<unknown>, closesConnections?: boolean) => Promise<number>;
+  readonly changeRelease: (work: () => Promise<unknown>) => Promise<number>;
 };
 
 /** The class must refer to the MeshConfig `default`. `closing` gets what must be stopped in the end. */
@@ -141,7 +140,7 @@ export async function openShop(
 
   async function replaceAll(work: () => Promise<unknown>): Promise<void> {
     const name = `later-${++changes}`;
-    // Envoy's bootstrap differs from that of each earlier release, so the operator itself must replace the pods.
+    // The pods differ between the releases, so the operator itself must replace them.
     await replacing(lab, [envoyPods], async () => {
       await replacing(lab, [operatorPods], work);
       await place.apply(route(name, { gateway: "steady" }));
@@ -154,9 +153,9 @@ export async function openShop(
   return {
     place,
     address,
-    changeRelease: async (work, closesConnections) => {
+    changeRelease: async (work) => {
       const before = await lasting();
-      const answered = await load.steadily(() => replaceAll(work), closesConnections);
+      const answered = await load.steadily(() => replaceAll(work));
       assert.deepEqual(await lasting(), before);
       await state?.assertOpens();
       for (const { metadata } of filters) await place.when(`httpfilter/${metadata.name}`, says("Accepted", "True"));
