@@ -5,6 +5,7 @@ export type CommandResult = { readonly code: number; readonly stdout: string; re
 
 export type CommandOptions = {
   readonly input?: string;
+  readonly cwd?: string;
   readonly env?: NodeJS.ProcessEnv;
   readonly signal?: AbortSignal;
 };
@@ -12,11 +13,11 @@ export type CommandOptions = {
 /** Runs a command until it exits, with any code. Rejects only if it cannot start. */
 export const runCommand = (
   command: readonly string[],
-  { input = "", env, signal }: CommandOptions = {},
+  { input = "", cwd, env, signal }: CommandOptions = {},
 ): Promise<CommandResult> =>
   new Promise((resolve, reject) => {
     const [program = "", ...args] = command;
-    const child = spawn(program, args, { ...(env && { env }), ...(signal && { signal }) });
+    const child = spawn(program, args, { cwd, ...(env && { env }), ...(signal && { signal }) });
     let stdout = "";
     let stderr = "";
     child.stdout.setEncoding("utf8").on("data", (text: string) => (stdout += text));
