@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import { filterRef } from "../../../../../test/support/manifest.ts";
-import type { Cluster, ForwardAction, Route, RouteExtension } from "../../../core/ir/index.ts";
+import type { Cluster, ForwardAction, RouteExtension } from "../../../core/ir/index.ts";
 import type { References } from "../references.ts";
 import { translateRule } from "./rule.ts";
 import { describeProblem } from "../../problem.ts";
