@@ -20,7 +20,7 @@ export const allTests = ["*/src/**/*.test.ts", "examples/*/*.test.ts", "test/**/
 /** Folders, and the tests of features that only translate and have few tests beside their sources. */
 const quickTests = [
   /^[^/]+\/src\//,
-  /^test\/(golden|review|docs|demo)\//,
+  /^test\/(golden|review|docs|demo|stored)\//,
   /^test\/feature\/(failover|inference-pool|mtls|shared-backends|skipped-logins|split-tables|typed-forms)\./,
 ];
 
