@@ -12,10 +12,12 @@ const replace = { gatewayOverrides: "Replace" } as const;
 const of060 = { extensionFilters: { ordering: "AsWritten" }, gatewayOverrides: "Merge" };
 
 type Listed = { readonly kind: string; readonly metadata: object };
-const owner = (kind: string, metadata: object = {}, more: object = {}): Listed => ({
+const owner = (kind: string, metadata: object = {}, more: object = {}) => ({
   kind,
   metadata: { name: "c", ...metadata },
-  ...{ spec: { controllerName, parametersRef: { name: "m" } }, status: accepted(), ...more },
+  spec: { controllerName, parametersRef: { name: "m" } },
+  status: accepted(),
+  ...more,
 });
 const gatewayClass = (metadata?: object, more?: object) => owner("GatewayClass", metadata, more);
 const gateway = (metadata: object = {}, status: object = { ...accepted(), listeners: [] }) => ({

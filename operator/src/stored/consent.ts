@@ -115,18 +115,9 @@ function compareBehaviour(
   });
   if (hadDefaults && had.length === 0) return undefined;
   const stillStated = had.filter(({ path, value }) => fieldAt(config ? config.spec : settings, ...path) === value);
-  const lacksAnnotation = !hadDefaults && object?.metadata.annotations?.[defaultsAnnotation] !== currentDefaults;
-  const { namespace } = config?.metadata ?? copy?.metadata ?? {};
   const steps = [
-    ...(lacksAnnotation && object === undefined ? [`create the ${kind} ${name} again`] : []),
-    ...(lacksAnnotation
-      ? [`kubectl annotate ${kind.toLowerCase()} ${name} ${defaultsAnnotation}=${currentDefaults} --overwrite`]
-      : []),
-    ...stillStated.map(({ path, removal }) =>
-      config
-        ? `kubectl -n ${namespace} patch meshconfig ${configName} --type=merge -p '${JSON.stringify({ spec: removal })}'`
-        : `create the MeshConfig ${namespace}/${configName} without spec.${path.join(".")}`,
-    ),
+    ...(hadDefaults ? [] : stepsToAnnotate({ kind, name, object })),
+    ...stillStated.map((each) => stepToRemove(each, config, copy)),
   ];
   const hadValue = (wanted: string) => had.some(({ value }) => value === wanted);
   return {
@@ -138,6 +129,23 @@ function compareBehaviour(
     hadReplacement: hadValue("Replace"),
     steps,
   };
+}
+
+function stepsToAnnotate({ kind, name, object }: Omit<Examined, "copy">): readonly string[] {
+  if (object?.metadata.annotations?.[defaultsAnnotation] === currentDefaults) return [];
+  const command = `kubectl annotate ${kind.toLowerCase()} ${name} ${defaultsAnnotation}=${currentDefaults} --overwrite`;
+  return object === undefined ? [`create the ${kind} ${name} again`, command] : [command];
+}
+
+function stepToRemove(
+  { path, removal }: (typeof formerBehaviours)[number],
+  config: MeshConfig | undefined,
+  copy: SettingsCopy | undefined,
+): string {
+  const { namespace, name } = config?.metadata ?? copy?.metadata ?? {};
+  return config
+    ? `kubectl -n ${namespace} patch meshconfig ${name} --type=merge -p '${JSON.stringify({ spec: removal })}'`
+    : `create the MeshConfig ${namespace}/${name} without spec.${path.join(".")}`;
 }
 
 /** A class that is refused now may still serve its Gateways. The API server's default for the status is Unknown. */

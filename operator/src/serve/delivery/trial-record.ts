@@ -35,7 +35,7 @@ export type ServedRevision = Revision & {
   readonly file?: string;
   /** Why the revision serves without a trial. */
   readonly untried?: string;
-  /** The trials of a dynamic module's builds, by CPU architecture. Earlier releases tried only the class's. */
+  /** The trials of a dynamic module's builds, by CPU architecture. Without it, only the class's was tried. */
   readonly processors?: Readonly<Record<string, TrialVerdict>>;
 };
 
@@ -59,7 +59,7 @@ export type TrialVerdict = { readonly failure?: ModuleFailure; readonly untried?
 export type TrialRecord = {
   /** The edit of the extension that the writer of this record knew. */
   readonly edit?: string;
-  /** The extension's uid. Earlier releases did not record it. */
+  /** The extension's uid. A record without it holds for any extension of its name. */
   readonly uid?: string;
   /** Whether the writer of this record runs a trial, or has queued one. */
   readonly isTrying?: boolean;
