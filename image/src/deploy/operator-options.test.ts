@@ -36,6 +36,11 @@ describe("the options of an installed operator", () => {
   it("are not lost by a new image, or by leaving the class to the operator", () =>
     assert.deepEqual(optionsLostByUpgrade(deploymentOf("", "old", false), next), []));
 
+  it("are not lost if the installed operator has its namespace in the flag --namespace", () => {
+    const installed = JSON.stringify(next).replace("--operator-namespace=", "--namespace=");
+    assert.deepEqual(optionsLostByUpgrade(JSON.parse(installed), next), []);
+  });
+
   for (const [values, lost] of Object.entries({
     "mesh: true": "--mesh-namespace=system-mesh",
     "watchNamespaces: [shop]": "--watch-namespaces=shop",
