@@ -71,8 +71,8 @@ describe("a construct of gatewright-codegen", () => {
     assert.deepEqual(synthesize({ url: "example.com" }).warnings, [
       'warning: [shop/pool] spec.url: Invalid value: "example.com": must be a URL',
     ]);
-    assert.equal(synthesize({ size: 0 }, { strict: true }).warnings.length, 1);
-    assert.throws(() => synthesize({ size: 0 }, { strict: "all" }), /\[shop\/pool\] spec\.size: Invalid value: 0/);
+    for (const strict of [true, "all"])
+      assert.throws(() => synthesize({ size: 0 }, { strict }), /\[shop\/pool\] spec\.size: Invalid value: 0/);
     assert.deepEqual(synthesize({ size: 0 }, false).warnings, []);
   });
 

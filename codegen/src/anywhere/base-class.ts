@@ -88,7 +88,7 @@ export abstract class KubernetesObject<Props extends { readonly metadata?: ApiOb
     const text = JSON.stringify(manifest);
     if (settings === false || text === this.#lastChecked) return manifest;
     const problems = problemsOf(manifest).map((message) => "[" + this.node.path + "] " + message);
-    if (problems.length > 0 && settings?.strict === "all") throw new Error(problems.join("\n"));
+    if (problems.length > 0 && [true, "all"].includes(settings?.strict)) throw new Error(problems.join("\n"));
     for (const problem of problems) console.warn("warning: " + problem);
     this.#lastChecked = text;
     return manifest;
