@@ -3,8 +3,7 @@
 export type Wheel = { readonly platform: string; readonly sha256: string; readonly megabytes: number };
 
 /** These files record what was measured or released, so they keep their version. */
-const historicalFiles =
-  /^(docs\/performance\/|test\/packages\/released\/|CHANGELOG\.md$|packaging\/src\/envoy-update\.test\.ts$)/;
+const historicalFiles = /^(docs\/performance\/|CHANGELOG\.md$|packaging\/src\/envoy-update\.test\.ts$)/;
 
 /** These pages say which version to install. On other pages, a bare version records what something was tested with. */
 const installGuides = new Set([
