@@ -32,6 +32,14 @@ describe("the imported access log", () => {
     ]);
   });
 
+  it("is switched off if the controller has none", () => {
+    const ingresses = objectsOf({ ingresses: [{ host: "a.example" }], config: { "disable-access-log": "true" } });
+    const { files } = importObjects(parseObjects(toYaml(ingresses)), usualOptions);
+    assert.deepEqual(ofLogs([...files.values()].flatMap(parseDocuments), "enabled"), [false]);
+    const { documents = [] } = goldenCases("envoy-gateway").find(({ name }) => name === "gateway") ?? {};
+    assert.deepEqual(ofLogs(importDocuments(documents).manifests, "enabled"), [false]);
+  });
+
   it("has only errors if Envoy Gateway logs nothing else", () => {
     const errors = { matches: ["response.code >= 500"] };
     assert.deepEqual(selectionFor([errors]), [{ errors: true }]);

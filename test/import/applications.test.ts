@@ -20,6 +20,9 @@ describe("import: settings for applications", () => {
     assert.doesNotMatch(JSON.stringify(settingsFor([{}], "keep")), /repeatedSlashes/);
   });
 
+  it("redirects escaped slashes on request, although a class keeps them by default", () =>
+    assert.partialDeepStrictEqual(settingsFor([{}]), { paths: { escapedSlashes: "UnescapeAndRedirect" } }));
+
   it("gives cookies the attributes on which all Ingresses with sessions agree", () => {
     const lax = { affinity: "cookie", "session-cookie-samesite": "Lax", "session-cookie-secure": "true" };
     const sessionCookies = { secure: "Always", sameSite: "Lax" };

@@ -55,6 +55,12 @@ describe("the import from Envoy Gateway with several teams", function () {
       assert.match(run(objects, `${question}: except`).written("HTTPFilter"), /except/);
     });
 
+  it("asks before the Gateway's login gets the health checks of a load balancer", () => {
+    const probed = [gateway(), policy("ClientTrafficPolicy", "infra/gw", { healthCheck: { path: "/up" } }, "Gateway")];
+    assert.deepEqual(run(probed).open, []);
+    assert.deepEqual(run([...probed, login]).open, ["ClientTrafficPolicy/infra/gw/healthCheck"]);
+  });
+
   it("names a route in the exception if one policy has all its rules, whatever they match", () => {
     const rules = [{ matches: [{ path: { value: "/a" }, headers: [{ name: "x-kind", value: "hook" }] }] }, {}];
     const own = object(api, "HTTPRoute", "infra/own", { parentRefs: [parentRef], hostnames: ["own.example"], rules });

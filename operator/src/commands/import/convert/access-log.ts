@@ -27,10 +27,10 @@ const logCommandOperators: ReadonlyMap<string, string> = new Map(
 
 const maxExceptedRoutes = 64;
 
-export function convertAccessLog(conversion: NginxConversion): AccessLog | undefined {
+export function convertAccessLog(conversion: NginxConversion): AccessLog {
   const { controller, notes, unlogged } = conversion;
   if (isConfigEnabled(controller, "disable-access-log") || isConfigEnabled(controller, "disable-http-access-log"))
-    return undefined;
+    return { enabled: false };
   if (unlogged.length > maxExceptedRoutes)
     notes.add(
       { topic: "enable-access-log" },

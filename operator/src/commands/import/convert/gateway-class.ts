@@ -11,7 +11,6 @@ import { geoIPDatabases } from "./geoip.ts";
 import { configGroup, createManifest, gatewayFile, joinObjectName } from "./output.ts";
 import { formatSeconds, type NginxConversion } from "./scope.ts";
 
-const envoyFilterName = (name: string): string => `envoy.filters.http.${name}`;
 const maxTrustedRanges = 64;
 
 /** Adds the GatewayClass and its MeshConfig. Returns the name of the class. */
@@ -20,7 +19,7 @@ export function addNginxGatewayClass(conversion: NginxConversion): string {
   const service = convertLoadBalancer(conversion);
   const slashes = notes.ask(
     { topic: "escaped-slashes", difference: "escaped-slashes" },
-    "nginx passes %2F in paths on, which GitLab and npm registries need; Gatewright redirects to the path with %2F decoded to /",
+    "nginx passes %2F in paths on, which GitLab and npm registries need; until you decide, the class redirects to the path with %2F decoded to /",
     {
       redirect: "redirect",
       keep: "pass it on; /api%2Fx then matches the rule for /api only if that has guards",
@@ -32,17 +31,17 @@ export function addNginxGatewayClass(conversion: NginxConversion): string {
   const geoIP = geoIPDatabases(conversion);
   const spec: MeshConfigSpec = {
     clients: { ...convertClientPolicy(controller), ...sessionCookiesOf(conversion) },
-    extensionFilters: {
-      // The order in which nginx runs the equivalent directives.
-      order: ["local_ratelimit", "rbac", "basic_auth"].map(envoyFilterName),
-      ...(needs.has("fault") && { allowed: [...defaultExtensionFilters, envoyFilterName("fault")] }),
+    ...(needs.has("fault") && {
+      extensionFilters: { allowed: [...defaultExtensionFilters, "envoy.filters.http.fault"] },
+    }),
+    paths: {
+      escapedSlashes: slashes === "keep" || slashes === "keep-all" ? "KeepUnchanged" : "UnescapeAndRedirect",
+      ...(slashes === "keep-all" && { repeatedSlashes: "KeepUnchanged" }),
     },
-    ...(slashes === "keep" && { paths: { escapedSlashes: "KeepUnchanged" } }),
-    ...(slashes === "keep-all" && { paths: { escapedSlashes: "KeepUnchanged", repeatedSlashes: "KeepUnchanged" } }),
     ...(needs.has("unverified TLS") && { backends: { unverifiedTLS: "Allow" } }),
     ...(service && { proxy: { service } }),
     ...(geoIP && { geoIP }),
-    ...(accessLog && { telemetry: { accessLog } }),
+    telemetry: { accessLog },
   };
   const metadata = { name: joinObjectName(`gatewright-${controller.className}`), namespace: options.rootNamespace };
   const parametersRef = { group: configGroup, kind: "MeshConfig", ...metadata };
@@ -131,7 +130,7 @@ const untestedDifferences = {
   "forwarding-headers":
     "Services get no X-Original-Forwarded-For or -Host, but X-Envoy-External-Address; X-Request-ID is a UUID, and the names of headers that the Gateway sets are in lower case",
   "own-answers":
-    "the Gateway's own errors and redirects have a short text or no body, not the HTML page of nginx; clients.errorPage gives browsers a page",
+    "the Gateway's own errors and redirects have a short text or no body, not the HTML page of nginx; browsers get Gatewright's page for errors",
 };
 
 function noteDifferences({ notes, controller }: NginxConversion, keepsSlashes: boolean): void {

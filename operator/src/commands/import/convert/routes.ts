@@ -149,10 +149,7 @@ function addPassthrough(conversion: NginxConversion, server: NginxServer, { http
   );
 }
 
-/**
- * The purposes of HTTPFilters, in the order in which they must run. The filter for `access` is an
- * `rbac`.
- */
+/** The purposes of HTTPFilters, in the order in which they must run. The filter for `access` is an `rbac`. */
 const filterOrder = ["errors", "geoip", "auth", "rate", "access", "blocked", "login", "body", "not-found", "headers"];
 
 function filterRank(filter: ConvertedFilter): number {

@@ -9,7 +9,7 @@ import { undefinedIfEmpty, withoutUndefined } from "./field.ts";
 /** The imported Gateways get a class of their own, so that what it allows does not apply to other Gateways. */
 export const importedClass = "gatewright-imported";
 
-/** The order in which Envoy Gateway runs these filters. */
+/** The order in which Envoy Gateway runs these filters. Here it holds within each phase. */
 const envoyGatewayFilterOrder = [
   "health_check",
   "fault",

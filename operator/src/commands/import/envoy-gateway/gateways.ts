@@ -26,8 +26,8 @@ import type { SourceListener } from "./topology.ts";
 
 /** The defaults of Envoy Gateway that differ from ours. */
 const envoyGatewayDefaults = {
-  clients: { headersWithUnderscores: "Reject" },
-  proxy: { drainSeconds: 60 },
+  clients: { headersWithUnderscores: "Reject", errorPage: false },
+  paths: { escapedSlashes: "UnescapeAndRedirect" },
 };
 const tlsDefaults = { clients: { tls: { sessionResumption: "Disabled" } } };
 

@@ -21,7 +21,7 @@ import { readPolicies } from "./policies.ts";
 import { configuresLoadBalancer, noteConfigurationFiles } from "./proxies.ts";
 import { attachScriptName, buildAttachScript, copyRoute } from "./routes.ts";
 import { securityConverters } from "./security.ts";
-import { noteStackedPolicies } from "./stacked-policies.ts";
+import { confirmGuardedHealthChecks, noteStackedPolicies } from "./stacked-policies.ts";
 import { envoyGatewayGroup, isEnvoyGatewayClass, readTopology, type SourceRoute } from "./topology.ts";
 import { backendTrafficConverters, clientTrafficConverters, extensionConverters } from "./traffic.ts";
 import { createFieldVerdicts } from "./verdicts.ts";
@@ -116,6 +116,7 @@ export function importEnvoyGateway(input: readonly SourceObject[], options: Envo
   const routing = new Map(gateways.map((gateway) => [gateway, convertGateway(context, gateway, client, backend)]));
   for (const policies of [security, backend, client, extensions]) attachPolicyFilters(context, policies);
   noteStackedPolicies(context, [security, backend]);
+  confirmGuardedHealthChecks(context, client, security);
   for (const route of routes) if (route.isCopied) copyRoute(conversion, route);
   for (const route of routes) noteHeaderCommands(conversion, route.rules);
   noteTrustBundles(conversion);

@@ -1,5 +1,5 @@
-// Reports what changes where both a route and its Gateway have a policy. In Envoy Gateway, a request passes a single
-// list of filters. In Gatewright, it passes those of its Gateway, and then those of its route.
+// Reports what changes where a request meets several policies. In Envoy Gateway, it passes a single list of filters. In
+// Gatewright, it passes those of its Gateway, and then those of its route, each in phases.
 import { describeObject, type PolicyFilter } from "./conversion.ts";
 import type { AttachingConversion } from "./attachment.ts";
 import type { PolicyIndex } from "./policies.ts";
@@ -89,4 +89,25 @@ export function noteStackedPolicies(
             );
         }
       }
+}
+
+/** The features whose phase can come before that of a health check. */
+const checksOfClients = /^(extAuth|apiKeyAuth|basicAuth|oidc|jwt|authorization)$/;
+
+/** Envoy Gateway answers health checks before all guards, so a load balancer may lack what these ask for. */
+export function confirmGuardedHealthChecks(
+  { listeners, notes }: AttachingConversion,
+  client: PolicyIndex,
+  security: PolicyIndex,
+): void {
+  for (const listener of listeners.filter(({ isHttp }) => isHttp)) {
+    const filtersAt = ({ filtersOf, above }: PolicyIndex) => filtersOf([above(listener) ?? []].flat());
+    const check = filtersAt(client).find(({ field }) => field.feature === "healthCheck");
+    const guard = filtersAt(security).find(({ field }) => checksOfClients.test(field.feature));
+    if (check && guard)
+      notes.confirm(
+        check.field.subject,
+        `${guard.field.feature} of ${describeObject(guard.field.source)} may refuse these requests first: let your load balancer check a listener without guards, or only connect`,
+      );
+  }
 }

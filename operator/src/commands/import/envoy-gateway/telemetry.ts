@@ -141,7 +141,7 @@ export const convertTelemetry = (
   field: SpecField,
 ): Fields => ({
   accessLog: field.at("accessLog.disable").isTrue
-    ? undefined
+    ? { enabled: false }
     : convertAccessLogSettings(conversion, gateway, field.at("accessLog.settings")),
   tracing: convertTracing(conversion, gateway, field.at("tracing")),
 });
