@@ -1,5 +1,6 @@
 // Objects in (`gatewayapi/*.in.yaml`, and beside them a document of `kind: Case`), IR and statuses out (`gatewayapi/*.out.yaml`).
 import assert from "node:assert/strict";
+import { isDeepStrictEqual } from "node:util";
 import {
   filtersOfRule,
   type Ir,
@@ -7,6 +8,7 @@ import {
   parseListenerKey,
   type RouteAction,
 } from "../../operator/src/core/ir/index.ts";
+import { fieldsOf } from "../../operator/src/core/lib/index.ts";
 import { isEnvoyFilter } from "../../operator/src/filters/index.ts";
 import { createXdsTables, staticConfig } from "../../operator/src/xds/index.ts";
 import { brokenRules } from "../support/envoy-rules.ts";
@@ -17,11 +19,29 @@ import { conditionsIn, dumpTranslation } from "../support/translation-dump.ts";
 
 const cases = goldenCases("gatewayapi");
 
+/** This case shows the default settings. The others show a group of settings only if it differs from them. */
+const plainCase = "http-basic";
+const settingsByTable = { proxies: ["deployment", "clients", "namespaceBudget"], listeners: ["clients", "accessLog"] };
+
+function dumpCase(name: string) {
+  const dump = { ...dumpTranslation(openCase(cases.find((each) => each.name === name)?.documents ?? [])) };
+  if (name === plainCase) return dump;
+  plainDump ??= dumpCase(plainCase);
+  for (const [table, groups] of Object.entries(settingsByTable)) {
+    const defaults = fieldsOf(Object.values(fieldsOf(plainDump[table]))[0]);
+    for (const entry of Object.values(fieldsOf(dump[table])).map(fieldsOf))
+      for (const group of groups)
+        if (isDeepStrictEqual(entry[group], defaults[group])) Object.assign(entry, { [group]: undefined });
+        else if (entry[group] === undefined) Object.assign(entry, { [group]: "none" });
+  }
+  return dump;
+}
+let plainDump: Record<string, unknown> | undefined;
+
 describe("golden: gatewayapi", function () {
   this.timeout(120_000);
 
-  for (const { name, documents } of cases)
-    it(name, () => checkGolden("gatewayapi", name, dumpTranslation(openCase(documents))));
+  for (const { name } of cases) it(name, () => checkGolden("gatewayapi", name, dumpCase(name)));
 
   it("has no outputs left over", () => checkOrphans("gatewayapi"));
 

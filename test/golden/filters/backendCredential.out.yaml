@@ -150,9 +150,7 @@ each spec:
         name: envoy.clusters.aggregate
         typed_config:
           "@type": ClusterConfig
-          clusters:
-            - gatewright-providers
-            - shop/server|80|tokens
+          clusters.0: gatewright-providers
     cluster shop/app|80|credentials-cbb82ebe:
       "@type": Cluster
       type: EDS
@@ -261,7 +259,7 @@ each spec:
 the last spec with except:
   HTTPFilter Accepted: True Accepted
   HTTPRoute Accepted: (as in backendCredential, f491779b)
-  cluster gatewright-providers|shop/filter/credential-8c59e964c1: (as in backendCredential, aea16fb9)
+  cluster gatewright-providers|shop/filter/credential-8c59e964c1: (as in backendCredential, 1762131b)
   cluster shop/app|80|credentials-cbb82ebe:
     "@type": Cluster
     type: EDS

@@ -1,7 +1,6 @@
 each spec:
   - HTTPFilter Accepted: True Accepted
     HTTPRoute Accepted: "True Accepted spec.rules[0].backendRefs: has no effect together with directResponse: no request is forwarded"
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
     virtualHost shop/web|80+fast+host/shop.example.com:
       routes.0:
@@ -13,7 +12,6 @@ each spec:
     endpoint shop/app|80: (removed)
   - HTTPFilter Accepted: True Accepted
     HTTPRoute Accepted: (as in directResponse, 29a4f875)
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     virtualHost shop/web|80+fast+host/shop.example.com:
       routes.0:
@@ -36,7 +34,6 @@ each spec:
     endpoint shop/app|80: (removed)
 the last spec with except:
   HTTPFilter Accepted: True Accepted
-  HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
   virtualHost shop/web|80+fast+host/shop.example.com:
     routes:

@@ -1,6 +1,5 @@
 each spec:
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
     cluster shop/server|80:
       "@type": Cluster
@@ -84,7 +83,6 @@ each spec:
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
     cluster shop/server|80: (as in errorPages, e6f3f857)
     endpoint shop/server|80: (as in errorPages, 12bc4004)
@@ -119,7 +117,6 @@ each spec:
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
     cluster shop/server|80: (as in errorPages, e6f3f857)
     endpoint shop/server|80: (as in errorPages, 12bc4004)

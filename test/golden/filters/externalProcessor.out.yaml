@@ -1,6 +1,5 @@
 each spec:
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     cluster shop/server|80|h2c+processor:
       "@type": Cluster
@@ -85,7 +84,6 @@ each spec:
   - HTTPFilter Accepted: True Accepted at shop/web, each request with this buffer from a rule of shop to Service shop/app can buffer 1 MiB, so
       512 at a time fit into a namespace's budget of 512 MiB; further requests get 503; use a smaller buffer, set circuitBreaker.maxRequests
       in a ServicePolicy, or change spec.namespaceBudget.bufferedBytes of the class
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     cluster shop/app|80|buffer-1048576-shop:
       "@type": Cluster
@@ -257,7 +255,6 @@ each spec:
     endpoint shop/app|80: (removed)
 the last spec with except:
   HTTPFilter Accepted: (as in externalProcessor, a8f3babd)
-  HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
   cluster shop/app|80|buffer-1048576-shop: (as in externalProcessor, e278ad70)
   cluster shop/server|80|h2c+processor: (as in externalProcessor, 03c04a84)

@@ -1,6 +1,5 @@
 each spec:
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     cluster shop/server|80: (as in errorPages, e6f3f857)
     endpoint shop/server|80: (as in errorPages, 12bc4004)
@@ -111,7 +110,6 @@ each spec:
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     cluster shop/server|80: (as in errorPages, e6f3f857)
     endpoint shop/server|80: (as in errorPages, 12bc4004)

@@ -1,6 +1,5 @@
 each spec.0:
   HTTPFilter Accepted: True Accepted
-  HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
   virtualHost shop/web|80+fast+host/shop.example.com.routes:
     - (as in apiKeyAuth, 2beb04fc)

@@ -1,6 +1,5 @@
 each spec:
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     cluster gatewright-system/gatewright-ratelimit|8081|h2c:
       "@type": Cluster
@@ -66,7 +65,6 @@ each spec:
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 6938fdac)
     endpoint gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 49263632)
@@ -96,7 +94,6 @@ each spec:
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     cluster gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 6938fdac)
     endpoint gatewright-system/gatewright-ratelimit|8081|h2c: (as in globalRateLimit, 49263632)

@@ -1,11 +1,9 @@
 each spec.0:
   HTTPFilter Accepted: True Accepted
-  HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   virtualHost shop/web|80+fast+host/shop.example.com.routes.0.route.idle_timeout: 600s
 the last spec with except:
   HTTPFilter Accepted: True Accepted
-  HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   virtualHost shop/web|80+fast+host/shop.example.com:
     routes:

@@ -1,6 +1,5 @@
 each spec:
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     route shop/web|80+fast+host.typed_per_filter_config.gatewright.limit/shop/filter for HTTPRoute shop/app:
       "@type": LocalRateLimit
@@ -86,7 +85,6 @@ each spec:
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     route shop/web|80+fast+host.typed_per_filter_config.gatewright.limit/shop/filter for HTTPRoute shop/app:
       "@type": LocalRateLimit
@@ -217,7 +215,6 @@ each spec:
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     route shop/web|80+fast+host.typed_per_filter_config.gatewright.limit/shop/filter for HTTPRoute shop/app:
       "@type": LocalRateLimit

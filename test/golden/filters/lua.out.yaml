@@ -1,6 +1,5 @@
 each spec:
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
@@ -23,7 +22,6 @@ each spec:
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
   - HTTPFilter Accepted: (as in externalProcessor, a8f3babd)
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     cluster shop/app|80|buffer-1048576-shop: (as in externalProcessor, e278ad70)
     cluster shop/server|80: (as in errorPages, e6f3f857)
@@ -50,7 +48,6 @@ each spec:
     endpoint shop/app|80: (removed)
 the last spec with except:
   HTTPFilter Accepted: (as in externalProcessor, a8f3babd)
-  HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
   cluster shop/app|80|buffer-1048576-shop: (as in externalProcessor, e278ad70)
   cluster shop/server|80: (as in errorPages, e6f3f857)

@@ -1,6 +1,5 @@
 each spec.0:
   HTTPFilter Accepted: True Accepted
-  HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   virtualHost shop/web|80+fast+host/shop.example.com.routes.1.metadata.filter_metadata.gatewright.rerouting:
     host: shop/web|80+fast+host/shop.example.com
@@ -15,7 +14,6 @@ each spec.0:
     builds: []
 the last spec with except:
   HTTPFilter Accepted: True Accepted
-  HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   virtualHost shop/web|80+fast+host/shop.example.com:
     routes:

@@ -2,18 +2,11 @@ each spec:
   - HTTPFilter Accepted: "True Accepted spec.oidc: browsers keep its cookies only over HTTPS or on localhost, so no login finishes at
       shop.example.com on port 80 of Gateway shop/web (use it only on HTTPS listeners; if a proxy in front terminates TLS, trust it in the
       MeshConfig's spec.clients)"
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     cluster gatewright-providers|shop/filter|url|id.example.com:
       "@type": Cluster
       lb_policy: CLUSTER_PROVIDED
-      cluster_type:
-        name: envoy.clusters.aggregate
-        typed_config:
-          "@type": ClusterConfig
-          clusters:
-            - gatewright-providers
-            - shop/filter|url|id.example.com
+      cluster_type: (as in backendCredential, 41256809)
     cluster shop/filter|url|id.example.com:
       "@type": Cluster
       connect_timeout: 5s
@@ -119,7 +112,7 @@ each spec:
           - name: gatewright.login_answers
             typed_config:
               "@type": Lua
-              default_source_code.inline_string: (long text, a1f26a58)
+              default_source_code.inline_string: (long text, 506dd9d4)
               stat_prefix: login_answers
               clear_route_cache: false
               filter_context:
@@ -235,9 +228,8 @@ each spec:
                   - provider_name: login
                   - provider_name: login-1
   - HTTPFilter Accepted: (as in oidc, b66a5882)
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
-    cluster gatewright-providers|shop/filter|url|id.example.com: (as in oidc, 2b3d3658)
+    cluster gatewright-providers|shop/filter|url|id.example.com: (as in oidc, b5c223d6)
     cluster shop/filter|url|id.example.com: (as in oidc, 48016ee4)
     secret shop/filter/oidc-b4f121e89b-client: (as in backendCredential, 2832b9c8)
     secret shop/filter/oidc-b4f121e89b-sessions: (as in backendCredential, 2832b9c8)
@@ -344,7 +336,7 @@ each spec:
                       - name: gatewright.login_answers
                         typed_config:
                           "@type": Lua
-                          default_source_code.inline_string: (long text, e3164cac)
+                          default_source_code.inline_string: (long text, 6a38cb73)
                           stat_prefix: login_answers
                           clear_route_cache: false
                           filter_context:
@@ -508,7 +500,7 @@ each spec:
           "@type": FilterChainConfigPerRoute
           filter_chain.filters:
             - (as in oidc, ce26e590)
-            - (as in oidc, 5e42299a)
+            - (as in oidc, ff410fba)
             - (as in oidc, c3ef70a2)
             - (as in oidc, ae88848d)
             - (as in jwt, a335d46b)
@@ -516,7 +508,7 @@ each spec:
 the last spec with except:
   Gateway gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets it
   HTTPFilter Accepted: (as in oidc, b66a5882)
-  cluster gatewright-providers|shop/filter|url|id.example.com: (as in oidc, 2b3d3658)
+  cluster gatewright-providers|shop/filter|url|id.example.com: (as in oidc, b5c223d6)
   cluster shop/filter|url|id.example.com: (as in oidc, 48016ee4)
   secret shop/filter/oidc-b4f121e89b-client: (as in backendCredential, 2832b9c8)
   secret shop/filter/oidc-b4f121e89b-sessions: (as in backendCredential, 2832b9c8)
@@ -564,7 +556,7 @@ the last spec with except:
                   format_string.text_format_source.inline_string: "%FILTER_STATE(gatewright.except/56ad15257ca9:PLAIN)%"
                   factory_key: envoy.string
           - (as in oidc, ce26e590)
-          - (as in oidc, 5e42299a)
+          - (as in oidc, ff410fba)
           - (as in oidc, c3ef70a2)
           - (as in oidc, ae88848d)
           - (as in jwt, a335d46b)
@@ -596,6 +588,6 @@ the last spec with except:
       gatewright.listener:
         "@type": FilterConfig
         config: {}
-      gatewright.listener.first: (as in oidc, 8e9cf46d)
+      gatewright.listener.first: (as in oidc, 8ffc1682)
       gatewright.except/switch: (as in apiKeyAuth, 88766dc4)
       gatewright.dot-segments: (removed)

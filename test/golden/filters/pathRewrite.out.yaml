@@ -1,6 +1,5 @@
 each spec.0:
   HTTPFilter Accepted: True Accepted
-  HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   virtualHost shop/web|80+fast+host/shop.example.com:
     routes.0.route.regex_rewrite:
@@ -9,7 +8,6 @@ each spec.0:
     typed_per_filter_config: (removed)
 the last spec with except:
   HTTPFilter Accepted: True Accepted
-  HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter targets all rules
   virtualHost shop/web|80+fast+host/shop.example.com:
     routes:

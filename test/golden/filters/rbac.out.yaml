@@ -2,7 +2,6 @@ each spec:
   - HTTPFilter Accepted: "True Accepted spec.rbac: this filter allows a whole private network, and in a cluster every client can arrive with the
       private address of a node; set proxy.service.externalTrafficPolicy: Local in the MeshConfig, or remove the nodes from the filter's
       ranges"
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
@@ -26,7 +25,6 @@ each spec:
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)
@@ -76,7 +74,6 @@ each spec:
         name: shop/app/0/0
         request_body_buffer_limit: "262144"
   - HTTPFilter Accepted: True Accepted
-    HTTPRoute HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     HTTPRoute gatewright.dev/HTTPFilterAffected: True Targeted HTTPFilter shop/filter guards all rules
     virtualHost shop/web|80+fast+host/shop.example.com.routes:
       - (as in apiKeyAuth, 2beb04fc)

@@ -12,26 +12,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   nodes|5432|shop/db:
     proxy: nodes
@@ -85,17 +65,6 @@ listeners:
           except:
             - address: 192.0.2.0
               prefixLength: 24
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
     accessLog:
       path: stdout
       origin:
@@ -141,17 +110,6 @@ listeners:
                 - address: 192.0.2.0
                   prefixLength: 28
               except: []
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
     accessLog:
       path: stdout
       origin:
@@ -275,7 +233,6 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - ResolvedRefs=True ResolvedRefs
-          - "HTTPFilterAffected=True Targeted: HTTPFilter shop/office guards all rules"
           - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter shop/office guards all rules"
       - parentRef:
           group: ""
@@ -287,5 +244,4 @@ statuses:
           - "Accepted=True Accepted: spec.rules[0]: all clients of this Service are refused, because the mesh does not enforce IP allowlists
             or denylists"
           - ResolvedRefs=True ResolvedRefs
-          - "HTTPFilterAffected=True Targeted: HTTPFilter shop/office guards all rules"
           - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter shop/office guards all rules"

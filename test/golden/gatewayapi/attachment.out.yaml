@@ -14,26 +14,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/gw|80:
     proxy: infra/gw
@@ -48,20 +28,6 @@ listeners:
         http:
           routeTable: infra/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/gw|8080:
     proxy: infra/gw
     name: http-8080
@@ -75,20 +41,6 @@ listeners:
         http:
           routeTable: infra/gw|8080
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/gw|8081:
     proxy: infra/gw
     name: http-8081
@@ -102,20 +54,6 @@ listeners:
         http:
           routeTable: infra/gw|8081
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 routeTables:
   infra/gw|80:
     proxy: infra/gw
@@ -169,7 +107,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
       - name: infra/from-infra/0/0
         origin:
           kind: HTTPRoute
@@ -189,7 +126,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
       - name: red/from-red/0/0
         origin:
           kind: HTTPRoute
@@ -209,7 +145,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
   infra/gw|80/a.blue.example.com:
     proxy: infra/gw
     routeTable: infra/gw|80
@@ -234,7 +169,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
   infra/gw|80/a.same.example.com:
     proxy: infra/gw
     routeTable: infra/gw|80
@@ -259,7 +193,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
   infra/gw|80/b.all.example.com:
     proxy: infra/gw
     routeTable: infra/gw|80
@@ -284,7 +217,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
   infra/gw|80/b.same.example.com:
     proxy: infra/gw
     routeTable: infra/gw|80
@@ -309,7 +241,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
   infra/gw|8080/*:
     proxy: infra/gw
     routeTable: infra/gw|8080
@@ -334,7 +265,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
 virtualHostsOf:
   infra/gw|80:
     - infra/gw|80/*.all.example.com

@@ -12,26 +12,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   team-a/gw:
     namespace: team-a
     name: gw
@@ -43,26 +23,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   team-a/connections|443:
     proxy: team-a/connections
@@ -93,20 +53,6 @@ listeners:
               weight: 1
           failingWeight: 0
         passthrough: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   team-a/connections|9000:
     proxy: team-a/connections
     name: tcp-9000
@@ -122,20 +68,6 @@ listeners:
             - cluster: team-a/passed|443|tcp+tls
               weight: 1
           failingWeight: 0
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   team-a/gw|80:
     proxy: team-a/gw
     name: http-80
@@ -149,20 +81,6 @@ listeners:
         http:
           routeTable: team-a/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 secrets:
   team-a/server:
     name: team-a/server
@@ -213,7 +131,6 @@ virtualHosts:
                   key: team-a/nowhere
                   trouble: missing
                 message: Service team-a/nowhere does not exist
-        extensions: []
       - name: team-a/route/0/0
         origin:
           kind: HTTPRoute
@@ -238,7 +155,6 @@ virtualHosts:
                 - team-a/app|50051|h2c+tls+http1
                 - team-a/app|50051|h2c+tls
           mirrors: []
-        extensions: []
       - name: team-a/route/1/0
         origin:
           kind: HTTPRoute
@@ -257,7 +173,6 @@ virtualHosts:
             - cluster: team-a/lost|443|tls
               weight: 1
           mirrors: []
-        extensions: []
 virtualHostsOf:
   team-a/gw|80:
     - team-a/gw|80/*

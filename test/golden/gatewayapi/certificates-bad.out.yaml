@@ -8,26 +8,6 @@ proxies:
     ports: []
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   infra/gw:
     namespace: infra
     name: gw
@@ -39,26 +19,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/gw|443:
     proxy: infra/gw
@@ -116,20 +76,6 @@ listeners:
         http:
           routeTable: infra/gw|443|some
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 secrets:
   infra/early:
     name: infra/early
@@ -192,7 +138,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|early/fine.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|early
@@ -212,7 +157,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|early/some.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|early
@@ -232,7 +176,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|expired/early.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|expired
@@ -252,7 +195,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|expired/expired.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|expired
@@ -277,7 +219,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|expired/some.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|expired
@@ -297,7 +238,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|fine/early.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|fine
@@ -317,7 +257,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|fine/expired.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|fine
@@ -337,7 +276,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|fine/fine.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|fine
@@ -362,7 +300,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|some/early.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|some
@@ -382,7 +319,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|some/expired.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|some
@@ -402,7 +338,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|some/fine.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|some
@@ -422,7 +357,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|some/some.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|some

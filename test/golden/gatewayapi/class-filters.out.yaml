@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   infra/wide:
     namespace: infra
     name: wide
@@ -41,26 +21,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/strict|80:
     proxy: infra/strict
@@ -75,17 +35,6 @@ listeners:
         http:
           routeTable: infra/strict|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
     accessLog:
       path: stdout
       origin:
@@ -106,17 +55,6 @@ listeners:
         http:
           routeTable: infra/wide|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
     accessLog:
       path: stdout
       origin:
@@ -171,7 +109,6 @@ virtualHosts:
                 trouble: not-allowed
               message: "HTTPFilter infra/guard cannot be used: GatewayClass strict does not allow envoy.filters.http.rbac; it allows none"
               field: spec.rules[0].filters[1].extensionRef
-        extensions: []
       - name: infra/app/1/0
         origin:
           kind: HTTPRoute
@@ -190,7 +127,7 @@ virtualHosts:
             - cluster: infra/app|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_to_metadata
             config:
               typeUrl: envoy.filters.http.header_to_metadata
@@ -222,7 +159,7 @@ virtualHosts:
             - cluster: infra/app|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.fault
             config:
               typeUrl: envoy.filters.http.fault
@@ -257,7 +194,7 @@ virtualHosts:
             - cluster: infra/app|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_to_metadata
             config:
               typeUrl: envoy.filters.http.header_to_metadata

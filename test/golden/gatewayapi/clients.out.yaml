@@ -10,13 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
     clients:
       trustedProxies:
         kind: hops
@@ -27,15 +20,10 @@ proxies:
         http2:
           initialStreamWindowSize: 3145728
           initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
       errorPage: true
-      errorPageSkipsPrograms: true
       paths:
         keepsEscapedSlashes: true
-      hasFastPath: true
     backendIdleTimeoutMs: 0
-    namespaceBudget:
-      bufferedBytes: 536870912
   infra/own:
     namespace: infra
     name: own
@@ -47,13 +35,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
     clients:
       trustedProxies:
         kind: addresses
@@ -70,15 +51,10 @@ proxies:
         http2:
           initialStreamWindowSize: 3145728
           initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
       errorPage: true
-      errorPageSkipsPrograms: true
       paths:
         keepsEscapedSlashes: true
-      hasFastPath: true
     backendIdleTimeoutMs: 0
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/as-the-class|80:
     proxy: infra/as-the-class
@@ -103,12 +79,9 @@ listeners:
         http2:
           initialStreamWindowSize: 3145728
           initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
       errorPage: true
-      errorPageSkipsPrograms: true
       paths:
         keepsEscapedSlashes: true
-      hasFastPath: true
     accessLog:
       path: stdout
       origin:
@@ -145,12 +118,9 @@ listeners:
         http2:
           initialStreamWindowSize: 3145728
           initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
       errorPage: true
-      errorPageSkipsPrograms: true
       paths:
         keepsEscapedSlashes: true
-      hasFastPath: true
     accessLog:
       path: stdout
       origin:

@@ -14,26 +14,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/gw|1443:
     proxy: infra/gw
@@ -57,20 +37,6 @@ listeners:
         http:
           routeTable: infra/gw|1443|beside
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/gw|2443:
     proxy: infra/gw
     name: tls-2443
@@ -93,20 +59,6 @@ listeners:
         http:
           routeTable: infra/gw|2443|other-kind
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/gw|80:
     proxy: infra/gw
     name: http-80
@@ -120,20 +72,6 @@ listeners:
         http:
           routeTable: infra/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 secrets:
   infra/cert:
     name: infra/cert
@@ -180,7 +118,6 @@ virtualHosts:
             - cluster: infra/unrelated|443|tls
               weight: 1
           mirrors: []
-        extensions: []
       - name: infra/route/0/0
         origin:
           kind: HTTPRoute
@@ -199,7 +136,6 @@ virtualHosts:
             - cluster: infra/sole|443|tls
               weight: 1
           mirrors: []
-        extensions: []
   infra/gw|2443|other-kind/*:
     proxy: infra/gw
     routeTable: infra/gw|2443|other-kind
@@ -223,7 +159,6 @@ virtualHosts:
             - cluster: infra/unrelated|443|tls
               weight: 1
           mirrors: []
-        extensions: []
       - name: infra/route/0/0
         origin:
           kind: HTTPRoute
@@ -242,7 +177,6 @@ virtualHosts:
             - cluster: infra/sole|443|tls
               weight: 1
           mirrors: []
-        extensions: []
   infra/gw|80/*:
     proxy: infra/gw
     routeTable: infra/gw|80
@@ -266,7 +200,6 @@ virtualHosts:
             - cluster: infra/unrelated|443|tls
               weight: 1
           mirrors: []
-        extensions: []
       - name: infra/route/0/0
         origin:
           kind: HTTPRoute
@@ -285,7 +218,6 @@ virtualHosts:
             - cluster: infra/sole|443|tls
               weight: 1
           mirrors: []
-        extensions: []
 virtualHostsOf:
   infra/gw|1443|beside:
     - infra/gw|1443|beside/*

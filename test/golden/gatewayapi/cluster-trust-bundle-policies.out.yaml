@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/gw|80:
     proxy: infra/gw
@@ -44,20 +24,6 @@ listeners:
         http:
           routeTable: infra/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 routeTables:
   infra/gw|80:
     proxy: infra/gw
@@ -87,7 +53,6 @@ virtualHosts:
             - cluster: team-a/other-group|443|tls
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/route/0/0
         origin:
           kind: HTTPRoute
@@ -106,7 +71,6 @@ virtualHosts:
             - cluster: team-a/of-signer|443|tls
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/route/2/0
         origin:
           kind: HTTPRoute
@@ -125,7 +89,6 @@ virtualHosts:
             - cluster: team-a/missing|443|tls
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/route/4/0
         origin:
           kind: HTTPRoute
@@ -144,7 +107,6 @@ virtualHosts:
             - cluster: team-a/no-pem|443|tls
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/route/1/0
         origin:
           kind: HTTPRoute
@@ -163,7 +125,6 @@ virtualHosts:
             - cluster: team-a/plain|443|tls
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/route/3/0
         origin:
           kind: HTTPRoute
@@ -182,7 +143,6 @@ virtualHosts:
             - cluster: team-a/empty|443|tls
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-b/route/0/0
         origin:
           kind: HTTPRoute
@@ -201,7 +161,6 @@ virtualHosts:
             - cluster: team-b/same|443|tls
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/route/5/0
         origin:
           kind: HTTPRoute
@@ -220,7 +179,6 @@ virtualHosts:
             - cluster: team-a/key|443|tls
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/route/6/0
         origin:
           kind: HTTPRoute
@@ -239,7 +197,6 @@ virtualHosts:
             - cluster: team-a/cut|443|tls
               weight: 1
           mirrors: []
-        extensions: []
 virtualHostsOf:
   infra/gw|80:
     - infra/gw|80/*

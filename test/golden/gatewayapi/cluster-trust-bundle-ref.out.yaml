@@ -16,26 +16,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/gw|1443:
     proxy: infra/gw
@@ -59,20 +39,6 @@ listeners:
         http:
           routeTable: infra/gw|1443|both
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/gw|2443:
     proxy: infra/gw
     name: tls-2443
@@ -95,20 +61,6 @@ listeners:
         http:
           routeTable: infra/gw|2443|half
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/gw|443:
     proxy: infra/gw
     name: tls-443
@@ -131,20 +83,6 @@ listeners:
         http:
           routeTable: infra/gw|443|sole
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/gw|80:
     proxy: infra/gw
     name: http-80
@@ -158,20 +96,6 @@ listeners:
         http:
           routeTable: infra/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 secrets:
   infra/cert:
     name: infra/cert
@@ -223,7 +147,6 @@ virtualHosts:
             - cluster: dev-ana/good|443|tls
               weight: 1
           mirrors: []
-        extensions: []
       - name: dev-ana/route/2/0
         origin:
           kind: HTTPRoute
@@ -242,7 +165,6 @@ virtualHosts:
             - cluster: dev-ana/both|443|tls
               weight: 1
           mirrors: []
-        extensions: []
       - name: dev-ana/route/1/0
         origin:
           kind: HTTPRoute
@@ -261,7 +183,6 @@ virtualHosts:
             - cluster: dev-ana/bad|443|tls
               weight: 1
           mirrors: []
-        extensions: []
 virtualHostsOf:
   infra/gw|80:
     - infra/gw|80/*

@@ -16,26 +16,6 @@ proxies:
         protocol: UDP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   infra/gw:
     namespace: infra
     name: gw
@@ -49,26 +29,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/datagrams|53:
     proxy: infra/datagrams
@@ -83,20 +43,6 @@ listeners:
         tcp:
           backends: []
           failingWeight: 0
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/datagrams|53|udp:
     proxy: infra/datagrams
     name: udp-53
@@ -107,20 +53,6 @@ listeners:
     filterChains: []
     udp:
       cluster: infra/app|53|udp
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/datagrams|54|udp:
     proxy: infra/datagrams
     name: udp-54
@@ -131,20 +63,6 @@ listeners:
     filterChains: []
     udp:
       cluster: infra/shared|udp|weighted
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/datagrams|55|udp:
     proxy: infra/datagrams
     name: udp-55
@@ -154,20 +72,6 @@ listeners:
       port: 55
     filterChains: []
     udp: {}
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/gw|443:
     proxy: infra/gw
     name: tls-443
@@ -230,20 +134,6 @@ listeners:
         http:
           routeTable: infra/gw|443|web
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/gw|90:
     proxy: infra/gw
     name: tcp-90
@@ -257,20 +147,6 @@ listeners:
         tcp:
           backends: []
           failingWeight: 1
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 secrets:
   infra/cert:
     name: infra/cert
@@ -304,7 +180,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|web/*.pass.com:
     proxy: infra/gw
     routeTable: infra/gw|443|web
@@ -324,7 +199,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|web/web.com:
     proxy: infra/gw
     routeTable: infra/gw|443|web

@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   infra/pending:
     namespace: infra
     name: pending
@@ -41,26 +21,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   infra/ports:
     namespace: infra
     name: ports
@@ -74,26 +34,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   infra/refused:
     namespace: infra
     name: refused
@@ -107,26 +47,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   infra/waiting:
     namespace: infra
     name: waiting
@@ -138,26 +58,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/mended|80:
     proxy: infra/mended
@@ -172,20 +72,6 @@ listeners:
         http:
           routeTable: infra/mended|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/pending|80:
     proxy: infra/pending
     name: http-80
@@ -199,20 +85,6 @@ listeners:
         http:
           routeTable: infra/pending|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/ports|8080:
     proxy: infra/ports
     name: http-8080
@@ -226,20 +98,6 @@ listeners:
         http:
           routeTable: infra/ports|8080
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/refused|80:
     proxy: infra/refused
     name: http-80
@@ -253,20 +111,6 @@ listeners:
         http:
           routeTable: infra/refused|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/refused|8080:
     proxy: infra/refused
     name: http-8080
@@ -280,20 +124,6 @@ listeners:
         http:
           routeTable: infra/refused|8080
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 routeTables:
   infra/mended|80:
     proxy: infra/mended
@@ -343,7 +173,6 @@ virtualHosts:
           causes:
             - reason: Rejected
               message: "Envoy rejected the configuration: regex is too large"
-        extensions: []
   infra/mended|80/filters.example.com:
     proxy: infra/mended
     routeTable: infra/mended|80
@@ -373,7 +202,6 @@ virtualHosts:
                 trouble: invalid
               message: "HTTPFilter infra/refused cannot be used: Envoy rejected the configuration: one of on_header_present and on_header_missing is
                 needed"
-        extensions: []
       - name: infra/with-filters/1/0
         origin:
           kind: HTTPRoute
@@ -393,7 +221,7 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[1]
               message: the rule has no backend
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_to_metadata
             config:
               typeUrl: envoy.filters.http.header_to_metadata
@@ -420,7 +248,6 @@ virtualHosts:
           causes:
             - reason: Rejected
               message: "Envoy rejected the configuration: regex is too large"
-        extensions: []
   infra/refused|80/a.example.com:
     proxy: infra/refused
     routeTable: infra/refused|80

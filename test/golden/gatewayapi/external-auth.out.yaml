@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   team-a/gw|80:
     proxy: team-a/gw
@@ -44,20 +24,6 @@ listeners:
         http:
           routeTable: team-a/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 routeTables:
   team-a/gw|80:
     proxy: team-a/gw
@@ -94,7 +60,6 @@ virtualHosts:
               message: no ReferenceGrant in namespace infra permits HTTPRoutes in team-a to refer to Service who
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/asking/5/0
         origin:
           kind: HTTPRoute
@@ -116,7 +81,6 @@ virtualHosts:
               message: '"x b" is not a valid header name'
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/asking/2/0
         origin:
           kind: HTTPRoute
@@ -142,7 +106,6 @@ virtualHosts:
             servers:
               - cluster: team-a/who|80|h2c+tls
                 authority: who.team-a.svc
-        extensions: []
       - name: team-a/asking/3/0
         origin:
           kind: HTTPRoute
@@ -168,7 +131,6 @@ virtualHosts:
               message: Service team-a/nobody does not exist
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/asking/0/0
         origin:
           kind: HTTPRoute
@@ -200,7 +162,6 @@ virtualHosts:
             servers:
               - cluster: team-a/who|80|tls
                 authority: who.team-a.svc
-        extensions: []
       - name: team-a/asking/1/0
         origin:
           kind: HTTPRoute
@@ -228,7 +189,6 @@ virtualHosts:
             servers:
               - cluster: team-a/who|80|h2c+tls
                 authority: who.team-a.svc
-        extensions: []
 virtualHostsOf:
   team-a/gw|80:
     - team-a/gw|80/*

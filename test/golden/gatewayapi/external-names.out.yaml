@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   team-a/strict:
     namespace: team-a
     name: strict
@@ -43,26 +23,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   team-a/gw|80:
     proxy: team-a/gw
@@ -77,20 +37,6 @@ listeners:
         http:
           routeTable: team-a/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   team-a/strict|80:
     proxy: team-a/strict
     name: http-80
@@ -104,17 +50,6 @@ listeners:
         http:
           routeTable: team-a/strict|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
     accessLog:
       path: stdout
       origin:
@@ -135,17 +70,6 @@ listeners:
         http:
           routeTable: team-a/strict|81
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
     accessLog:
       path: stdout
       origin:
@@ -190,7 +114,6 @@ virtualHosts:
             - cluster: XBackend:team-a/partner|0
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/outside/0/0
         origin:
           kind: HTTPRoute
@@ -209,7 +132,6 @@ virtualHosts:
             - cluster: team-a/outside|80
               weight: 1
           mirrors: []
-        extensions: []
   team-a/gw|80/inside.example.com:
     proxy: team-a/gw
     routeTable: team-a/gw|80
@@ -236,7 +158,6 @@ virtualHosts:
               message: externalName "db.other.svc.cluster.local" of Service team-a/inside is an in-cluster name; refer to the Service in backendRefs
                 instead
           standsFor: []
-        extensions: []
   team-a/strict|80/*:
     proxy: team-a/strict
     routeTable: team-a/strict|80
@@ -260,7 +181,6 @@ virtualHosts:
             - cluster: XBackend:team-a/partner|0
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/outside/0/0
         origin:
           kind: HTTPRoute
@@ -279,7 +199,6 @@ virtualHosts:
             - cluster: team-a/outside|80
               weight: 1
           mirrors: []
-        extensions: []
   team-a/strict|81/*:
     proxy: team-a/strict
     routeTable: team-a/strict|81

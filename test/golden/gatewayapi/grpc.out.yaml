@@ -12,26 +12,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   team-a/gw|80:
     proxy: team-a/gw
@@ -46,20 +26,6 @@ listeners:
         http:
           routeTable: team-a/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   team-a/gw|81:
     proxy: team-a/gw
     name: http-81
@@ -73,20 +39,6 @@ listeners:
         http:
           routeTable: team-a/gw|81
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 routeTables:
   team-a/gw|80:
     proxy: team-a/gw
@@ -120,7 +72,7 @@ virtualHosts:
             - cluster: team-a/app|80|h2c
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_to_metadata
             config:
               typeUrl: envoy.filters.http.header_to_metadata
@@ -158,7 +110,6 @@ virtualHosts:
               - reason: UnsupportedProtocol
                 field: spec.rules[2].backendRefs[0]
                 message: port 443 of Service team-a/app has the appProtocol https, which is not supported
-        extensions: []
       - name: team-a/route/service/0
         origin:
           kind: GRPCRoute
@@ -177,7 +128,7 @@ virtualHosts:
             - cluster: team-a/app|80|h2c
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_to_metadata
             config:
               typeUrl: envoy.filters.http.header_to_metadata
@@ -204,7 +155,6 @@ virtualHosts:
             - cluster: team-a/app|80|h2c
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/route/3/0
         origin:
           kind: GRPCRoute
@@ -229,7 +179,6 @@ virtualHosts:
                 trouble: not-granted
               message: no ReferenceGrant in namespace team-b permits GRPCRoutes in team-a to refer to Service elsewhere
           standsFor: []
-        extensions: []
   team-a/gw|80/web.example.com:
     proxy: team-a/gw
     routeTable: team-a/gw|80
@@ -253,7 +202,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
 virtualHostsOf:
   team-a/gw|80:
     - team-a/gw|80/rpc.example.com

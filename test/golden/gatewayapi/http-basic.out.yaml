@@ -22,12 +22,9 @@ proxies:
         http2:
           initialStreamWindowSize: 3145728
           initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
       errorPage: true
-      errorPageSkipsPrograms: true
       paths:
         keepsEscapedSlashes: true
-      hasFastPath: true
     namespaceBudget:
       bufferedBytes: 536870912
 listeners:
@@ -49,12 +46,9 @@ listeners:
         http2:
           initialStreamWindowSize: 3145728
           initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
       errorPage: true
-      errorPageSkipsPrograms: true
       paths:
         keepsEscapedSlashes: true
-      hasFastPath: true
     accessLog:
       path: stdout
       hasAttempts: true
@@ -87,7 +81,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
 virtualHostsOf:
   team-a/gw|8080:
     - team-a/gw|8080/*

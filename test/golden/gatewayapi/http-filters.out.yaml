@@ -12,26 +12,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   team-a/gw|80:
     proxy: team-a/gw
@@ -46,17 +26,6 @@ listeners:
         http:
           routeTable: team-a/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
     accessLog:
       path: stdout
       origin:
@@ -77,17 +46,6 @@ listeners:
         http:
           routeTable: team-a/gw|81
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
     accessLog:
       path: stdout
       origin:
@@ -131,7 +89,6 @@ virtualHosts:
               message: HTTPFilter team-a/for-services has scope chain, so a rule cannot refer to it
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/bad/4/0
         origin:
           kind: HTTPRoute
@@ -157,7 +114,6 @@ virtualHosts:
               message: HTTPFilter team-a/elsewhere does not exist
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/bad/2/0
         origin:
           kind: HTTPRoute
@@ -183,7 +139,6 @@ virtualHosts:
               message: "HTTPFilter team-a/refused cannot be used: Envoy rejected the configuration: no rules"
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/bad/7/0
         origin:
           kind: HTTPRoute
@@ -236,7 +191,6 @@ virtualHosts:
                       name: for-services
                     isOfService: true
           mirrors: []
-        extensions: []
       - name: team-a/bad/6/0
         origin:
           kind: HTTPRoute
@@ -258,7 +212,6 @@ virtualHosts:
               message: "HTTPFilters store and store both configure cache, which a rule can configure only once: a request uses one cache"
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/bad/0/0
         origin:
           kind: HTTPRoute
@@ -289,7 +242,6 @@ virtualHosts:
                       name: for-services
                     isOfService: true
           mirrors: []
-        extensions: []
       - name: team-a/bad/5/0
         origin:
           kind: HTTPRoute
@@ -311,7 +263,6 @@ virtualHosts:
               message: '"HttpFilter.config.aether.io" is not supported as a filter; use HTTPFilter.config.aether.io'
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/bad/1/0
         origin:
           kind: HTTPRoute
@@ -337,7 +288,6 @@ virtualHosts:
               message: "HTTPFilter team-a/bad cannot be used: spec.typedConfig: is bad"
           standsFor:
             - team-a/app|80
-        extensions: []
   team-a/gw|80/good.example.com:
     proxy: team-a/gw
     routeTable: team-a/gw|80
@@ -373,7 +323,6 @@ virtualHosts:
                       name: for-services
                     isOfService: true
           mirrors: []
-        extensions: []
       - name: team-a/good/0/0
         origin:
           kind: HTTPRoute
@@ -404,7 +353,7 @@ virtualHosts:
                       name: for-services
                     isOfService: true
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation

@@ -12,26 +12,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/gw|443:
     proxy: infra/gw
@@ -77,20 +57,6 @@ listeners:
         http:
           routeTable: infra/gw|443|wild
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/gw|8443:
     proxy: infra/gw
     name: tls-8443
@@ -111,20 +77,6 @@ listeners:
         http:
           routeTable: infra/gw|8443|alone
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 secrets:
   infra/second:
     name: infra/second
@@ -183,7 +135,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|https/other.org:
     proxy: infra/gw
     routeTable: infra/gw|443|https
@@ -208,7 +159,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
   infra/gw|443|https/second-example.org:
     proxy: infra/gw
     routeTable: infra/gw|443|https
@@ -228,7 +178,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|second/*:
     proxy: infra/gw
     routeTable: infra/gw|443|second
@@ -248,7 +197,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|second/*.wildcard.org:
     proxy: infra/gw
     routeTable: infra/gw|443|second
@@ -268,7 +216,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|second/second-example.org:
     proxy: infra/gw
     routeTable: infra/gw|443|second
@@ -293,7 +240,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
   infra/gw|443|wild/*:
     proxy: infra/gw
     routeTable: infra/gw|443|wild
@@ -313,7 +259,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|wild/*.wildcard.org:
     proxy: infra/gw
     routeTable: infra/gw|443|wild
@@ -343,7 +288,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
   infra/gw|443|wild/second-example.org:
     proxy: infra/gw
     routeTable: infra/gw|443|wild
@@ -363,7 +307,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|8443|alone/a.wildcard.org:
     proxy: infra/gw
     routeTable: infra/gw|8443|alone
@@ -388,7 +331,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
 virtualHostsOf:
   infra/gw|443|https:
     - infra/gw|443|https/*.wildcard.org

@@ -8,26 +8,6 @@ proxies:
     ports: []
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   infra/broken-does-not-count:
     namespace: infra
     name: broken-does-not-count
@@ -41,26 +21,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   infra/hostnames:
     namespace: infra
     name: hostnames
@@ -72,26 +32,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   infra/protocols:
     namespace: infra
     name: protocols
@@ -103,26 +43,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/broken-does-not-count|443:
     proxy: infra/broken-does-not-count
@@ -144,20 +64,6 @@ listeners:
         http:
           routeTable: infra/broken-does-not-count|443|ok
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/broken-does-not-count|80:
     proxy: infra/broken-does-not-count
     name: http-80
@@ -171,20 +77,6 @@ listeners:
         http:
           routeTable: infra/broken-does-not-count|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/hostnames|80:
     proxy: infra/hostnames
     name: http-80
@@ -198,20 +90,6 @@ listeners:
         http:
           routeTable: infra/hostnames|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/protocols|80:
     proxy: infra/protocols
     name: http-80
@@ -225,20 +103,6 @@ listeners:
         http:
           routeTable: infra/protocols|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 secrets:
   infra/fine:
     name: infra/fine
@@ -299,7 +163,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
 virtualHostsOf:
   infra/broken-does-not-count|443|ok:
     - infra/broken-does-not-count|443|ok/h.example.com

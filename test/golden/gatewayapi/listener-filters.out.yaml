@@ -12,26 +12,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   infra/good:
     namespace: infra
     name: good
@@ -47,26 +27,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   infra/sets:
     namespace: infra
     name: sets
@@ -78,26 +38,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/bad|80:
     proxy: infra/bad
@@ -112,20 +52,6 @@ listeners:
         http:
           routeTable: infra/bad|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/bad|8080:
     proxy: infra/bad
     name: http-8080
@@ -139,20 +65,6 @@ listeners:
         http:
           routeTable: infra/bad|8080
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/good|443:
     proxy: infra/good
     name: tls-443
@@ -173,20 +85,6 @@ listeners:
         http:
           routeTable: infra/good|443|secure
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/good|80:
     proxy: infra/good
     name: http-80
@@ -200,20 +98,6 @@ listeners:
         http:
           routeTable: infra/good|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/good|8080:
     proxy: infra/good
     name: http-8080
@@ -227,20 +111,6 @@ listeners:
         http:
           routeTable: infra/good|8080
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/sets|80:
     proxy: infra/sets
     name: http-80
@@ -254,20 +124,6 @@ listeners:
         http:
           routeTable: infra/sets|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 secrets:
   infra/client:
     name: infra/client
@@ -348,7 +204,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -380,7 +236,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -424,7 +280,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -486,7 +342,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -547,7 +403,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -609,7 +465,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -653,7 +509,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -697,7 +553,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -741,7 +597,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -785,7 +641,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -877,7 +733,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -923,7 +779,7 @@ virtualHosts:
                         - x-user
                       restores: true
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -984,7 +840,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -1016,7 +872,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -1048,7 +904,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -1080,7 +936,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation
@@ -1112,7 +968,7 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
           mirrors: []
-        extensions:
+        filters:
           - filter: envoy.filters.http.header_mutation
             config:
               typeUrl: envoy.filters.http.header_mutation

@@ -14,26 +14,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/gw|80:
     proxy: infra/gw
@@ -48,20 +28,6 @@ listeners:
         http:
           routeTable: infra/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/gw|81:
     proxy: infra/gw
     name: http-81
@@ -75,20 +41,6 @@ listeners:
         http:
           routeTable: infra/gw|81
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/gw|82:
     proxy: infra/gw
     name: http-82
@@ -102,20 +54,6 @@ listeners:
         http:
           routeTable: infra/gw|82
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 routeTables:
   infra/gw|80:
     proxy: infra/gw
@@ -152,7 +90,6 @@ virtualHosts:
           scheme: https
           status: 302
           port: 443
-        extensions: []
       - name: apps/everywhere/0/0
         origin:
           kind: HTTPRoute
@@ -170,7 +107,6 @@ virtualHosts:
           scheme: https
           status: 302
           port: 443
-        extensions: []
   infra/gw|80/g2.example.com:
     proxy: infra/gw
     routeTable: infra/gw|80
@@ -193,7 +129,6 @@ virtualHosts:
           scheme: https
           status: 302
           port: 443
-        extensions: []
       - name: apps/everywhere/0/0
         origin:
           kind: HTTPRoute
@@ -211,7 +146,6 @@ virtualHosts:
           scheme: https
           status: 302
           port: 443
-        extensions: []
   infra/gw|80/s1.example.com:
     proxy: infra/gw
     routeTable: infra/gw|80
@@ -234,7 +168,6 @@ virtualHosts:
           scheme: https
           status: 302
           port: 443
-        extensions: []
       - name: blue/set-only/0/0
         origin:
           kind: HTTPRoute
@@ -252,7 +185,6 @@ virtualHosts:
           scheme: https
           status: 302
           port: 443
-        extensions: []
       - name: infra/section/0/0
         origin:
           kind: HTTPRoute
@@ -270,7 +202,6 @@ virtualHosts:
           scheme: https
           status: 302
           port: 443
-        extensions: []
   infra/gw|80/s2.example.com:
     proxy: infra/gw
     routeTable: infra/gw|80
@@ -293,7 +224,6 @@ virtualHosts:
           scheme: https
           status: 302
           port: 443
-        extensions: []
       - name: apps/half/0/0
         origin:
           kind: HTTPRoute
@@ -311,7 +241,6 @@ virtualHosts:
           scheme: https
           status: 302
           port: 443
-        extensions: []
   infra/gw|81/s3.example.com:
     proxy: infra/gw
     routeTable: infra/gw|81
@@ -334,7 +263,6 @@ virtualHosts:
           scheme: https
           status: 302
           port: 443
-        extensions: []
   infra/gw|82/*:
     proxy: infra/gw
     routeTable: infra/gw|82
@@ -357,7 +285,6 @@ virtualHosts:
           scheme: https
           status: 302
           port: 443
-        extensions: []
 virtualHostsOf:
   infra/gw|80:
     - infra/gw|80/g1.example.com

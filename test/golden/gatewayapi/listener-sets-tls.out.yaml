@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   infra/gw:
     namespace: infra
     name: gw
@@ -41,26 +21,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/guarded|443:
     proxy: infra/guarded
@@ -85,20 +45,6 @@ listeners:
         http:
           routeTable: infra/guarded|443|apps/guarded/own
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   infra/gw|443:
     proxy: infra/gw
     name: tls-443
@@ -142,20 +88,6 @@ listeners:
         http:
           routeTable: infra/gw|443|apps/granted/own
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 secrets:
   apps/cert:
     name: apps/cert
@@ -214,7 +146,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|any/one.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|any
@@ -234,7 +165,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|apps/granted/one/*:
     proxy: infra/gw
     routeTable: infra/gw|443|apps/granted/one
@@ -254,7 +184,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|apps/granted/one/*.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|apps/granted/one
@@ -274,7 +203,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|apps/granted/one/one.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|apps/granted/one
@@ -296,7 +224,6 @@ virtualHosts:
           kind: redirect
           host: example.org
           status: 302
-        extensions: []
   infra/gw|443|apps/granted/own/*:
     proxy: infra/gw
     routeTable: infra/gw|443|apps/granted/own
@@ -316,7 +243,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
   infra/gw|443|apps/granted/own/*.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|apps/granted/own
@@ -338,7 +264,6 @@ virtualHosts:
           kind: redirect
           host: example.org
           status: 302
-        extensions: []
   infra/gw|443|apps/granted/own/one.example.com:
     proxy: infra/gw
     routeTable: infra/gw|443|apps/granted/own
@@ -358,7 +283,6 @@ virtualHosts:
         action:
           kind: respond
           status: 421
-        extensions: []
 virtualHostsOf:
   infra/guarded|443|apps/guarded/own:
     - infra/guarded|443|apps/guarded/own/own.example.com

@@ -34,6 +34,7 @@ listeners:
         serverNames: []
         http:
           routeTable: nodes|7070|shop/cart
+          keepsEscapedSlashes: true
     clients:
       trustedProxies:
         kind: pods
@@ -55,6 +56,7 @@ listeners:
         serverNames: []
         http:
           routeTable: nodes|80|shop/cart
+          keepsEscapedSlashes: true
     clients:
       trustedProxies:
         kind: pods
@@ -76,6 +78,7 @@ listeners:
         serverNames: []
         http:
           routeTable: nodes|81|shop/cart
+          keepsEscapedSlashes: true
     clients:
       trustedProxies:
         kind: pods
@@ -133,7 +136,6 @@ virtualHosts:
                       name: mark
                     isOfService: true
           mirrors: []
-        extensions: []
   nodes|80|shop/cart/*:
     proxy: nodes
     routeTable: nodes|80|shop/cart
@@ -169,7 +171,6 @@ virtualHosts:
                       name: mark
                     isOfService: true
           mirrors: []
-        extensions: []
   nodes|81|shop/cart/*:
     proxy: nodes
     routeTable: nodes|81|shop/cart
@@ -205,7 +206,6 @@ virtualHosts:
                       name: mark
                     isOfService: true
           mirrors: []
-        extensions: []
 virtualHostsOf:
   nodes|7070|shop/cart:
     - nodes|7070|shop/cart/*

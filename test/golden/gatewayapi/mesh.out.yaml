@@ -242,7 +242,6 @@ virtualHosts:
             - cluster: shop/cart|7070|h2c
               weight: 1
           mirrors: []
-        extensions: []
   nodes|8080|shop/cart/*:
     proxy: nodes
     routeTable: nodes|8080|shop/cart
@@ -268,7 +267,6 @@ virtualHosts:
           status: 302
           scheme: http
           port: 8080
-        extensions: []
       - name: shop/producer/1/0
         origin:
           kind: HTTPRoute
@@ -287,7 +285,6 @@ virtualHosts:
             - cluster: shop/cart|80
               weight: 1
           mirrors: []
-        extensions: []
   nodes|8080|shop/cart@blog/*:
     proxy: nodes
     routeTable: nodes|8080|shop/cart@blog
@@ -311,7 +308,6 @@ virtualHosts:
             - cluster: shop/cart|80
               weight: 1
           mirrors: []
-        extensions: []
   nodes|80|shop/cart/*:
     proxy: nodes
     routeTable: nodes|80|shop/cart
@@ -336,7 +332,6 @@ virtualHosts:
             value: /new
           status: 302
           scheme: http
-        extensions: []
       - name: shop/producer/1/0
         origin:
           kind: HTTPRoute
@@ -355,7 +350,6 @@ virtualHosts:
             - cluster: shop/cart|80
               weight: 1
           mirrors: []
-        extensions: []
   nodes|80|shop/cart@blog/*:
     proxy: nodes
     routeTable: nodes|80|shop/cart@blog
@@ -379,7 +373,6 @@ virtualHosts:
             - cluster: shop/cart|80
               weight: 1
           mirrors: []
-        extensions: []
   nodes|80|shop/single@empty/*:
     proxy: nodes
     routeTable: nodes|80|shop/single@empty
@@ -409,7 +402,6 @@ virtualHosts:
                 trouble: not-granted
               message: no ReferenceGrant in namespace shop permits HTTPRoutes in empty to refer to Service tcp-only
           standsFor: []
-        extensions: []
 virtualHostsOf:
   nodes|7070|shop/cart:
     - nodes|7070|shop/cart/*

@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   team-a/gw|80:
     proxy: team-a/gw
@@ -44,20 +24,6 @@ listeners:
         http:
           routeTable: team-a/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 routeTables:
   team-a/gw|80:
     proxy: team-a/gw
@@ -94,7 +60,6 @@ virtualHosts:
               message: Service team-a/missing does not exist
           standsFor:
             - team-a/missing|80
-        extensions: []
       - name: team-a/in-part/0/0
         origin:
           kind: HTTPRoute
@@ -143,7 +108,6 @@ virtualHosts:
               - reason: InvalidKind
                 field: spec.rules[0].backendRefs[6]
                 message: '"Pod" is not supported as a backend'
-        extensions: []
       - name: team-a/nobody/0/0
         origin:
           kind: HTTPRoute
@@ -163,7 +127,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
       - name: team-a/nobody/1/0
         origin:
           kind: HTTPRoute
@@ -185,7 +148,6 @@ virtualHosts:
               message: all backends of the rule have the weight 0
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/good/0/0
         origin:
           kind: HTTPRoute
@@ -216,7 +178,6 @@ virtualHosts:
             - cluster: team-b/permitted|80
               weight: 1
           mirrors: []
-        extensions: []
 virtualHostsOf:
   team-a/gw|80:
     - team-a/gw|80/*

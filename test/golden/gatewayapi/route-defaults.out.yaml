@@ -10,13 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
     clients:
       trustedProxies:
         kind: addresses
@@ -32,12 +25,9 @@ proxies:
         http2:
           initialStreamWindowSize: 65535
           initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
       errorPage: true
-      errorPageSkipsPrograms: true
       paths:
         keepsEscapedSlashes: true
-      hasFastPath: true
       routeDefaults:
         HTTPRoute:
           timeouts:
@@ -52,8 +42,6 @@ proxies:
           retry:
             attempts: 3
             statusCodes: []
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   shop/web|80:
     proxy: shop/web
@@ -83,12 +71,9 @@ listeners:
         http2:
           initialStreamWindowSize: 65535
           initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
       errorPage: true
-      errorPageSkipsPrograms: true
       paths:
         keepsEscapedSlashes: true
-      hasFastPath: true
       routeDefaults:
         HTTPRoute:
           timeouts:
@@ -147,7 +132,6 @@ virtualHosts:
             backoffMs: 100
           inherited:
             - retry
-        extensions: []
         bufferBytes: 8388608
       - name: shop/app/1/0
         origin:
@@ -171,7 +155,6 @@ virtualHosts:
           retry:
             attempts: 1
             statusCodes: []
-        extensions: []
         bufferBytes: 8388608
       - name: shop/app/0/0
         origin:
@@ -201,7 +184,6 @@ virtualHosts:
           inherited:
             - timeouts
             - retry
-        extensions: []
         bufferBytes: 8388608
   shop/web|80/calls.example.com:
     proxy: shop/web
@@ -231,7 +213,6 @@ virtualHosts:
             statusCodes: []
           inherited:
             - retry
-        extensions: []
         bufferBytes: 8388608
 virtualHostsOf:
   shop/web|80:
@@ -336,7 +317,6 @@ statuses:
         conditions:
           - Accepted=True Accepted
           - ResolvedRefs=True ResolvedRefs
-          - "HTTPFilterAffected=True Targeted: HTTPFilter shop/events targets the rule events"
           - "gatewright.dev/HTTPFilterAffected=True Targeted: HTTPFilter shop/events targets the rule events"
   MeshConfig gatewright-system/mesh:
     conditions:

@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   team-a/gw|80:
     proxy: team-a/gw
@@ -44,20 +24,6 @@ listeners:
         http:
           routeTable: team-a/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 routeTables:
   team-a/gw|80:
     proxy: team-a/gw
@@ -91,7 +57,6 @@ virtualHosts:
             path:
               kind: prefix
               value: /new
-        extensions: []
       - name: team-a/on-backends/0/0
         origin:
           kind: HTTPRoute
@@ -125,7 +90,6 @@ virtualHosts:
             - cluster: team-a/app2|80
               weight: 1
           mirrors: []
-        extensions: []
   team-a/gw|80/rules.example.com:
     proxy: team-a/gw
     routeTable: team-a/gw|80
@@ -151,7 +115,6 @@ virtualHosts:
           mirrors: []
           rewrite:
             host: inner.example.com:8080
-        extensions: []
       - name: team-a/on-rules/no-limit/0
         origin:
           kind: HTTPRoute
@@ -175,7 +138,6 @@ virtualHosts:
             attempts: 0
             statusCodes:
               - 500
-        extensions: []
       - name: team-a/on-rules/headers/0
         origin:
           kind: HTTPRoute
@@ -194,7 +156,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
         requestHeaders:
           set:
             - name: x-set
@@ -239,7 +200,6 @@ virtualHosts:
               fraction:
                 numerator: 1
                 denominator: 3
-        extensions: []
       - name: team-a/on-rules/rewrite/0
         origin:
           kind: HTTPRoute
@@ -263,7 +223,6 @@ virtualHosts:
             path:
               kind: prefix
               value: /
-        extensions: []
       - name: team-a/on-rules/cors/0
         origin:
           kind: HTTPRoute
@@ -282,7 +241,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
         cors:
           allowOrigins:
             - https://www.foo.com
@@ -322,7 +280,6 @@ virtualHosts:
               - 500
               - 503
             backoffMs: 100
-        extensions: []
       - name: team-a/on-rules/rewrite-all/0
         origin:
           kind: HTTPRoute
@@ -345,7 +302,6 @@ virtualHosts:
             path:
               kind: fullPath
               value: /one
-        extensions: []
 virtualHostsOf:
   team-a/gw|80:
     - team-a/gw|80/backends.example.com

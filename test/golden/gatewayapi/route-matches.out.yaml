@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   team-a/gw|80:
     proxy: team-a/gw
@@ -44,20 +24,6 @@ listeners:
         http:
           routeTable: team-a/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 routeTables:
   team-a/gw|80:
     proxy: team-a/gw
@@ -87,7 +53,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
   team-a/gw|80/a.example.com:
     proxy: team-a/gw
     routeTable: team-a/gw|80
@@ -111,7 +76,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/younger/several/2
         origin:
           kind: HTTPRoute
@@ -130,7 +94,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/older/1/0
         origin:
           kind: HTTPRoute
@@ -149,7 +112,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/younger/several/3
         origin:
           kind: HTTPRoute
@@ -169,7 +131,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/younger/several/4
         origin:
           kind: HTTPRoute
@@ -194,7 +155,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/younger/several/5
         origin:
           kind: HTTPRoute
@@ -222,7 +182,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/older/0/0
         origin:
           kind: HTTPRoute
@@ -241,7 +200,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/younger/several/1
         origin:
           kind: HTTPRoute
@@ -260,7 +218,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/younger/0/0
         origin:
           kind: HTTPRoute
@@ -279,7 +236,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
   team-a/gw|80/b.example.com:
     proxy: team-a/gw
     routeTable: team-a/gw|80
@@ -303,7 +259,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/older/0/0
         origin:
           kind: HTTPRoute
@@ -322,7 +277,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/elsewhere/0/0
         origin:
           kind: HTTPRoute
@@ -341,7 +295,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
 virtualHostsOf:
   team-a/gw|80:
     - team-a/gw|80/*.example.com

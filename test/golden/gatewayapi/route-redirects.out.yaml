@@ -12,26 +12,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   team-a/gw|80:
     proxy: team-a/gw
@@ -46,20 +26,6 @@ listeners:
         http:
           routeTable: team-a/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   team-a/gw|8080:
     proxy: team-a/gw
     name: http-8080
@@ -73,20 +39,6 @@ listeners:
         http:
           routeTable: team-a/gw|8080
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 routeTables:
   team-a/gw|80:
     proxy: team-a/gw
@@ -119,7 +71,6 @@ virtualHosts:
           scheme: https
           status: 303
           port: 8443
-        extensions: []
       - name: team-a/r/3/0
         origin:
           kind: HTTPRoute
@@ -136,7 +87,6 @@ virtualHosts:
           kind: redirect
           status: 307
           port: 80
-        extensions: []
       - name: team-a/r/4/0
         origin:
           kind: HTTPRoute
@@ -155,7 +105,6 @@ virtualHosts:
             kind: prefix
             value: /new
           status: 308
-        extensions: []
       - name: team-a/r/1/0
         origin:
           kind: HTTPRoute
@@ -173,7 +122,6 @@ virtualHosts:
           scheme: https
           status: 301
           port: 443
-        extensions: []
       - name: team-a/r/0/0
         origin:
           kind: HTTPRoute
@@ -190,7 +138,6 @@ virtualHosts:
           kind: redirect
           host: example.org
           status: 302
-        extensions: []
       - name: team-a/r/5/0
         origin:
           kind: HTTPRoute
@@ -209,7 +156,6 @@ virtualHosts:
             kind: fullPath
             value: /
           status: 302
-        extensions: []
   team-a/gw|80/b.example.com:
     proxy: team-a/gw
     routeTable: team-a/gw|80
@@ -231,7 +177,6 @@ virtualHosts:
           kind: redirect
           host: example.org
           status: 302
-        extensions: []
         requestHeaders:
           set: []
           add: []
@@ -259,7 +204,6 @@ virtualHosts:
           scheme: https
           status: 303
           port: 8443
-        extensions: []
       - name: team-a/r/3/0
         origin:
           kind: HTTPRoute
@@ -276,7 +220,6 @@ virtualHosts:
           kind: redirect
           status: 307
           port: 80
-        extensions: []
       - name: team-a/r/4/0
         origin:
           kind: HTTPRoute
@@ -296,7 +239,6 @@ virtualHosts:
             value: /new
           status: 308
           port: 8080
-        extensions: []
       - name: team-a/r/1/0
         origin:
           kind: HTTPRoute
@@ -314,7 +256,6 @@ virtualHosts:
           scheme: https
           status: 301
           port: 443
-        extensions: []
       - name: team-a/r/0/0
         origin:
           kind: HTTPRoute
@@ -332,7 +273,6 @@ virtualHosts:
           host: example.org
           status: 302
           port: 8080
-        extensions: []
       - name: team-a/r/5/0
         origin:
           kind: HTTPRoute
@@ -352,7 +292,6 @@ virtualHosts:
             value: /
           status: 302
           port: 8080
-        extensions: []
   team-a/gw|8080/b.example.com:
     proxy: team-a/gw
     routeTable: team-a/gw|8080
@@ -375,7 +314,6 @@ virtualHosts:
           host: example.org
           status: 302
           port: 8080
-        extensions: []
         requestHeaders:
           set: []
           add: []

@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   team-a/gw|80:
     proxy: team-a/gw
@@ -44,20 +24,6 @@ listeners:
         http:
           routeTable: team-a/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 routeTables:
   team-a/gw|80:
     proxy: team-a/gw
@@ -90,7 +56,6 @@ virtualHosts:
               message: "A is already in set: a header can have only one action"
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/headers/1/0
         origin:
           kind: HTTPRoute
@@ -112,7 +77,6 @@ virtualHosts:
               message: content-length is a connection header and cannot be changed; delete the entry
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/headers/2/0
         origin:
           kind: HTTPRoute
@@ -134,7 +98,6 @@ virtualHosts:
               message: '":path" is not a valid header name'
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/headers/0/0
         origin:
           kind: HTTPRoute
@@ -156,7 +119,6 @@ virtualHosts:
               message: "the host is changed twice: by URLRewrite and by a request header"
           standsFor:
             - team-a/app|80
-        extensions: []
   team-a/gw|80/matches.example.com:
     proxy: team-a/gw
     routeTable: team-a/gw|80
@@ -180,7 +142,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
       - name: team-a/matches/1/1
         origin:
           kind: HTTPRoute
@@ -202,7 +163,6 @@ virtualHosts:
               message: "RE2 rejects it: error parsing regexp: invalid or unsupported Perl syntax: `(?=`"
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/matches/0/0
         origin:
           kind: HTTPRoute
@@ -221,7 +181,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
   team-a/gw|80/others.example.com:
     proxy: team-a/gw
     routeTable: team-a/gw|80
@@ -248,7 +207,6 @@ virtualHosts:
               message: ReplacePrefixMatch needs exactly one match in its rule, of type PathPrefix
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/others/3/0
         origin:
           kind: HTTPRoute
@@ -270,7 +228,6 @@ virtualHosts:
               message: RequestMirror is supported on rules, not on backends
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/others/2/0
         origin:
           kind: HTTPRoute
@@ -292,7 +249,6 @@ virtualHosts:
               message: is supported for permanent cookies only
           standsFor:
             - team-a/app|80
-        extensions: []
       - name: team-a/others/0/0
         origin:
           kind: HTTPRoute
@@ -314,7 +270,6 @@ virtualHosts:
               message: is longer than the timeout of the whole request
           standsFor:
             - team-a/app|80
-        extensions: []
   team-a/gw|80/quarantined.example.com:
     proxy: team-a/gw
     routeTable: team-a/gw|80
@@ -340,7 +295,6 @@ virtualHosts:
               message: "Envoy rejected the configuration: regex '/b.*': too odd"
           standsFor:
             - team-a/app|80
-        extensions: []
 virtualHostsOf:
   team-a/gw|80:
     - team-a/gw|80/headers.example.com

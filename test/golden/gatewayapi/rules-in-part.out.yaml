@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/gw|80:
     proxy: infra/gw
@@ -44,20 +24,6 @@ listeners:
         http:
           routeTable: infra/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 routeTables:
   infra/gw|80:
     proxy: infra/gw
@@ -85,7 +51,6 @@ virtualHosts:
           kind: redirect
           host: b.example.com
           status: 302
-        extensions: []
       - name: infra/in-part/0/0
         origin:
           kind: HTTPRoute
@@ -105,7 +70,6 @@ virtualHosts:
             - reason: IncompatibleFilters
               field: spec.rules[0].filters
               message: RequestRedirect and URLRewrite cannot be combined
-        extensions: []
   infra/gw|80/whole.example.com:
     proxy: infra/gw
     routeTable: infra/gw|80
@@ -130,7 +94,6 @@ virtualHosts:
             - reason: IncompatibleFilters
               field: spec.rules[0].filters
               message: RequestRedirect and URLRewrite cannot be combined
-        extensions: []
 virtualHostsOf:
   infra/gw|80:
     - infra/gw|80/part.example.com

@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
   team-a/narrow:
     namespace: team-a
     name: narrow
@@ -41,26 +21,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   team-a/gw|80:
     proxy: team-a/gw
@@ -75,20 +35,6 @@ listeners:
         http:
           routeTable: team-a/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
   team-a/narrow|80:
     proxy: team-a/narrow
     name: http-80
@@ -102,17 +48,6 @@ listeners:
         http:
           routeTable: team-a/narrow|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
     accessLog:
       path: stdout
       origin:
@@ -175,7 +110,6 @@ virtualHosts:
                   key: team-a/broken-guard
                   trouble: invalid
                 message: HTTPFilter team-a/broken-guard, which guards the Service, is invalid
-        extensions: []
       - name: team-a/web/3/0
         origin:
           kind: HTTPRoute
@@ -205,7 +139,6 @@ virtualHosts:
                       name: younger
                 last: []
           mirrors: []
-        extensions: []
       - name: team-a/web/1/0
         origin:
           kind: HTTPRoute
@@ -260,7 +193,6 @@ virtualHosts:
                       name: stamp
                     isOfService: true
           mirrors: []
-        extensions: []
       - name: team-a/web/0/0
         origin:
           kind: HTTPRoute
@@ -320,7 +252,6 @@ virtualHosts:
                       name: younger
                 last: []
           mirrors: []
-        extensions: []
   team-a/gw|80/grpc.example.com:
     proxy: team-a/gw
     routeTable: team-a/gw|80
@@ -351,7 +282,6 @@ virtualHosts:
               message: HTTPFilter team-a/broken-guard, which guards the Service, is invalid
           standsFor:
             - team-a/unguarded|80
-        extensions: []
   team-a/narrow|80/*:
     proxy: team-a/narrow
     routeTable: team-a/narrow|80
@@ -397,7 +327,6 @@ virtualHosts:
                   key: team-a/broken-guard
                   trouble: invalid
                 message: HTTPFilter team-a/broken-guard, which guards the Service, is invalid
-        extensions: []
       - name: team-a/web/3/0
         origin:
           kind: HTTPRoute
@@ -427,7 +356,6 @@ virtualHosts:
                       name: younger
                 last: []
           mirrors: []
-        extensions: []
       - name: team-a/web/1/0
         origin:
           kind: HTTPRoute
@@ -454,7 +382,6 @@ virtualHosts:
               message: "HTTPFilter team-a/admins cannot be used: GatewayClass narrow does not allow envoy.filters.http.rbac; allowed are
                 envoy.filters.http.csrf"
               field: spec.rules[1].backendRefs[0]
-        extensions: []
       - name: team-a/web/0/0
         origin:
           kind: HTTPRoute
@@ -505,7 +432,6 @@ virtualHosts:
                       name: younger
                 last: []
           mirrors: []
-        extensions: []
 virtualHostsOf:
   team-a/gw|80:
     - team-a/gw|80/*

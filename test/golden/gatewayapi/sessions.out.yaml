@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   team-a/gw|80:
     proxy: team-a/gw
@@ -44,20 +24,6 @@ listeners:
         http:
           routeTable: team-a/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 routeTables:
   team-a/gw|80:
     proxy: team-a/gw
@@ -93,7 +59,6 @@ virtualHosts:
               kind: session
               carrier: header
               name: x-session
-        extensions: []
   team-a/gw|80/http.example.com:
     proxy: team-a/gw
     routeTable: team-a/gw|80
@@ -125,7 +90,6 @@ virtualHosts:
               name: kept
               path: /permanent
               lifetimeSeconds: 61
-        extensions: []
       - name: team-a/sessions/0/0
         origin:
           kind: HTTPRoute
@@ -151,7 +115,6 @@ virtualHosts:
               carrier: cookie
               name: gatewright-16e2edb37f6fe752
               path: /
-        extensions: []
   team-a/gw|80/several.example.com:
     proxy: team-a/gw
     routeTable: team-a/gw|80
@@ -179,7 +142,6 @@ virtualHosts:
           standsFor:
             - team-a/app|80
             - team-a/http2|80
-        extensions: []
       - name: team-a/several/1/0
         origin:
           kind: HTTPRoute
@@ -220,7 +182,6 @@ virtualHosts:
               carrier: cookie
               name: drained
               path: /
-        extensions: []
       - name: team-a/several/0/0
         origin:
           kind: HTTPRoute
@@ -253,7 +214,6 @@ virtualHosts:
               carrier: cookie
               name: shared
               path: /
-        extensions: []
       - name: team-a/several/3/0
         origin:
           kind: HTTPRoute
@@ -276,7 +236,6 @@ virtualHosts:
           standsFor:
             - team-a/app|80
             - team-a/elsewhere|80
-        extensions: []
 virtualHostsOf:
   team-a/gw|80:
     - team-a/gw|80/grpc.example.com

@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   infra/gw|80:
     proxy: infra/gw
@@ -44,20 +24,6 @@ listeners:
         http:
           routeTable: infra/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 routeTables:
   infra/gw|80:
     proxy: infra/gw
@@ -88,7 +54,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
       - name: infra/wild/0/0
         origin:
           kind: HTTPRoute
@@ -108,7 +73,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
       - name: infra/none/0/0
         origin:
           kind: HTTPRoute
@@ -128,7 +92,6 @@ virtualHosts:
             - reason: NoBackend
               field: spec.rules[0]
               message: the rule has no backend
-        extensions: []
 virtualHostsOf:
   infra/gw|80:
     - infra/gw|80/abc.example.com

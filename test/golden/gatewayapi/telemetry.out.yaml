@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   shop/web|80:
     proxy: shop/web
@@ -81,17 +61,6 @@ listeners:
             rate: 0.01
             exceptRoutes:
               - shop/app/health/
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
     accessLog:
       logsFailedHandshakes: false
       logsEachAttempt: true
@@ -132,7 +101,6 @@ virtualHosts:
             - cluster: shop/otel|4317
               weight: 1
           mirrors: []
-        extensions: []
 virtualHostsOf:
   shop/web|80:
     - shop/web|80/*

@@ -10,26 +10,6 @@ proxies:
         protocol: TCP
     labels: {}
     annotations: {}
-    deployment:
-      drainSeconds: 60
-      resources:
-        requests:
-          memory: 256Mi
-        limits:
-          memory: 2Gi
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    namespaceBudget:
-      bufferedBytes: 536870912
 listeners:
   team-a/gw|80:
     proxy: team-a/gw
@@ -44,20 +24,6 @@ listeners:
         http:
           routeTable: team-a/gw|80
           keepsEscapedSlashes: true
-    clients:
-      buffers:
-        http2:
-          initialStreamWindowSize: 3145728
-          initialConnectionWindowSize: 25165824
-      limitsUnsentData: true
-      errorPage: true
-      errorPageSkipsPrograms: true
-      paths:
-        keepsEscapedSlashes: true
-      hasFastPath: true
-    accessLog:
-      path: stdout
-      hasAttempts: true
 routeTables:
   team-a/gw|80:
     proxy: team-a/gw
@@ -87,7 +53,6 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
           mirrors: []
-        extensions: []
   team-a/gw|80/b.example.com:
     proxy: team-a/gw
     routeTable: team-a/gw|80
@@ -111,7 +76,6 @@ virtualHosts:
             - cluster: team-a/app|80|h2c
               weight: 1
           mirrors: []
-        extensions: []
 virtualHostsOf:
   team-a/gw|80:
     - team-a/gw|80/a.example.com

@@ -240,7 +240,7 @@ Deployment web-edge:
           - args:
               - agent
               - --socket=/var/lib/gatewright/xds.sock
-              - --cache-folder=/var/lib/gatewright/modules
+              - --module-cache=/var/lib/gatewright/modules
               - --identity-folder=/etc/gatewright/identity
               - --ads-name=gatewright.gatewright-system.svc
               - --ads-port=18000

@@ -288,6 +288,11 @@ listener:
         name: http
         transport_socket_connect_timeout: 10s
     per_connection_buffer_limit_bytes: 32768
+    socket_options:
+      - description: TCP_NOTSENT_LOWAT
+        level: "6"
+        name: "25"
+        int_value: "131072"
     stat_prefix: http-80
     tcp_keepalive:
       keepalive_probes: 9
@@ -583,6 +588,11 @@ listener:
         name: http
         transport_socket_connect_timeout: 10s
     per_connection_buffer_limit_bytes: 32768
+    socket_options:
+      - description: TCP_NOTSENT_LOWAT
+        level: "6"
+        name: "25"
+        int_value: "131072"
     stat_prefix: http-81
     tcp_keepalive:
       keepalive_probes: 9
@@ -1046,6 +1056,11 @@ listener:
         name: http
         transport_socket_connect_timeout: 10s
     per_connection_buffer_limit_bytes: 32768
+    socket_options:
+      - description: TCP_NOTSENT_LOWAT
+        level: "6"
+        name: "25"
+        int_value: "131072"
     stat_prefix: http-82
     tcp_keepalive:
       keepalive_probes: 9

@@ -659,6 +659,11 @@ listener:
         name: http of trusted proxies
         transport_socket_connect_timeout: 10s
     per_connection_buffer_limit_bytes: 32768
+    socket_options:
+      - description: TCP_NOTSENT_LOWAT
+        level: "6"
+        name: "25"
+        int_value: "131072"
     stat_prefix: tcp-80
     tcp_keepalive:
       keepalive_probes: 9
@@ -688,6 +693,11 @@ listener:
         typed_config:
           "@type": type.googleapis.com/envoy.extensions.filters.listener.proxy_protocol.v3.ProxyProtocol
           allow_requests_without_proxy_protocol: true
+    socket_options:
+      - description: TCP_NOTSENT_LOWAT
+        level: "6"
+        name: "25"
+        int_value: "131072"
     stat_prefix: tcp-9000
     tcp_keepalive:
       keepalive_probes: 9

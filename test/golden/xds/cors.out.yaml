@@ -435,6 +435,11 @@ listener:
         name: http-80
         transport_socket_connect_timeout: 10s
     per_connection_buffer_limit_bytes: 32768
+    socket_options:
+      - description: TCP_NOTSENT_LOWAT
+        level: "6"
+        name: "25"
+        int_value: "131072"
     stat_prefix: http-80
     tcp_keepalive:
       keepalive_probes: 9

@@ -10,7 +10,7 @@ ir:
         - name: http
           serverNames: []
           http: { routeTable: infra/gw|80, filterOrder: [envoy.filters.http.rbac, not.a.filter] }
-  routeTables: [{ proxy: infra/gw, discovery: vhds, name: infra/gw|80+vhds }]
+  routeTables: [{ proxy: infra/gw, discovery: vhds, name: infra/gw|80+host }]
   virtualHosts:
     - proxy: infra/gw
       routeTable: infra/gw|80

@@ -17,7 +17,7 @@ listener:
                   ads: {}
                   initial_fetch_timeout: 0s
                   resource_api_version: V3
-                route_config_name: infra/gw|80+vhds
+                route_config_name: infra/gw|80+host
               http_filters:
                 - name: gatewright.dot-segments
                   typed_config:
@@ -280,6 +280,11 @@ listener:
         name: http
         transport_socket_connect_timeout: 10s
     per_connection_buffer_limit_bytes: 32768
+    socket_options:
+      - description: TCP_NOTSENT_LOWAT
+        level: "6"
+        name: "25"
+        int_value: "131072"
     stat_prefix: http-80
     tcp_keepalive:
       keepalive_probes: 9
@@ -287,7 +292,7 @@ listener:
       keepalive_interval: 30
 virtualHost:
   - "@type": type.googleapis.com/envoy.config.route.v3.VirtualHost
-    name: infra/gw|80+vhds/*
+    name: infra/gw|80+host/*
     domains:
       - "*"
     routes:
@@ -357,7 +362,7 @@ virtualHost:
                 "@type": type.googleapis.com/envoy.extensions.filters.http.set_filter_state.v3.Config
                 clear_route_cache: true
   - "@type": type.googleapis.com/envoy.config.route.v3.VirtualHost
-    name: infra/gw|80+vhds/*.b.example.com
+    name: infra/gw|80+host/*.b.example.com
     domains:
       - "*.b.example.com"
     routes:
@@ -389,7 +394,7 @@ virtualHost:
                   percentage:
                     numerator: 100
   - "@type": type.googleapis.com/envoy.config.route.v3.VirtualHost
-    name: infra/gw|80+vhds/*.example.com
+    name: infra/gw|80+host/*.example.com
     domains:
       - "*.example.com"
     routes:
@@ -791,7 +796,7 @@ virtualHost:
                 "@type": type.googleapis.com/envoy.extensions.filters.http.set_filter_state.v3.Config
                 clear_route_cache: true
   - "@type": type.googleapis.com/envoy.config.route.v3.VirtualHost
-    name: infra/gw|80+vhds/a.example.com
+    name: infra/gw|80+host/a.example.com
     domains:
       - a.example.com
     typed_per_filter_config:
@@ -800,7 +805,7 @@ virtualHost:
         disabled: true
 route:
   - "@type": type.googleapis.com/envoy.config.route.v3.RouteConfiguration
-    name: infra/gw|80+vhds
+    name: infra/gw|80+host
     response_headers_to_remove:
       - x-envoy-upstream-service-time
     validate_clusters: false

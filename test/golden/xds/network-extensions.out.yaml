@@ -91,6 +91,11 @@ listener:
       - name: envoy.filters.listener.tls_inspector
         typed_config:
           "@type": type.googleapis.com/envoy.extensions.filters.listener.tls_inspector.v3.TlsInspector
+    socket_options:
+      - description: TCP_NOTSENT_LOWAT
+        level: "6"
+        name: "25"
+        int_value: "131072"
     stat_prefix: tls-443
     tcp_keepalive:
       keepalive_probes: 9

@@ -1,6 +1,6 @@
 # ip_tagging makes Envoy select the route again. A copy of its route comes first, so that no other rule takes the request.
 ir:
-  routeTables: [{ proxy: infra/gw, discovery: vhds, name: infra/gw|80+vhds }]
+  routeTables: [{ proxy: infra/gw, discovery: vhds, name: infra/gw|80+host }]
   virtualHosts:
     - proxy: infra/gw
       routeTable: infra/gw|80

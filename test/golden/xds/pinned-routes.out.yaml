@@ -1,6 +1,6 @@
 virtualHost:
   - "@type": type.googleapis.com/envoy.config.route.v3.VirtualHost
-    name: infra/gw|80+vhds/*
+    name: infra/gw|80+host/*
     domains:
       - "*"
     routes:

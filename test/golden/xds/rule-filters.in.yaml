@@ -1,6 +1,6 @@
 # The filters of a rule are in a list or in slots, in the order that they have in the IR.
 ir:
-  routeTables: [{ proxy: infra/gw, discovery: vhds, name: infra/gw|80+vhds }]
+  routeTables: [{ proxy: infra/gw, discovery: vhds, name: infra/gw|80+host }]
   virtualHosts:
     - proxy: infra/gw
       routeTable: infra/gw|80

@@ -7,7 +7,7 @@ ir:
       port: 80
       bind: { address: 127.0.0.1, port: 10080 }
       filterChains: [{ name: http-80, serverNames: [], http: { routeTable: infra/gw|80 } }]
-  routeTables: [{ proxy: infra/gw, discovery: vhds, name: infra/gw|80+vhds }]
+  routeTables: [{ proxy: infra/gw, discovery: vhds, name: infra/gw|80+host }]
   clusters:
     - { name: team-a/app|80, origin: { kind: Service, namespace: team-a, name: app }, endpoints: { kind: eds }, protocol: http1, connectTimeoutMs: 10000 }
   virtualHosts:

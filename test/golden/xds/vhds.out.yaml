@@ -1,6 +1,6 @@
 route:
   - "@type": type.googleapis.com/envoy.config.route.v3.RouteConfiguration
-    name: infra/gw|80+vhds
+    name: infra/gw|80+host
     response_headers_to_remove:
       - x-envoy-upstream-service-time
     validate_clusters: false
@@ -12,7 +12,7 @@ route:
     ignore_port_in_host_matching: true
 virtualHost:
   - "@type": type.googleapis.com/envoy.config.route.v3.VirtualHost
-    name: infra/gw|80+vhds/*
+    name: infra/gw|80+host/*
     domains:
       - "*"
     routes:
@@ -29,7 +29,7 @@ virtualHost:
         "@type": type.googleapis.com/envoy.config.route.v3.FilterConfig
         disabled: true
   - "@type": type.googleapis.com/envoy.config.route.v3.VirtualHost
-    name: infra/gw|80+vhds/a.example.com
+    name: infra/gw|80+host/a.example.com
     domains:
       - a.example.com
     routes:
@@ -64,7 +64,7 @@ listener:
                   ads: {}
                   initial_fetch_timeout: 0s
                   resource_api_version: V3
-                route_config_name: infra/gw|80+vhds
+                route_config_name: infra/gw|80+host
               http_filters:
                 - name: gatewright.dot-segments
                   typed_config:
@@ -327,6 +327,11 @@ listener:
         name: http-80
         transport_socket_connect_timeout: 10s
     per_connection_buffer_limit_bytes: 32768
+    socket_options:
+      - description: TCP_NOTSENT_LOWAT
+        level: "6"
+        name: "25"
+        int_value: "131072"
     stat_prefix: http-80
     tcp_keepalive:
       keepalive_probes: 9
