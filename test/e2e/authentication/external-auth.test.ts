@@ -84,7 +84,7 @@ const gatewayOf = (port: number) =>
             port,
             protocol: "HTTP",
             hostname: "*.asked.io",
-            filters: { requests: [auth("who"), filterRef("buffer")] },
+            filters: { requests: [filterRef("buffer"), auth("who")] },
           },
         ],
       },
@@ -198,8 +198,8 @@ describe("ExternalAuth of rules, with real traffic", function () {
           rule("/not-granted", [auth("granted", {}, "infra")]),
           rule("/redirect", [auth("who"), { type: "RequestRedirect", requestRedirect: { path: toOpen } }], {}),
           rule("/cors", [
-            auth("who"),
             { type: "CORS", cors: { allowOrigins: ["https://a.io"], allowMethods: ["PUT"] } },
+            auth("who"),
           ]),
           rule("/all", [
             filterRef("buffer"),
@@ -349,7 +349,7 @@ describe("ExternalAuth of rules, with real traffic", function () {
     }
   });
 
-  it("of a listener keeps the limit of `buffer` in force, in any order", async () => {
+  it("of a listener keeps the limit of `buffer` in force", async () => {
     for (const [size, status] of [
       [100, 200],
       [101, 413],

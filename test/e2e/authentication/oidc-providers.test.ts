@@ -139,7 +139,7 @@ describe("an HTTPFilter with oidc, at a strict provider", function () {
     const rewrite = { type: "URLRewrite", urlRewrite: { hostname: "inner.test" } };
     const rewriting = { ...rule("/inner", []), filters: [...rule("/", ["plain"]).filters, rewrite] };
     const cors = { type: "CORS", cors: { allowOrigins: ["https://page.test"], allowMethods: ["PUT"] } };
-    const sharing = { ...rule("/cors", []), filters: [...rule("/", ["plain"]).filters, cors] };
+    const sharing = { ...rule("/cors", []), filters: [cors, ...rule("/", ["plain"]).filters] };
     const selector = { matchLabels: { [`${group}/gateway-name`]: "slots" } };
     return joinDocuments(
       gatewayClass,

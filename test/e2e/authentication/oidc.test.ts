@@ -156,7 +156,7 @@ describe("an HTTPFilter with oidc, in a browser", function () {
     };
     const rules = [
       rule("/app", ["sso"]),
-      rule("/admin", ["admins", "sso"]),
+      rule("/admin", ["sso", "admins"]),
       rule("/other", ["other"]),
       rule("/open", []),
     ];

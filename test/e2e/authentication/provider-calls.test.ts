@@ -161,13 +161,13 @@ describe("a login in a pod", function () {
     assert.deepEqual([await first(), await statusWith(`${name}made-up`), await second()], [200, 401, 200]);
   });
 
-  it("drops the series of an idle route with dropIdleMetrics, and starts them again", async () => {
+  it("drops the series of an idle route, and starts them again", async () => {
     await using started = new AsyncDisposableStack();
     const often = withFigures([
       /"stats_eviction_interval":"3600s"/,
       '"stats_eviction_interval":"0.5s","stats_flush_interval":"0.5s"',
     ]);
-    const { envoy, statusWith } = await start(started, often, { routeMetrics: true, dropIdleMetrics: true });
+    const { envoy, statusWith } = await start(started, often, { routeMetrics: true });
     const hasSeries = async () =>
       /duration_milliseconds_bucket/.test(await envoy.admin("/stats/prometheus?filter=^gatewright"));
     const counted = () =>

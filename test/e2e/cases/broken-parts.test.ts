@@ -171,7 +171,7 @@ describe("a broken part", function () {
     route(name, [to(name)]);
     const lua = { inlineCode: 'function envoy_on_request(h) h:respond({[":status"] = "401"}, "") end' };
     cases.object("extensions.istio.io/v1alpha1", "TrafficExtension", name, {
-      spec: { targetRefs: [{ group: "", kind: "Service", name }], atGateways: true, phase: name.toUpperCase(), lua },
+      spec: { targetRefs: [{ group: "", kind: "Service", name }], phase: name.toUpperCase(), lua },
     });
   }
   it("closes the target of an extension that is not allowed, if it is a guard", async () => {

@@ -14,7 +14,7 @@ const rewriting = (path: string, replacePrefixMatch: string) => ({
 
 describe("an open route beside a guarded one", function () {
   this.timeout(120_000);
-  const paths = { repeatedSlashes: "KeepUnchanged", escapedSlashes: "KeepUnchanged" };
+  const paths = { repeatedSlashes: "KeepUnchanged" };
   const allowed = ["basic_auth", "body_size_limit"];
   const { ask, backend, filter, listener, object, route, status } = useCaseGateway(allowed, "HTTP/1.1", { paths });
   object("v1", "Secret", "users", { stringData: { ".htpasswd": "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=" } });

@@ -88,12 +88,10 @@ describeWithHttp3("guards", function (protocol) {
     route("rewritten", [{ filters: [rewrite], ...app }]);
     route("whole", [guarded]);
     route("of-backend", [{ backendRefs: [{ ...app.backendRefs[0], filters: guarded.filters }] }]);
-    it("return 400 to a dot segment wherever the backend must not get every path", async () => {
-      for (const name of ["part", "rewritten", "whole", "of-backend"])
+    it("return 400 to a dot segment on every kind of host", async () => {
+      for (const name of ["app", "part", "rewritten", "whole", "of-backend"])
         assert.equal((await ask(name, "/a/%2e%2e;x/admin")).status, 400, name);
     });
-    it("cost nothing on a host that forwards every path", async () =>
-      assert.equal((await ask("app", "/a/%2e%2e;x/admin")).echo?.path, "/a/..;x/admin"));
   });
 
   describe("that change the request", () => {

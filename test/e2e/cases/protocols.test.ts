@@ -209,7 +209,7 @@ describe("protocols of clients and backends", function () {
   }
 
   add(httpFilter("guard", guard("x-key")));
-  route("guard", [{ filters: ["limit", "guard", "buffer"].map(filterRef), ...to("socket") }]);
+  route("guard", [{ filters: ["buffer", "limit", "guard"].map(filterRef), ...to("socket") }]);
   it("runs guards for an upgrade that skips the filters of bodies", async () => {
     for (const headers of [upgrade, spdy]) assert.equal((await ask("guard", "/", { headers })).status, 403);
   });

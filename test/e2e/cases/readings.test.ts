@@ -21,12 +21,7 @@ const password = (text = "ann:secret") => ({ authorization: `Basic ${btoa(text)}
 
 describe("an honest request", function () {
   this.timeout(120_000);
-  const cases = useCaseGateway(
-    [],
-    "HTTP/1.1",
-    { paths: { escapedSlashes: "KeepUnchanged" } },
-    { trafficExtensions: { luaNamespaces: ["*"] } },
-  );
+  const cases = useCaseGateway([], "HTTP/1.1", undefined, { trafficExtensions: { luaNamespaces: ["*"] } });
   const { ask, filter, route } = cases;
   cases.object("v1", "Secret", "users", { stringData: { ".htpasswd": "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=" } });
   filter("login", { basicAuth });

@@ -56,11 +56,10 @@ describe("bugs reported for other implementations: scale", function () {
     const shared = await serve500(`filters: [${reference("config.aether.io", "HTTPFilter", "stamp")}], `);
     assert.deepEqual(shared.stamps, ["1", "1", "1"]);
     assert.deepEqual(plain.stamps, [undefined, undefined, undefined]);
-    // Three stages for TrafficExtensions and three shared entries; an HTTPFilter adds no ECDS resource.
-    assert.deepEqual([plain.extensions, shared.extensions], [6, 6]);
+    // Three stages for TrafficExtensions, three shared entries and the chain's limit; an HTTPFilter adds no ECDS resource.
+    assert.deepEqual([plain.extensions, shared.extensions], [7, 7]);
     const each = (shared.bytes - plain.bytes) / 500;
     const grown = (shared.residentKiB - plain.residentKiB) / 1024;
-    // The filter's configuration appears in the route twice: chains of Envoys from before an upgrade look for it by the filter's name.
     assert.ok(each < 600, `${each} bytes a route`);
     // Measured: between -1 and +1 MiB.
     assert.ok(grown <= 20, `Envoy is ${grown} MiB larger`);

@@ -11,7 +11,7 @@ const rule = (path: string | object, backend = "app", ...filters: readonly (stri
 const regex = (value: string) => ({ type: "RegularExpression", value });
 const admin = rule("/admin", "app", "login");
 
-function useSites(paths: object) {
+function useSites(paths: object = {}) {
   const cases = useCaseGateway([], "HTTP/1.1", { paths });
   cases.object("v1", "Secret", "users", { stringData: { ".htpasswd": "ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=" } });
   cases.filter("login", { basicAuth: { usersFrom: { name: "users" } } });
@@ -33,7 +33,7 @@ function useSites(paths: object) {
 
 describe("a guarded path", function () {
   this.timeout(120_000);
-  const { site, filter } = useSites({ escapedSlashes: "KeepUnchanged" });
+  const { site, filter } = useSites();
   filter("deny", { rbac: { action: "DENY", policies: [{ name: "admin", permissions: [{ pathPrefix: "/admin" }] }] } });
   filter("gone", { directResponse: { status: 404 } });
 
@@ -118,4 +118,12 @@ describe("paths.case: Insensitive", function () {
     "/OPEN/admin": 401,
   });
   site("goes with escapedSlashes: Reject", [rule("/")], { "/d%5Cx": 400, "/d%2fx": 400, "/d?%2F": "app /d?%2F" });
+  const dots = "/a/%2e%2e;x/admin";
+  site("then passes dot segments to a backend that gets every path", [rule("/")], { [dots]: "app /a/..;x/admin" });
+  for (const [title, only] of Object.entries({
+    "only some paths": rule("/a"),
+    "rewritten paths": rule("/", "app", prefixRewrite("/a")),
+    "guarded paths": rule("/", "app", "login"),
+  }))
+    site(`but not to one that gets ${title}`, [only], { [dots]: 400 });
 });

@@ -84,9 +84,9 @@ describe("streams", function () {
   this.timeout(120_000);
   const { add, ask, backend, filter, ports, route } = useCaseGateway(["compressor", "rbac"]);
 
-  it("uploads 5 MB over HTTP/2 in at most 24 round trips", async () => {
+  it("uploads 5 MB over HTTP/2 in at most 4 round trips", async () => {
     const roundTrips = await countRoundTrips(connect(ports.http, "127.0.0.1"), "app.example", 5_000_000);
-    assert.ok(roundTrips > 4 && roundTrips <= 24, `${roundTrips} round trips`);
+    assert.ok(roundTrips > 0 && roundTrips <= 4, `${roundTrips} round trips`);
   });
 
   for (const name of ["both", "twin", "guarded"]) backend(name, createServerOfBoth(name), "kubernetes.io/h2c");

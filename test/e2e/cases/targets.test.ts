@@ -36,7 +36,7 @@ describe("targets and exceptions of HTTPFilters, beside an extension of phase AU
 });
 
 function defineCases(hasExtension: boolean): void {
-  const paths = { escapedSlashes: "KeepUnchanged", repeatedSlashes: "KeepUnchanged" };
+  const paths = { repeatedSlashes: "KeepUnchanged" };
   const { add, ask, backend, filter, listener, object, route, status } = useCaseGateway(
     ["rbac", "cors"],
     "HTTP/1.1",

@@ -4,7 +4,7 @@ import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.t
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";
 import { reference } from "../support/bad-rules.ts";
-import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
+import { classWith, gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { type Standalone, startStandalone } from "../support/standalone.ts";
 
 /** \`creationTimestamp\` and namespace of a route, which the short forms of manifests know nothing of. */
@@ -100,51 +100,42 @@ describe("bugs reported for other implementations: traffic", function () {
         "ordered.example.com",
         `  rules: [{filters: [${names.map((name) => reference("config.aether.io", "HTTPFilter", name)).join(", ")}], backendRefs: [{name: app, port: 80}]}]`,
       );
-    const withOrder = (...filters: readonly string[]) =>
-      joinDocuments(
-        base(
-          gatewayClass.replace(
-            "gateway-controller}",
-            "gateway-controller, parametersRef: {group: config.aether.io, kind: MeshConfig, name: mesh, namespace: gatewright-system}}",
-          ),
-        ),
-        `
-apiVersion: config.aether.io/v1
-kind: MeshConfig
-metadata: {name: mesh, namespace: gatewright-system}
-spec: {extensionFilters: {order: [${filters.map((name) => `envoy.filters.http.${name}`).join(", ")}]}}`,
-      );
+    const withOrder = (...filters: readonly string[]) => {
+      const order = filters.map((name) => `envoy.filters.http.${name}`);
+      return base(classWith({ extensionFilters: { alsoAllowed: ["envoy.filters.http.fault"], order } }));
+    };
     const answers = (status: number) => until("ordered", "/", (answer) => answer.status === status);
     const restart = async () => {
       await gateway.stop();
       await gateway.start();
     };
 
-    it("is that of the names of Envoy's filters, however they are written", async () => {
+    it("is the written one, and stays so", async () => {
       await gateway.write("ordered.yaml", joinDocuments(setter, guard, uses("a-setter", "b-guard")));
       await answers(403);
-      await gateway.write("ordered.yaml", joinDocuments(uses("b-guard", "a-setter"), guard, setter));
-      await gateway.write(
-        "fence.yaml",
-        httpRoute("fence", "fence1.example.com", "  rules: [{backendRefs: [{name: app, port: 80}]}]"),
-      );
-      await until("fence1", "/", ({ status }) => status === 200);
-      assert.equal((await get("ordered", "/")).status, 403);
+      await gateway.write("ordered.yaml", joinDocuments(setter, guard, uses("b-guard", "a-setter")));
+      await answers(200);
       await restart();
-      await answers(403);
+      await answers(200);
     });
 
-    it("is that of the MeshConfig, where it says one, and stays so", async () => {
-      await gateway.write("base.yaml", withOrder("rbac", "header_mutation"));
-      await answers(200);
+    it("of one phase is that of the MeshConfig, where it says one, and stays so", async () => {
+      const targeting = [
+        opaque("a-guard", "rbac", "rbac.v3.RBACPerRoute, rbac: {rules: {action: ALLOW}}"),
+        opaque("b-fault", "fault", "fault.v3.HTTPFault, abort: {httpStatus: 418, percentage: {numerator: 100}}"),
+      ].map((filter) => `${filter}\n  targetRefs: [{kind: HTTPRoute, name: ordered}]`);
+      await gateway.write("base.yaml", withOrder());
+      await gateway.write("ordered.yaml", joinDocuments(...targeting, uses()));
+      await answers(418);
+      await gateway.write("base.yaml", withOrder("rbac", "fault"));
+      await answers(403);
       await restart();
-      await answers(200);
-      await gateway.write("base.yaml", withOrder("header_mutation"));
       await answers(403);
+      await gateway.write("base.yaml", withOrder("fault"));
+      await answers(418);
       await gateway.write("base.yaml", withOrder("rbac"));
-      await answers(200);
-      await gateway.write("base.yaml", base());
       await answers(403);
+      await gateway.write("base.yaml", base());
     });
   });
 
@@ -222,9 +213,18 @@ spec: {extensionFilters: {order: [${filters.map((name) => `envoy.filters.http.${
     );
     const tricks = ["/admin%2Fusers", "/public%2f..%2fadmin/users", "/admin%5Cusers", "/public%2F%2e%2e/admin"];
 
-    it("bypass no rule, because clients are redirected to the decoded path", async () => {
+    it("reach the application as they came", async () => {
       await gateway.write("guarded.yaml", routes);
-      await until("guarded", "/", ({ status }) => status === 200);
+      const kept = await until("guarded", "/projects/group%2Fproject", ({ status }) => status === 200);
+      assert.equal(kept.echo?.path, "/projects/group%2Fproject");
+      assert.equal((await get("guarded", "/x/../admin//users")).headers["x-route"], "guarded");
+      for (const path of tricks.filter((each) => each.startsWith("/public")))
+        assert.equal((await get("guarded", path)).status, 400, path);
+    });
+
+    it("bypass no rule if clients are redirected to the decoded path", async () => {
+      await gateway.write("base.yaml", base(classWith({ paths: { escapedSlashes: "UnescapeAndRedirect" } })));
+      await until("guarded", "/projects/group%2Fproject", ({ status }) => status === 307);
       for (const path of tricks) {
         const { status, headers } = await get("guarded", path);
         assert.equal(status, 307, path);
@@ -232,28 +232,8 @@ spec: {extensionFilters: {order: [${filters.map((name) => `envoy.filters.http.${
         assert.match(location, /^\/admin(\/users)?$/);
         assert.equal((await get("guarded", location)).headers["x-route"], "guarded");
       }
-    });
-
-    it("reach applications that need them where the administrator says so", async () => {
-      const keeping = joinDocuments(
-        base(
-          gatewayClass.replace(
-            "gateway-controller}",
-            "gateway-controller, parametersRef: {group: config.aether.io, kind: MeshConfig, name: mesh, namespace: gatewright-system}}",
-          ),
-        ),
-        `
-apiVersion: config.aether.io/v1
-kind: MeshConfig
-metadata: {name: mesh, namespace: gatewright-system}
-spec: {paths: {escapedSlashes: KeepUnchanged}}`,
-      );
-      await gateway.write("base.yaml", keeping);
-      const kept = await until("guarded", "/projects/group%2Fproject", ({ status }) => status === 200);
-      assert.equal(kept.echo?.path, "/projects/group%2Fproject");
-      assert.equal((await get("guarded", "/x/../admin//users")).headers["x-route"], "guarded", "the rest is as before");
       await gateway.write("base.yaml", base());
-      await until("guarded", "/projects/group%2Fproject", ({ status }) => status === 307);
+      await until("guarded", "/projects/group%2Fproject", ({ status }) => status === 200);
     });
   });
 

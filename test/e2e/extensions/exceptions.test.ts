@@ -48,7 +48,7 @@ describe("a TrafficExtension with exceptions", function () {
   });
   after(() => gateway.close());
 
-  const ofService = { targetRefs: [{ kind: "Service", name: "app" }], atGateways: true };
+  const ofService = { targetRefs: [{ kind: "Service", name: "app" }] };
   for (const [place, more] of Object.entries({
     "the phase AUTHN": { phase: "AUTHN" },
     "the phase AUTHZ": { phase: "AUTHZ" },

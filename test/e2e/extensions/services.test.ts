@@ -22,7 +22,7 @@ const routes = httpRoute(
 );
 const onWildcard = httpRoute("wildcard", "*.test", rules({ ...atPath("/helper"), backendRefs: [helper] }));
 const onHelper = (name: string, spec: object) =>
-  extension(name, { targetRefs: [{ kind: "Service", name: "helper" }], atGateways: true, ...spec }, "team-a");
+  extension(name, { targetRefs: [{ kind: "Service", name: "helper" }], ...spec }, "team-a");
 const closing = { phase: "AUTHZ", ...onRequest('handle:respond({[":status"] = "418"}, "")') };
 const settings = { trafficExtensions: { luaNamespaces: ["team-a"] } };
 
@@ -148,12 +148,11 @@ describe("a TrafficExtension of a Service, at a Gateway", function () {
     assert.equal((await gateway.answers(202, "/helper", post)).body, "900000");
   });
 
-  it("runs a module and its override that were written for sidecars, if the class says so", async () => {
+  it("runs a module and its override that were written for sidecars", async () => {
     const { url, sha256 } = await gateway.ship((await buildModule()).bytes);
     await gateway.configure({
       rootNamespace: "team-a",
       modules: { enabled: true },
-      trafficExtensions: { atGateways: true },
     });
     await gateway.apply(forSidecars(url, sha256));
     await gateway.stamps("x-greeting-config", '{"level":"info"}', "/helper");
@@ -208,6 +207,6 @@ describe("a TrafficExtension of a Service, at a Gateway", function () {
       return steps.flatMap(({ label, text }) => (/closed|app:80/.test(text) ? label : []));
     };
     assert.deepEqual(await stepsWith(closing, "/split"), ["filter", "share", "1 of 2"]);
-    assert.deepEqual(await stepsWith({ ...closing, atGateways: undefined }, "/helper"), ["skipped"]);
+    assert.deepEqual(await stepsWith({ ...closing, atGateways: false }, "/helper"), ["skipped"]);
   });
 });

@@ -44,7 +44,6 @@ describe("a TrafficExtension with wasm", function () {
     await gateway.configure({ rootNamespace: "team-a" });
     const spec = {
       targetRefs: [{ kind: "Service", name: "helper" }],
-      atGateways: true,
       wasm: { ...file, ...env("2") },
     };
     const rule = { ...atPath("/helper"), backendRefs: [{ name: "helper", port: 80 }] };

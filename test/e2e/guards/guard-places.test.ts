@@ -68,12 +68,20 @@ describe("filters at their places", function () {
       assert.match(JSON.stringify(await cases.status("Gateway", "gw")), /of-listener needs JWT claims/);
     });
 
-    noGuests("written-first");
-    listener("listed", "written-first", "token");
+    noGuests("listed");
+    listener("listed", "token", "listed");
     route("listed", rule("app"));
-    it("runs after the login of its listener, wherever it is written", async () => {
+    it("runs after the login that its listener lists first", async () => {
       assert.deepEqual(await guestAndStaff("listed"), [403, 200]);
-      assert.equal(await accepted("written-first"), "True Accepted ");
+      assert.equal(await accepted("listed"), "True Accepted ");
+    });
+
+    noGuests("written-first");
+    listener("reversed", "written-first", "token");
+    route("reversed", rule("app"));
+    it("closes a listener that lists it before the login", async () => {
+      assert.deepEqual(await guestAndStaff("reversed"), [500, 500]);
+      assert.match(JSON.stringify(await cases.status("Gateway", "gw")), /move HTTPFilter token before/);
     });
 
     noGuests("of-gateway", { kind: "Gateway", name: "gw", sectionName: "targeted" });

@@ -54,19 +54,6 @@ const gatewayOf = (port: number, ...requests: readonly object[]) =>
     },
   );
 
-const meshConfig = (order: readonly string[]) =>
-  joinDocuments(
-    gatewayClass.replace(
-      "spec: {",
-      "spec: {parametersRef: {group: config.aether.io, kind: MeshConfig, name: mesh, namespace: gatewright-system}, ",
-    ),
-    manifestText(
-      "MeshConfig",
-      { name: "mesh", namespace: "gatewright-system" },
-      { spec: { extensionFilters: { order: order.map((name) => `envoy.filters.http.${name}`) } } },
-    ),
-  );
-
 describe("filters on open connections", function () {
   this.timeout(180_000);
   let gateway: Standalone;
@@ -85,7 +72,7 @@ describe("filters on open connections", function () {
     gateway = await startStandalone({
       workers: 2,
       files: {
-        "class.yaml": meshConfig([]),
+        "class.yaml": gatewayClass,
         "gateway.yaml": gatewayOf(port),
         "service.yaml": service("one", [one]),
         "route.yaml": route(rule("/open")),
@@ -121,7 +108,7 @@ describe("filters on open connections", function () {
     const both = route(
       rule("/open"),
       rule("/secret", filterRef("guard")),
-      rule("/both", filterRef("guard"), filterRef("strip")),
+      rule("/both", filterRef("strip"), filterRef("guard")),
     );
     await gateway.write("filters.yaml", joinDocuments(guard("guard", withHeader("x-pass")), strip));
     await gateway.write("route.yaml", both);
@@ -141,10 +128,11 @@ describe("filters on open connections", function () {
     assert.deepEqual([...(await other.stop()).keys()], ["200"]);
   });
 
-  it("follow a new order in the class", async () => {
-    await gateway.write("class.yaml", meshConfig(["rbac", "header_mutation"]));
+  it("follow a new order of a rule's list", async () => {
+    const listing = (...names: readonly string[]) => route(rule("/open"), rule("/both", ...names.map(filterRef)));
+    await gateway.write("route.yaml", listing("guard", "strip"));
     await allSay(200, "/both", { "x-pass": "1" });
-    await gateway.write("class.yaml", meshConfig([]));
+    await gateway.write("route.yaml", listing("strip", "guard"));
     await allSay(403, "/both", { "x-pass": "1" });
   });
 

@@ -12,7 +12,7 @@ const exact = (value: string) => ({ matches: [{ path: { type: "Exact", value } }
 const regex = (value: string) => ({ matches: [{ path: { type: "RegularExpression", value } }] });
 const parameters = "/a/b;x /a;x/b /a;/b;/c /;x/a/b /a/;x/;y/b /%61;x;y=1/b?q /a/b;.css";
 const disguises = `${parameters} //a/b /a//b/c /a%2Fb /a%2fb%2Fc?q /%2Fa%5Cb /a;x%2F/b`;
-const paths = { escapedSlashes: "KeepUnchanged", repeatedSlashes: "KeepUnchanged" };
+const paths = { repeatedSlashes: "KeepUnchanged" };
 
 describe("path parameters and kept slashes", function () {
   this.timeout(120_000);

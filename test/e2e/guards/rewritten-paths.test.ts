@@ -10,7 +10,7 @@ const to = (replacePrefixMatch: string) => rewriting({ type: "ReplacePrefixMatch
 
 describe("forwardAuth on a rule with a rewrite", function () {
   this.timeout(120_000);
-  const cases = useCaseGateway([], "HTTP/1.1", { paths: { escapedSlashes: "KeepUnchanged" } });
+  const cases = useCaseGateway();
   const { ask, filter, route } = cases;
 
   /** It refuses strangers below `/admin` in the way that `x-refusal` names, and renews the session `old` once. */

@@ -56,7 +56,7 @@ export function platformOf(
 ): readonly Manifest[] {
   const settings = {
     extensionFilters: { allowed: extensionFilterNames },
-    paths: { escapedSlashes: "KeepUnchanged", repeatedSlashes: "KeepUnchanged" },
+    paths: { repeatedSlashes: "KeepUnchanged" },
     trafficExtensions: { luaNamespaces: ["*"] },
   };
   const gateway = {

@@ -75,8 +75,8 @@ const routes = [
   route(
     "local",
     rule("local-header"),
-    rule("local-claim", ["local-claim", "token"]),
-    rule("local-client", ["local-client", "key"]),
+    rule("local-claim", ["token", "local-claim"]),
+    rule("local-client", ["key", "local-client"]),
   ),
   httpRoute(
     "moved",
@@ -101,10 +101,9 @@ const routes = [
     rule("failed", ["failed", "key"]),
     rule("guarded", ["guarded", "key", "deny"]),
     rule("denied", ["open", "key", "deny"]),
-    // Each limit is written before the filter whose identity it needs.
-    rule("claim", ["claim", "token"]),
-    rule("client", ["client", "key"]),
-    rule("named", ["named", "named-key"]),
+    rule("claim", ["token", "claim"]),
+    rule("client", ["key", "client"]),
+    rule("named", ["named-key", "named"]),
     {
       ...atPath("/redirect"),
       filters: [filterRef("redirect"), { type: "RequestRedirect", requestRedirect: { hostname: "other.test" } }],

@@ -116,8 +116,7 @@ function extensionOf(name: ExtensionName, { kind, reach, phase, version }: Exten
     },
     native: { dynamicModule: { name, filterConfig: { version } } },
   };
-  const ofService =
-    entrance.kind === "mesh" ? { targetRefs: [entranceOf(setting)] } : { ...toBackends, atGateways: true };
+  const ofService = entrance.kind === "mesh" ? { targetRefs: [entranceOf(setting)] } : toBackends;
   const where = { all: {}, except: exceptOpen, service: ofService };
   const metadata = { namespace: reach === "service" ? "team-a" : root, annotations };
   return manifest("TrafficExtension", name, { spec: { ...code[kind], ...where[reach], phase } }, metadata);
