@@ -325,7 +325,7 @@ describe("diff", () => {
       guardedBy(denying("/")),
       gateway +
         filter("guard", denying("/")) +
-        route("shop/shop", [rule("/", "app", ["guard", { type: "CORS", cors: { allowOrigins: ["*"] } }])]),
+        route("shop/shop", [rule("/", "app", [{ type: "CORS", cors: { allowOrigins: ["*"] } }, "guard"])]),
       ["http://shop.io/: filters"],
     ],
     "a guard that moves behind CORS": [
@@ -368,8 +368,8 @@ describe("diff", () => {
       ["http://shop.io/: cannot-say filters"],
     ],
     "escaped slashes that are kept": [
+      ofClass({ paths: { escapedSlashes: "UnescapeAndRedirect" } }) + plain,
       ofClass({}) + plain,
-      ofClass({ paths: { escapedSlashes: "KeepUnchanged" } }) + plain,
       ["gap: Gateway edge/web"],
     ],
     "a deleted Service": [

@@ -21,7 +21,13 @@ import type { BackendView } from "../backends/index.ts";
 import { flattenProblem, joinProblems, type Problem, unusableFilterProblem } from "../problem.ts";
 import { classDenialProblem, type ClassFilters, connectionGuardOf, withRateLimitCounter } from "../filters/index.ts";
 import { type ListenerParentKind, parentKey } from "../listener-parents.ts";
-import { isMissingClaimsStub, orderFilters, orderProblemsIn, toWrittenFilter } from "../order/index.ts";
+import {
+  type FilterLists,
+  isMissingClaimsStub,
+  orderFilters,
+  orderProblemsIn,
+  toWrittenFilter,
+} from "../order/index.ts";
 import type { Grants } from "../refs/index.ts";
 import {
   createReferences,
@@ -113,10 +119,7 @@ export function checkListenerFilters(
   const outcomes = attached.flat().map(({ key, problem }) => ({ key, ...(problem && { problem }) }));
 
   const written = listed.flatMap((each) => (each.kind === "filter" ? each.filter : []));
-  const requests = orderFilters(
-    { inherited, targeting, written },
-    { place: "listener", order: context.allowed()?.order },
-  );
+  const requests = orderListenerFilters({ inherited, targeting, written }, context.allowed());
   const obstacles = orderProblemsIn(entries, requests, true).map((note) => ({ reason: invalidOrderReason, ...note }));
   const problemsOf = (kind: "refused" | "unresolved") =>
     listed.flatMap((each) => (each.kind === kind ? each.problem : []));
@@ -133,6 +136,9 @@ export function checkListenerFilters(
     ...(!isBlocked && blockIfNoClaims(requests)),
   };
 }
+
+const orderListenerFilters = (lists: FilterLists, settings: ClassFilters | undefined) =>
+  orderFilters(lists, { place: "listener", order: settings?.order });
 
 const refusingFiltersFor = (...problems: readonly (Problem | undefined)[]): readonly RequestFilter[] => [
   { ...refuseAll, causes: problems.flatMap((problem) => (problem ? flattenProblem(problem) : [])) },

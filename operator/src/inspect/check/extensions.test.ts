@@ -52,7 +52,8 @@ describe("check of extensions", () => {
     });
 
   it("accepts a guard of a mesh Service whose address the cluster will assign, and names the Gateways that skip it", () => {
-    const mesh = extensionClass({ mesh: { enabled: true }, trafficExtensions: { luaNamespaces: ["*"] } });
+    const trafficExtensions = { luaNamespaces: ["*"], atGateways: false };
+    const mesh = extensionClass({ mesh: { enabled: true }, trafficExtensions });
     const findingsWith = (atGateways?: boolean) => {
       const spec = { targetRefs: [{ kind: "Service", name: "app" }], atGateways, ...onRequest("") };
       return findingsOf(app, mesh, extension("guard", spec, "team-a"));
