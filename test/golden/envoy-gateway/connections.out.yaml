@@ -58,6 +58,7 @@ manifests:
     spec:
       clients:
         headersWithUnderscores: Reject
+        errorPage: false
         tls:
           sessionResumption: Enabled
         httpsPorts:
@@ -65,10 +66,8 @@ manifests:
         maxConnections: 1000
         tlsFingerprints: true
         proxyProtocol: Required
-      proxy:
-        drainSeconds: 60
-        service:
-          externalTrafficPolicy: Local
+      paths:
+        escapedSlashes: UnescapeAndRedirect
       routeDefaults:
         http:
           timeouts:
@@ -76,6 +75,9 @@ manifests:
         grpc:
           timeouts:
             request: 15s
+      proxy:
+        service:
+          externalTrafficPolicy: Local
       telemetry:
         accessLog:
           json: 23

@@ -36,20 +36,15 @@ manifests:
     spec:
       clients:
         headersWithUnderscores: Reject
+        errorPage: false
         tls:
           sessionResumption: Disabled
         trustedProxies:
           hops: 1
         bufferSize: 64Ki
         maxConnectionAge: 30m
-      proxy:
-        drainSeconds: 60
-        replicas: 3
-        service:
-          externalTrafficPolicy: Local
-          annotations:
-            service.beta.kubernetes.io/aws-load-balancer-scheme: internal
-          type: LoadBalancer
+      paths:
+        escapedSlashes: KeepUnchanged
       routeDefaults:
         http:
           timeouts:
@@ -57,8 +52,16 @@ manifests:
         grpc:
           timeouts:
             request: 15s
-      paths:
-        escapedSlashes: KeepUnchanged
+      proxy:
+        replicas: 3
+        service:
+          externalTrafficPolicy: Local
+          annotations:
+            service.beta.kubernetes.io/aws-load-balancer-scheme: internal
+          type: LoadBalancer
+      telemetry:
+        accessLog:
+          enabled: false
   - apiVersion: gateway.networking.k8s.io/v1
     kind: GatewayClass
     metadata:

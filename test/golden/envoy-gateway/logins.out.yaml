@@ -30,10 +30,9 @@ manifests:
     spec:
       clients:
         headersWithUnderscores: Reject
-      proxy:
-        drainSeconds: 60
-        service:
-          externalTrafficPolicy: Local
+        errorPage: false
+      paths:
+        escapedSlashes: UnescapeAndRedirect
       routeDefaults:
         http:
           timeouts:
@@ -41,6 +40,9 @@ manifests:
         grpc:
           timeouts:
             request: 15s
+      proxy:
+        service:
+          externalTrafficPolicy: Local
       telemetry:
         accessLog:
           json: 23

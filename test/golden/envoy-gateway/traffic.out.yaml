@@ -30,10 +30,9 @@ manifests:
     spec:
       clients:
         headersWithUnderscores: Reject
-      proxy:
-        drainSeconds: 60
-        service:
-          externalTrafficPolicy: Local
+        errorPage: false
+      paths:
+        escapedSlashes: UnescapeAndRedirect
       routeDefaults:
         http:
           timeouts:
@@ -53,6 +52,9 @@ manifests:
               - 502
               - 503
               - 504
+      proxy:
+        service:
+          externalTrafficPolicy: Local
       telemetry:
         accessLog:
           json: 23
