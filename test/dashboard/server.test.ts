@@ -115,7 +115,7 @@ describe("the dashboard's server in standalone mode", function () {
     const moved = "{type: RequestRedirect, requestRedirect: {hostname: b.example.com}}";
     const rules = Object.keys(guards).map(
       (name) =>
-        `{name: ${name}, matches: [{path: {value: /${name}}}], filters: [${name === "deny" ? "" : `${moved}, `}{type: ExtensionRef, extensionRef: {group: config.aether.io, kind: HTTPFilter, name: ${name}}}]}`,
+        `{name: ${name}, matches: [{path: {value: /${name}}}], filters: [{type: ExtensionRef, extensionRef: {group: config.aether.io, kind: HTTPFilter, name: ${name}}}${name === "deny" ? "" : `, ${moved}`}]}`,
     );
     const filters = Object.entries(guards).map(
       ([name, spec]) =>
