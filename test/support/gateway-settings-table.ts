@@ -19,6 +19,9 @@ const listOf = (fields: Iterable<string>): string =>
     .map((field) => field.replace(/^spec\.(\S+)/, "`$1`"))
     .join(", ");
 
+/** The manual leaves out retired fields. */
+const retiredField = "spec.gatewayOverrides";
+
 /** A table of Markdown. */
 export function gatewaySettingsTable(): string {
   const configs = leavesOf(schemaAt("MeshConfig", ["spec"]), ["spec"]).flatMap(configsWith);
@@ -35,5 +38,5 @@ export function gatewaySettingsTable(): string {
 | can set | ${listOf(all.filter((field) => !ofClass.has(field)))}, except for their fields in the rows below |
 | needs \`hostAccess\` of the class to use the ports or the network of nodes | ${listOf(always)} |
 | needs \`hostAccess\` too, if its Envoys use these, or get volumes, containers or \`serviceAccount\` from the class | ${listOf(withRights)} |
-| cannot set | ${listOf(ofClass)} |`;
+| cannot set | ${listOf([...ofClass].filter((field) => field !== retiredField))} |`;
 }
