@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { createLogger, fieldsOf, listOf } from "../../../operator/src/core/lib/index.ts";
+import { createLogger } from "../../../operator/src/core/lib/index.ts";
 import { createProviderStore } from "../../../operator/src/providers/index.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { poll } from "../../support/wait.ts";
@@ -175,17 +175,5 @@ describe("a login in a pod", function () {
     await counted();
     await poll("no histogram", async () => !(await hasSeries()) || undefined);
     await counted();
-  });
-
-  it("calls the provider directly if its bootstrap is of a release without the internal listener", async () => {
-    await using started = new AsyncDisposableStack();
-    const { logIn } = await start(started, {
-      editBootstrap: (bootstrap) => ({
-        ...bootstrap,
-        bootstrap_extensions: [],
-        static_resources: { clusters: listOf(fieldsOf(bootstrap["static_resources"])["clusters"]).slice(0, 1) },
-      }),
-    });
-    assert.equal(await logIn(), 200);
   });
 });

@@ -3,7 +3,6 @@ import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { type AddressInfo, connect, createServer, type Server } from "node:net";
 import { join } from "node:path";
-import { credentials } from "@grpc/grpc-js";
 import { type KindName, kinds } from "@gatewright/crd-types";
 import { freePort } from "../../../../test/support/free-port.ts";
 import { manifest } from "../../../../test/support/manifest.ts";
@@ -22,8 +21,7 @@ import {
 } from "../../cluster/kubernetes/testing/index.ts";
 import { silentLogger } from "../../core/lib/index.ts";
 import { isStoredKind, storedKinds } from "../../core/store/index.ts";
-import { typeTraits } from "../../serve/ads/resource-types.ts";
-import { encodeRequest, Wire } from "../../serve/ads/testing/wire.ts";
+import { askForClusters } from "../../serve/ads/testing/index.ts";
 import { type OperatorEnd, type OperatorOptions, runOperator } from "./index.ts";
 
 const namespace = "gatewright-system";
@@ -134,17 +132,8 @@ describe("runOperator()", () => {
       secretName: "ca",
       serverNames: ["a.test"],
     });
-    async function connectAs(key: string, cluster: string): Promise<Wire> {
-      const data = await identity.proxySecretData(key, undefined);
-      const [ca, privateKey, chain] = ["ca.crt", "tls.key", "tls.crt"].map((name) =>
-        Buffer.from(data[name] ?? "", "base64"),
-      );
-      const security = credentials.createSsl(ca, privateKey, chain, { checkServerIdentity: () => undefined });
-      const wire = new Wire(`localhost:${adsPort}`, () => undefined, security);
-      const request = { subscribe: [], unsubscribe: [], initialVersions: new Map(), nonce: "", error: undefined };
-      wire.call.write(encodeRequest({ ...request, typeUrl: typeTraits.cluster.typeUrl }, { id: cluster, cluster }));
-      return wire;
-    }
+    const connectAs = async (key: string, cluster: string) =>
+      askForClusters(`localhost:${adsPort}`, await identity.proxySecretData(key, undefined), { id: cluster, cluster });
     try {
       await started.promise;
       const refused = [

@@ -90,6 +90,9 @@ type LagCandidate = ExpectedEnvoy & {
 };
 
 const isLive = ({ age, isConfirmed }: PeerReport): boolean => isConfirmed && age < silentRounds;
+/** An Envoy that is refused at its start never becomes ready. Other Envoys get no requests until they are ready. */
+const matters = ({ isReady }: ExpectedEnvoy, { reason }: LagCause): boolean =>
+  isReady || reason === "EnvoyTooOld" || reason === "OtherGeneration";
 const isReported = ({ rounds }: LagCandidate): boolean => rounds > graceRounds;
 
 export function createLagMonitor(options: LagMonitorOptions): LagMonitor {
@@ -166,9 +169,7 @@ export function createLagMonitor(options: LagMonitorOptions): LagMonitor {
     for (const envoy of options.envoys()) {
       const id = envoyId(envoy);
       const found = findLagCause(id, reporting);
-      // An Envoy that is refused at its start never becomes ready. Other Envoys get no requests until they are ready.
-      const isRefused = found?.reason === "EnvoyTooOld" || found?.reason === "OtherGeneration";
-      if (found === undefined || (!envoy.isReady && !isRefused)) continue;
+      if (found === undefined || !matters(envoy, found)) continue;
       const before = candidates.get(id);
       if (found.reason === "Disconnected" && !hasAllReports && before?.cause.reason !== "Disconnected") continue;
       // Taking over the verdicts of other replicas keeps a status the same when the leader changes.

@@ -1,2 +1,3 @@
 export { createManualClock } from "./manual-clock.ts";
 export { ScriptedProxy, ScriptedStream, set } from "./scripted.ts";
+export { askForClusters } from "./wire.ts";

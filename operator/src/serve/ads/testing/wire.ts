@@ -6,7 +6,7 @@ import {
 import { type ClientDuplexStream, Client, credentials, type StatusObject } from "@grpc/grpc-js";
 import assert from "node:assert/strict";
 import { adsMethodPath, type DeltaRequest } from "../request.ts";
-import { resourceTypeOfUrl } from "../resource-types.ts";
+import { resourceTypeOfUrl, typeTraits } from "../resource-types.ts";
 import type { FakeEnvoy, WireResponse } from "./fake-envoy.ts";
 
 export type WireNode = {
@@ -52,6 +52,16 @@ export function connectEnvoy(address: string, envoy: FakeEnvoy, node: WireNode):
     wire.call.write(encodeRequest(request, first ? node : undefined));
     first = false;
   });
+  return wire;
+}
+
+/** Subscribes to clusters over mTLS, with the data of a proxy's Secret. */
+export function askForClusters(address: string, secret: Readonly<Record<string, string>>, node: WireNode): Wire {
+  const [ca, key, chain] = ["ca.crt", "tls.key", "tls.crt"].map((name) => Buffer.from(secret[name] ?? "", "base64"));
+  const security = credentials.createSsl(ca, key, chain, { checkServerIdentity: () => undefined });
+  const wire = new Wire(address, () => undefined, security);
+  const request = { subscribe: [], unsubscribe: [], initialVersions: new Map(), nonce: "", error: undefined };
+  wire.call.write(encodeRequest({ ...request, typeUrl: typeTraits.cluster.typeUrl }, node));
   return wire;
 }
 
