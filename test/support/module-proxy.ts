@@ -62,7 +62,7 @@ export async function startModuleProxy(options: ModuleProxyOptions): Promise<Mod
 
   const flags = {
     socket: file("xds.sock"),
-    "cache-folder": file("modules"),
+    "module-cache": file("modules"),
     "identity-folder": folder,
     "ads-host": "127.0.0.1",
     "ads-port": adsPort,

@@ -133,7 +133,7 @@ describe("the roll call of Envoys", () => {
     assert.deepEqual([one.told, two.told], [well, well]);
   });
 
-  it("takes nobody for disconnected while a replica of an earlier release serves", async () => {
+  it("takes nobody for disconnected while a replica without a report serves", async () => {
     const world = createWorld();
     world.serving = ["one", "earlier"];
     const one = world.start("one", [attendee("a")]);
