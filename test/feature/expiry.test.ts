@@ -153,7 +153,7 @@ describe("a reconciler whose wall clock moves, while nothing is edited", () => {
       object("v1", "ConfigMap", "ca", { data }),
     );
     assert.match(await statusOn(6), /list 2 of ca.crl expires at/);
-    assert.deepEqual(reconciler.translation.listDates?.get("ConfigMap infra/ca"), {
+    assert.deepEqual(reconciler.translation.listDates.get("ConfigMap infra/ca"), {
       warningMs: day(6).getTime(),
       expiryMs: day(8).getTime(),
     });

@@ -9,9 +9,11 @@ const read = (file: string) => readFileSync(path.join(root, file), "utf8");
 describe("the import paths of our packages", () => {
   it("list their names, so that a new export of a folder reaches no package", () => {
     const { workspaces }: { workspaces: string[] } = JSON.parse(read("package.json"));
+    // Only our own packages import the paths `internal`.
     const files = workspaces.flatMap((folder) =>
       Object.values<{ source?: string }>(JSON.parse(read(`${folder}/package.json`)).exports ?? {}).flatMap(
-        ({ source }) => (source === undefined || source.includes("/generated/") ? [] : path.join(folder, source)),
+        ({ source }) =>
+          source === undefined || /\/(generated\/|internal)/.test(source) ? [] : path.join(folder, source),
       ),
     );
     assert.ok(files.includes("operator/src/api/cli.ts"));

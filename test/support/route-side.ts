@@ -99,11 +99,7 @@ export function createRouteFixture() {
   const backendTls = createBackendTls(graph, store, createAuthorities(graph, { store }, []), policyTargetsIn(store));
   const classFilters = graph.source<ClassFilters>("classFilters");
   const readBackend = createBackendReader(graph, store, { ...backendTls, settingsFor: () => undefined });
-  const {
-    guards: _,
-    budgets: _budgets,
-    ...side
-  } = createRouteSide(graph, inputs, {
+  const side = createRouteSide(graph, inputs, {
     classes,
     classFilters,
     gateways,
@@ -176,9 +172,15 @@ export function createRouteFixture() {
   }
 
   serve(webTable);
-  const { enrolledPods: _pods, receivers: _receivers, ...tables } = side;
+  const { rules, clusters, clusterUses, endpoints, virtualHosts, virtualHostsOf } = side;
   return {
-    ...tables,
+    rules,
+    clusters,
+    clusterUses,
+    endpoints,
+    routeTables: side.routeTables,
+    virtualHosts,
+    virtualHostsOf,
     graph,
     store,
     classes,
@@ -206,14 +208,14 @@ export function createRouteFixture() {
     /** The rules of a route, settled. */
     rulesOf: (name: string) => {
       graph.settle();
-      const view = side.rules.get(objectKey(namespace, name));
+      const view = rules.get(objectKey(namespace, name));
       if (view === undefined) throw new Error(`no rules of ${name}`);
       return view;
     },
     /** The routes of a host, settled. */
     routesAt: (host: string, routeTable: string = webTable) => {
       graph.settle();
-      return side.virtualHosts.get(virtualHostKey(routeTable, host))?.routes;
+      return virtualHosts.get(virtualHostKey(routeTable, host))?.routes;
     },
   };
 }

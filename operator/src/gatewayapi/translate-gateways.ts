@@ -287,7 +287,7 @@ export function createGatewaySide(
       graph,
       [
         certificates.deadlines,
-        authorities.deadlines ?? [],
+        authorities.deadlines,
         createUrlCaDeadlines(graph, { ...inputs, fetchAuthorities }, filters),
       ].flat(),
     ),

@@ -59,7 +59,7 @@ export async function startPlatform(closing: AsyncDisposableStack) {
   return {
     port,
     shared,
-    serve: (objects: readonly Manifest[]) => serve([...shared, ...objects], port),
+    serve: (objects: readonly Manifest[]): Promise<unknown> => serve([...shared, ...objects], port),
     ask: async (site: string, host: Host, requests: readonly Request[]): Promise<readonly Outcome[]> => {
       const agent = new Agent({ keepAlive: true });
       const outcomes: Outcome[] = [];

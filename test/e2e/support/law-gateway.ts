@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { mkdtempDisposable } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { Reconciler } from "../../../operator/src/serve/reconcile/index.ts";
 import { until } from "../../support/wait.ts";
 import { resolverAt, startDnsServer } from "../../support/dns-server.ts";
 import { fuzzSettings } from "../../support/fuzz.ts";
@@ -40,7 +41,7 @@ export async function startGateway(closing: AsyncDisposableStack) {
   const listeners = () => askAdmin(join(folder, "admin.sock"), "/listeners").catch(() => "");
   let earlier = new Set<Manifest>();
   let generation = 0;
-  return async (objects: readonly Manifest[], port: number | undefined) => {
+  return async (objects: readonly Manifest[], port: number | undefined): Promise<Reconciler> => {
     const current = new Set(objects);
     generation++;
     reconciler.apply([

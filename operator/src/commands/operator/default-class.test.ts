@@ -47,7 +47,7 @@ describe("createDefaultClass()", () => {
     const common = { api, clock, controllerName, namespace: "root", logger, reconciler };
     const { create, close } = createDefaultClass({ ...common, ...options });
     replicas.defer(() => close().then(reconciler.close));
-    if (kept) reconciler.memory?.restore(kept);
+    if (kept) reconciler.memory.restore(kept);
     reconciler.prepare();
     reconciler.apply(others);
     if (known) await bring(known);

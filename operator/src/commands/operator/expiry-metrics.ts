@@ -79,8 +79,8 @@ const certificateSamples = ({ ir: { secrets } }: ExpirySources, time: keyof Expi
   });
 
 const caExpiries = ({ translation: { authorityDates } }: ExpirySources): readonly MetricSample[] =>
-  [...(authorityDates?.keys() ?? [])].flatMap((object) =>
-    [...Map.groupBy(authorityDates?.get(object) ?? [], ({ title }) => title)].map(([subject, copies]) => ({
+  [...authorityDates.keys()].flatMap((object) =>
+    [...Map.groupBy(authorityDates.get(object) ?? [], ({ title }) => title)].map(([subject, copies]) => ({
       labels: { object, subject },
       value: Math.max(...copies.map(({ notAfterMs }) => notAfterMs)) / 1000,
     })),
@@ -97,7 +97,7 @@ const revocationListSamples = (
   { translation: { listDates } }: ExpirySources,
   time: keyof ExpiryTimes,
 ): readonly MetricSample[] =>
-  [...(listDates?.keys() ?? [])].flatMap((object) => {
-    const dates = listDates?.get(object);
+  [...listDates.keys()].flatMap((object) => {
+    const dates = listDates.get(object);
     return dates === undefined ? [] : [{ labels: { object }, value: dates[time] / 1000 }];
   });

@@ -53,7 +53,7 @@ export function createLostGuards(
 ): LostGuards {
   const { rules, attachments, clientSettings, guards } = translation;
   const changedRoutes = [rules.watch(), attachments.watch()];
-  const changedParents = [guards?.listeners.watch(), guards?.extensions?.watch(), clientSettings?.watch()];
+  const changedParents = [guards.listeners.watch(), guards.extensions?.watch(), clientSettings.watch()];
   const changedObjects = routeKinds.map((kind) => ({ kind, changes: store.objects[kind].watch() }));
   /** The state of each route that has had a guard, by `routeKey` and then by listener. */
   const histories = new Map<string, ReadonlyMap<string, GuardHistory>>();
@@ -87,7 +87,7 @@ export function createLostGuards(
       ? ["unguarded", "excepted", "declared"]
       : ["unguarded", "excepted"];
     for (const parent of attachments.get(route)?.parents ?? []) {
-      const all = guards?.accessAt(route, parent) ?? [];
+      const all = guards.accessAt(route, parent);
       if (before === undefined && !all.some(({ kind }) => kind === "guarded")) continue;
       for (const [listener, entries] of Map.groupBy(all, (each) => each.listener)) {
         const id = `${parent.parent} ${listener}`;
@@ -116,7 +116,7 @@ export function createLostGuards(
     { gateway }: ParentView,
     openRules: readonly RuleAccess[],
   ): readonly string[] {
-    const isRequired = guards?.requirements.get(gateway) !== undefined;
+    const isRequired = guards.requirements.get(gateway) !== undefined;
     const describeLoss = ({ kind }: RuleAccess) =>
       isRequired && kind === "unguarded" ? "closed" : "open to unauthenticated clients";
     return [...Map.groupBy(openRules, describeLoss)].map(([effect, alike]) => {

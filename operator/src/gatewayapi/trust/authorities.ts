@@ -82,11 +82,11 @@ export type Authorities = {
     gateway?: string,
   ) => ResolvedTrust;
   /** When the phase of one of an object's CAs or revocation lists next changes, in milliseconds. By `authorityKey`. */
-  readonly deadlines?: Table<number>;
+  readonly deadlines: Table<number>;
   /** The validity periods of each object's CAs, by `authorityKey`. */
-  readonly dates?: Table<readonly DatedAuthority[]>;
+  readonly dates: Table<readonly DatedAuthority[]>;
   /** When each object's revocation lists expire, by `authorityKey`. */
-  readonly listDates?: Table<CrlExpiryDates>;
+  readonly listDates: Table<CrlExpiryDates>;
 };
 
 type UsableAuthority = {

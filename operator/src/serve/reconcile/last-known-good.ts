@@ -146,7 +146,7 @@ const desiredEntryByKind: Readonly<
   },
   Gateway: (key, tables) => {
     const { gateways, parameters, ir } = tables.translation;
-    const [proxy, stated] = [ir.proxies.get(key), parameters?.get(key)];
+    const [proxy, stated] = [ir.proxies.get(key), parameters.get(key)];
     if (proxy === undefined || stated?.kind === "invalid")
       return gateways.get(key) && lastKnownGood(tables, "Gateway", key);
     const { uid, className } = proxy;
@@ -154,7 +154,7 @@ const desiredEntryByKind: Readonly<
     return withRevision({ kind: "Gateway", key, uid, className, ...settings }, tables);
   },
   Secret: (key, tables) => {
-    const certificate = tables.translation.certificates?.get(key);
+    const certificate = tables.translation.certificates.get(key);
     return certificate?.kind === "usable" ? { kind: "Secret", key, certificate } : undefined;
   },
   // The source puts a restored guard or spec into the store, which can take some rounds. Its entry waits for that.

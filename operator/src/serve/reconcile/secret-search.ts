@@ -119,7 +119,7 @@ function caCandidatesOf(
     (each) => ("namespace" in each ? each.namespace : undefined),
   );
   if (byNamespace.size === 0) return [];
-  const objects = [...(translation.authorityDates?.keys() ?? [])].flatMap((authority) => {
+  const objects = [...translation.authorityDates.keys()].flatMap((authority) => {
     const [, kind = "", key = ""] = /(\w+) (.*)/.exec(authority) ?? [];
     const text = isStoredKind(kind) ? tlsTextOf(store.objects[kind].get(key)) : undefined;
     return text === undefined ? [] : [{ kind, key, payloads: parsePem(text).map((block) => pemPayloadOf(block.text)) }];

@@ -49,12 +49,12 @@ export function createCopyConflicts({ memory, shelves, isLeader, clock }: CopyCo
   async function resolveConflict(name: LastKnownGoodName): Promise<boolean> {
     const { topic, id } = splitCopyName(name);
     const { stored, offer } = shelves[topic];
-    const [local, saved] = [memory?.get(lastKnownGoodKey(name)), stored.get(id)];
+    const [local, saved] = [memory.get(lastKnownGoodKey(name)), stored.get(id)];
     const [data, copy] = [local && encodeLastKnownGood(local), saved && decodeLastKnownGood(topic, saved)];
     // We cannot tell whether the leader never saved a guard or an administrator deleted its copy, so we save it.
     if (local && data && (copy === undefined || supersedes(local, copy))) return await offer(id, data);
     // The source decides whether to keep a guard or spec, and it has already received the saved copy.
-    if (copy && (local ? supersedes(copy, local) : !("change" in copy))) memory?.restore(copy);
+    if (copy && (local ? supersedes(copy, local) : !("change" in copy))) memory.restore(copy);
     return true;
   }
 

@@ -32,7 +32,7 @@ export type LastKnownGoodPersister = {
 export function persistLastKnownGood(options: PersisterOptions): LastKnownGoodPersister {
   const { reconciler, guards, events, isLeader, logger } = options;
   const { memory } = reconciler;
-  const takeChanged = memory?.watch();
+  const takeChanged = memory.watch();
   const openStore = (topic: CopyTopic) => ({
     ...createSavedData(topic, options),
     topic,
@@ -58,7 +58,7 @@ export function persistLastKnownGood(options: PersisterOptions): LastKnownGoodPe
     const name = { kind, key };
     const { topic, id } = splitCopyName(name);
     const { stored, due, names, keyOf } = storesByTopic[topic];
-    const entry = memory?.get(lastKnownGoodKey(name));
+    const entry = memory.get(lastKnownGoodKey(name));
     const data = entry && encodeLastKnownGood(entry);
     // Only the leader works off pending writes, so other replicas must not accumulate needless deletions.
     if (data !== undefined || stored.has(id) || isLeader()) due.set(id, data);
@@ -87,7 +87,7 @@ export function persistLastKnownGood(options: PersisterOptions): LastKnownGoodPe
     if (copy !== undefined) {
       const { kind, key } = copy;
       names.set(id, { kind, key });
-      memory?.restore(copy);
+      memory.restore(copy);
       if (copy.kind === "Guard" && known === undefined) guards().keep(copy.change);
       if (copy.kind === "Spec") guards().keepSpec?.(copy.change);
     } else if (known?.kind === "Guard" && data === undefined) {
@@ -99,7 +99,7 @@ export function persistLastKnownGood(options: PersisterOptions): LastKnownGoodPe
 
   reconciler.onRound(() => {
     hasStarted = true;
-    for (const name of takeChanged?.() ?? []) queueCopyWrite(name);
+    for (const name of takeChanged()) queueCopyWrite(name);
     flush();
   });
 
@@ -108,7 +108,7 @@ export function persistLastKnownGood(options: PersisterOptions): LastKnownGoodPe
       for (const savedData of allStores) for (const id of savedData.observe(changes)) loadCopy(savedData, id);
       for (const { object } of hasStarted ? [] : changes) {
         const gateway = object?.kind === "Service" ? gatewayServedBy(object) : undefined;
-        if (gateway && !storesByTopic.settings.names.has(splitCopyName(gateway).id)) memory?.restore(gateway);
+        if (gateway && !storesByTopic.settings.names.has(splitCopyName(gateway).id)) memory.restore(gateway);
       }
       flush();
     },
