@@ -19,7 +19,6 @@ export {
   type EnvoyFaults,
   type ExtensionCheck,
   type MeshNodes,
-  objectVersionOf,
   ownerQuarantineKey,
   parseQuarantineKey,
   type PlacedAddress,
@@ -54,7 +53,6 @@ export {
   prunedAdvice,
   supersedes,
   toSavedMeshConfig,
-  type UsableCertificate,
   withEarlierCertificates,
   withRevision,
 } from "./last-known-good.ts";
@@ -119,7 +117,6 @@ export {
   misdirectedRoute,
   type PrecedenceKey,
   publicLabel,
-  routeForClass,
   type RuleAccess,
   ruleAffectingFiltersOf,
   warningsAtParent,
@@ -142,11 +139,8 @@ export type {
   AttachmentView,
   DesiredCondition,
   DesiredStatus,
-  FilterView,
-  GatewayView,
   ListenerView,
   ParentView,
-  RankedRoute,
   RulesView,
 } from "./views.ts";
 export { formatList } from "./messages.ts";
@@ -156,7 +150,6 @@ export type { EnrolledPort, Enrolment } from "./enrolment.ts";
 export { subjectTitleOf, warningMs, warningTimeOf } from "./trust/index.ts";
 export { guardedTargetsOf, isProtectedFromPruning, prunedGuardWarning } from "./warnings/index.ts";
 export { translateBuffers } from "./buffers.ts";
-export { budgetBytesOf } from "./namespace-budget.ts";
 export { ruleLabelOf } from "./route-prefixes.ts";
 export { type Bug, createBugContainment, describeBug, locateBug } from "./status/index.ts";
 export { sortByFilterRank, sortListenerFilters, swapEffectOf, toWrittenFilter } from "./order/index.ts";

@@ -104,7 +104,7 @@ function unusedTrustRootWarnings({ spec }: MeshConfig): readonly Problem[] {
  * The invalid entries of `modules.signatures`. Such an entry accepts no signature, so a module's signature must match
  * one of the other entries.
  */
-export const signerProblems = ({ spec }: MeshConfig): readonly Problem[] =>
+const signerProblems = ({ spec }: MeshConfig): readonly Problem[] =>
   signaturePolicyProblems(spec?.modules?.signatures ?? {}).map(({ field, message }) => ({
     reason: MeshConfigReasonInvalid,
     field: `spec.modules.signatures.${field}`,

@@ -46,7 +46,7 @@ export const describeProblems = (problems: readonly Pick<Problem, "field" | "mes
   formatList([...new Set(problems.map(describeProblem))], "; ");
 
 /** The path of a field below another. */
-export const joinFieldPaths = (base: string, field: string | undefined): string =>
+const joinFieldPaths = (base: string, field: string | undefined): string =>
   field === undefined || field === "" ? base : field.startsWith("[") ? `${base}${field}` : `${base}.${field}`;
 
 /** Combines problems for a condition, which gets the reason of the first. Undefined if there are none. */

@@ -13,7 +13,7 @@ export const hostnameOf = (site: string) => `app.${site}.test`;
 export const filterOf = (namespace: string, name: string, spec: object) =>
   admit(manifest("HTTPFilter", name, { spec }, { namespace }));
 
-export function backendRefOf(backend: string) {
+function backendRefOf(backend: string) {
   const [namespace = "", name = "", port] = backend.split(/[/:]/);
   return { namespace, name, port: Number(port) };
 }

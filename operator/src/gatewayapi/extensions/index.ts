@@ -15,4 +15,3 @@ export { unsupportedPatches } from "./unmet-needs.ts";
 export { parseWorkloadAndPort } from "./workloads.ts";
 export { createDeclaredGuards, isDeclaredGuard } from "./declared-guards.ts";
 export { hasGuardPhase } from "./phase.ts";
-export { missingRequirementsOf } from "./unmet-needs.ts";

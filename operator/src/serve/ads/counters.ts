@@ -16,7 +16,7 @@ export type AdsCounters = {
   readonly failedHandshakes?: ReadonlyMap<string, number>;
 };
 
-export type TypeCounters = {
+type TypeCounters = {
   responses: number;
   /** Size of encoded responses with their gRPC frames. */
   bytes: number;

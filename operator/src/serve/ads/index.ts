@@ -7,7 +7,6 @@ export {
   type GrpcCall,
   type GrpcPeer,
   grpcStatus,
-  type TlsCredentials,
   unframeMessage,
 } from "./grpc/index.ts";
 export { substitutedSuffix } from "./client-version.ts";
@@ -18,8 +17,7 @@ export type { Relay, RelayClient, Relayed } from "./relay.ts";
 export type { ClientNode } from "./request-decoding.ts";
 export { adsMethodPath, adsMethods } from "./request.ts";
 export { removeStaleSocket } from "./unix-socket.ts";
-export type { AdsCounters, TypeCounters } from "./counters.ts";
-export type { ResourceChange, XdsAck, XdsResource } from "./resource.ts";
+export type { ResourceChange } from "./resource.ts";
 export { resourceTypes, type ResourceType } from "./resource-types.ts";
 export {
   type AdsClient,
@@ -27,7 +25,6 @@ export {
   type AdsServerOptions,
   type Authorization,
   type AuthorizeRequest,
-  type ConnectionEvent,
   createAdsServer,
   type EnvoyListing,
 } from "./server.ts";

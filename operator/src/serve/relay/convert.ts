@@ -17,7 +17,7 @@ import { type EnvoyFiles, type ResolveModule, rewriteResource } from "./rewrite.
 export type ModuleLookup = { readonly reference: ModuleReference; readonly resolution: ModuleResolution };
 
 /** `path` is undefined if Envoy lacks the database. */
-export type DatabaseLookup = { readonly kind: DatabaseKind; readonly path: string | undefined };
+type DatabaseLookup = { readonly kind: DatabaseKind; readonly path: string | undefined };
 
 export type RelayRejection = {
   readonly kind: "pending" | "invalid";

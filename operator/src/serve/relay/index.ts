@@ -1,8 +1,7 @@
-export { filterOfBuild, nativeBuildOf } from "./build.ts";
+export { filterOfBuild } from "./build.ts";
 export type { ModuleSupply } from "./envoy-modules.ts";
 export { type EnvoyDatabases, mayHavePlaceholders } from "./geoip.ts";
 export type { Assignment, AssignmentFailure } from "./assignment.ts";
-export { Probes } from "./probes.ts";
 export { ArchitectureProbe } from "./architecture-probe.ts";
 export { openEnvoyRelay } from "./probing-relay.ts";
 export {
@@ -11,10 +10,8 @@ export {
   mirrorCluster,
   mirrorOrigin,
   mirrorPrefix,
-  type ModuleReference,
   parseReference,
 } from "./reference.ts";
-export { type ConversionCounters, createConversionCounters, createModuleRelay } from "./relay.ts";
+export { type ConversionCounters, createConversionCounters } from "./relay.ts";
 export { type ModuleResolution, readyFile, resolveModule, resolveState, servingModuleOf } from "./resolution.ts";
 export { typeUrls } from "./response.ts";
-export type { ResolveModule } from "./rewrite.ts";

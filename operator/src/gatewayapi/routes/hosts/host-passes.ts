@@ -19,7 +19,7 @@ import { withListenerIdleTimeout } from "../guards/skipped-settings.ts";
 import { failClosedIfReordered } from "../written-order.ts";
 
 /** What the passes read. They call the functions only if the host needs the value, so that an edit recomputes few hosts. */
-export type HostContext = {
+type HostContext = {
   readonly listener: RedirectListener;
   /** The client certificate that the Gateway presents to backends. */
   readonly certificate: string | undefined;

@@ -12,7 +12,7 @@ import type { ResponseContent } from "../type-session.ts";
 import { FakeEnvoy, type WireResponse } from "./fake-envoy.ts";
 import { createManualClock } from "./manual-clock.ts";
 
-export const loopbackGraceMs = 5_000;
+const loopbackGraceMs = 5_000;
 /** Steps have no practical timeout. */
 const stepTimeoutMs = 1e9;
 
