@@ -24,7 +24,7 @@ export const unusedSettings = {
     },
     "*": { entry: [tests] },
     // Their files `bundle.ts` name these.
-    check: { entry: [tests, "src/bundled/*.ts"] },
+    check: { entry: ["src/bundled/*.ts"] },
     operator: { entry: [tests, "page/main.tsx", "src/modules/signatures/file-thread.ts"] },
   },
 };
