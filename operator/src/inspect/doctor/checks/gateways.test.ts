@@ -101,7 +101,7 @@ describe("the doctor's checks of classes and Gateways", () => {
     });
     const says = async (lists: Parameters<typeof diagnose>[0]) =>
       (await diagnose(lists, { checks: ["operator"], isInstalled: false })).join();
-    assert.match(await says({ gatewayclasses }), /^ok Gatewright is not installed/);
+    assert.match(await says({ gatewayclasses }), /^ok Gatewright is not installed.*; --operator-namespace names/);
     for (const leases of [[], [leaseOf(-60_000)]])
       assert.match(await says({ gatewayclasses, gateways, leases }), /^error .* no operator serves the 1 Gateway of/);
     assert.match(await says({ gatewayclasses, gateways, leases: [leaseOf(-2_000)] }), /^warning .* but runs in other$/);

@@ -52,7 +52,7 @@ async function diagnoseMissingOperator({
 }: ClusterFacts): Promise<DoctorResult> {
   const notInstalledText = `Gatewright is not installed in namespace ${namespace}`;
   const { gateways } = await readServedGateways(reader, controllerName);
-  if (gateways.length === 0) return ok(`${notInstalledText}; --namespace names another`);
+  if (gateways.length === 0) return ok(`${notInstalledText}; --operator-namespace names another`);
   const query = { labelSelector: "app.kubernetes.io/managed-by=gatewright" };
   const leaderNamespace = (await reader.list<Lease>(resourcePathOf(kinds.Lease), { query })).find(
     ({ metadata, spec }) =>
@@ -65,7 +65,7 @@ async function diagnoseMissingOperator({
   if (leaderNamespace !== undefined)
     return warning(
       `${notInstalledText}, but runs in ${leaderNamespace}`,
-      `check it with: gatewright doctor --namespace ${leaderNamespace}`,
+      `check it with: gatewright doctor --operator-namespace ${leaderNamespace}`,
     );
   return error(
     `${notInstalledText}, and no operator serves the ${counted(gateways.length, "Gateway")} of ${controllerName}: Envoys get no changes, new Envoys cannot start, and statuses are outdated`,

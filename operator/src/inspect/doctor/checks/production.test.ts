@@ -24,13 +24,11 @@ const fenced = (port: object) => ({
   "shop/services": list({ ...envoysOf("web", 2), spec: { loadBalancerSourceRanges: ["192.0.2.0/24"], ports: [port] } }),
 });
 
-const paths = { escapedSlashes: "KeepUnchanged" };
-
 /** A cluster that follows the checklist, by the ends of its paths. */
 const ready = {
   "system/deployments/gatewright": { spec: { replicas: 2, template: {} } },
   "system/prometheusrules": list({ spec: { groups: [{ rules: [{ alert: "GatewrightEnvoyBehind" }] }] } }),
-  "system/meshconfigs/default": { spec: { paths, requireGuards: true } },
+  "system/meshconfigs/default": { spec: { requireGuards: true } },
   gatewayclasses: list({ metadata: { name: "ours" }, spec: { controllerName, parametersRef: { name: "default" } } }),
   "shop/deployments": list(envoysOf("other", 1), envoysOf("web", 2)),
   ...gateways({}),
@@ -56,7 +54,7 @@ async function diagnose(
 describe("the doctor's checklist for production", () => {
   const argo = { "argocd.argoproj.io/tracking-id": "shop" };
   const flux = { "kustomize.toolkit.fluxcd.io/name": "shop" };
-  const unguarded = { "system/meshconfigs/default": { spec: { paths } } };
+  const unguarded = { "system/meshconfigs/default": { spec: {} } };
 
   for (const [title, changes, expected] of [
     ["passes a cluster that follows it", {}, /^ok .*$/],
@@ -115,7 +113,7 @@ describe("the doctor's checklist for production", () => {
       diagnose({
         ...gateways({}, { listeners, allowedListeners: all }),
         "system/meshconfigs/default": {
-          spec: { paths, requireGuards: true, backends: { externalNames: "Deny" }, hostOwners },
+          spec: { requireGuards: true, backends: { externalNames: "Deny" }, hostOwners },
         },
       });
     assert.match(await withOwners(), /^warning .*shop\/web \(listener web, listener tls, allowedListeners\), so .*$/);
@@ -132,7 +130,7 @@ describe("the doctor's checklist for production", () => {
     const withSets = (sets: readonly object[], ...hostOwners: readonly object[]) =>
       diagnose({
         "v1/listenersets": list(...sets),
-        "system/meshconfigs/default": { spec: { paths, requireGuards: true, hostOwners } },
+        "system/meshconfigs/default": { spec: { requireGuards: true, hostOwners } },
       });
     assert.match(await withSets([set]), /^warning .*shop\/web \(listener web of ListenerSet shop\/more\), so .*$/);
     assert.match(await withSets([set, set, set, set, set]), /shop\/more, and 2 more\)/);
@@ -147,7 +145,7 @@ describe("the doctor's checklist for production", () => {
     assert.match(await diagnose(shared), /^warning .*shop\/web connect to any address/);
     for (const limit of [
       { "shop/networkpolicies": list({ spec: { policyTypes: ["Egress"] } }) },
-      { "system/meshconfigs/default": { spec: { paths, requireGuards: true, backends: { externalNames: "Deny" } } } },
+      { "system/meshconfigs/default": { spec: { requireGuards: true, backends: { externalNames: "Deny" } } } },
     ])
       assert.match(await diagnose({ ...shared, ...limit }), /^ok .*$/);
   });

@@ -20,7 +20,7 @@ export const checkProduction: DoctorCheck = async (cluster) => {
   if (cluster.isProduction !== true) return [];
   const [installation, served] = [await cluster.installation(), await cluster.served()];
   if (installation === undefined || served === undefined)
-    return [warning("there is no installation to check", "install Gatewright, or name its namespace with --namespace")];
+    return [warning("there is no installation to check", "install Gatewright, or give --operator-namespace")];
   const problems: DoctorResult[] = [];
   if ((installation.deployment.spec?.replicas ?? 1) < 2)
     problems.push(warning("the operator has fewer than two replicas", "install it with the value replicas: 2"));
