@@ -53,7 +53,11 @@ describe("the annotation gatewright.dev/acknowledge", () => {
   });
 
   it("warns once of an unknown name, and still applies the others", async () => {
-    const text = acknowledging(site, "literal-variable, HiddenRule, bypassed-guard, filter-order", "posts");
+    const text = acknowledging(
+      site,
+      "literal-variable, HiddenRule, bypassed-guard, filter-order, open-default",
+      "posts",
+    );
     assert.deepEqual(rulesIn(text), [...all.slice(0, 2), "posts unknown-acknowledgement"]);
     assert.match(
       await statusIn(text, "HTTPRoute blog/posts"),

@@ -1,6 +1,7 @@
 // A user acknowledges (suppresses) a warning by an annotation: docs/reference/commands/check.md#acknowledge-a-warning
 import { acknowledgeAnnotation, acknowledgedBy } from "@gatewright/crd-types/internal";
 import { checkRules, isWarningRule, type RuleId } from "../core/ir/index.ts";
+import { retiredWarningNames } from "../stored/index.ts";
 import { formatList } from "./messages.ts";
 import { type Problem, warningOf } from "./problem.ts";
 
@@ -21,9 +22,7 @@ const knownNames: ReadonlySet<string> = new Set([
   // The warnings that only apps have.
   ...`already-written bypassed-guard generated-name guard-order missing-weight network-policy no-https
   no-namespace several-ports shared-route unused-prefix`.split(/\s+/),
-  // When a released rule is removed, its name moves here, since stored objects may still acknowledge it.
-  "class-defaults",
-  "filter-order",
+  ...retiredWarningNames,
 ]);
 
 /** Warns about the names in an object's annotation that acknowledge nothing. */

@@ -3,24 +3,16 @@ import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import { maxModuleBytes } from "../core/ir/index.ts";
 import { parseQuantity } from "../core/lib/index.ts";
 import type { ModulePolicy } from "../modules/index.ts";
+import { asksForAgents } from "../stored/index.ts";
 
 /** The version of Envoy in the default image. It is assumed until a proxy reports its own. */
 const assumedEnvoyVersion = "1.40";
 const defaultMaxBytes = 64 * 1024 * 1024;
 
-/**
- * How a class delivers modules. `Agent` adds a sidecar, so it counts only if modules are enabled: earlier releases
- * stored it as the default, also in MeshConfigs without modules.
- */
-export function deliveryOf(mesh: MeshConfig | undefined): ModulePolicy["delivery"] {
-  const { enabled, delivery } = mesh?.spec?.modules ?? {};
-  return enabled === true && delivery === "Agent" ? "Agent" : "Mirror";
-}
-
 export function modulePolicyOf(mesh: MeshConfig | undefined): ModulePolicy {
   const { versionEnforcement, maxSize = "", architecture, fetch, signatures } = mesh?.spec?.modules ?? {};
   return {
-    delivery: deliveryOf(mesh),
+    delivery: asksForAgents(mesh?.spec) ? "Agent" : "Mirror",
     enforceEnvoyVersion: versionEnforcement !== "Disabled",
     maxBytes: Math.min(parseQuantity(maxSize) ?? defaultMaxBytes, maxModuleBytes),
     envoyVersion: assumedEnvoyVersion,

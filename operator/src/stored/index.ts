@@ -6,7 +6,8 @@ export {
   type FormerlyServed,
   statusFieldManager,
 } from "./consent.ts";
-export { retiredAnnotation, retiredSettings } from "./retired-values.ts";
+export { asksForAgents, hasFormerTlsVersions } from "./crd-defaults.ts";
+export { retiredAnnotation, retiredSettings, retiredWarningNames } from "./retired-values.ts";
 export { type ConfigMapData, joinText, savedNamePrefix, type SavedTopic, splitText } from "./saved-text.ts";
 export { formatSettingsCopy, gatewayServedBy, readSettingsCopy } from "./settings-copy.ts";
 export { mentionsDeletedGuards, deletedGuardsMessage, isFilterAffectedType } from "./status-words.ts";

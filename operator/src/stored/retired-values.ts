@@ -10,6 +10,9 @@ export const defaultsAnnotation = "gatewright.dev/defaults";
 /** The name under which Gatewright's defaults are stored. */
 export const currentDefaults = "0.8";
 
+/** The names of the warnings that are gone. Stored objects may still acknowledge them. */
+export const retiredWarningNames: readonly string[] = ["class-defaults", "filter-order", "open-default"];
+
 type RetiredValue = { readonly reason: "no-effect"; readonly field: string; readonly message: string };
 
 const retiredFields = [

@@ -1,7 +1,8 @@
 // Finds the security settings that are lost when one MeshConfig overrides another: docs/reference/meshconfig.md
 import type { MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import { defaultSettings } from "@gatewright/crd-types/internal";
-import { deepEqual, fieldAt, fieldOf, fieldsOf, removedFields } from "../../core/lib/index.ts";
+import { deepEqual, fieldAt, fieldOf, removedFields } from "../../core/lib/index.ts";
+import { hasFormerTlsVersions } from "../../stored/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 
 /** The settings that may protect something. Annotations and labels do so through load balancers and network policies. */
@@ -62,10 +63,8 @@ export function droppedProtections(
   const ranges = "proxy.service.loadBalancerSourceRanges";
   const opensNodes =
     ofGateway.proxy?.service?.type === "NodePort" && fieldAt(ofClass, ...ranges.split(".")) !== undefined;
-  // A stored object can have both versions from the defaults of an older CRD, so its 1.2 may not be the user's choice.
-  const { minVersion, maxVersion } = fieldsOf(ofGateway.clients?.tls);
-  const lowersTls =
-    minVersion === "1.2" && maxVersion === "1.3" && fieldOf(ofClass.clients?.tls, "minVersion") === "1.3";
+  // Such a 1.2 may not be the user's choice.
+  const lowersTls = hasFormerTlsVersions(ofGateway) && fieldOf(ofClass.clients?.tls, "minVersion") === "1.3";
   return [
     opensNodes && droppedWarning(ranges, "source ranges need the type LoadBalancer"),
     lowersTls &&

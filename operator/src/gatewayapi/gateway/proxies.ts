@@ -17,7 +17,7 @@ import {
 import { type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
 import { hasGeoIpDatabases } from "../databases.ts";
 import type { TranslationInputs } from "../inputs.ts";
-import { deliveryOf } from "../module-policy.ts";
+import { asksForAgents } from "../../stored/index.ts";
 import type { ClassView, GatewayView } from "../views.ts";
 import { requestedAddresses } from "./address-requests.ts";
 import type { CertificateView } from "./certificate.ts";
@@ -78,7 +78,7 @@ export function translateProxies(
 }
 
 /** An agent runs beside Envoy. It delivers modules, and only it can give Envoy a GeoIP database as a file. */
-const needsAgent = (mesh: MeshConfig | undefined): boolean => deliveryOf(mesh) === "Agent" || hasGeoIpDatabases(mesh);
+const needsAgent = (mesh: MeshConfig | undefined): boolean => asksForAgents(mesh?.spec) || hasGeoIpDatabases(mesh);
 
 function backendIdleTimeout(mesh: MeshConfig | undefined): Pick<Proxy, "backendIdleTimeoutMs"> {
   const backendIdleTimeoutMs = parseDurationMs(mesh?.spec?.backends?.idleTimeout ?? "");
