@@ -4,13 +4,12 @@ import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import type { ConfigMap, Secret } from "@gatewright/crd-types/core/v1";
 import type { ReferenceGrant } from "@gatewright/crd-types/gateway/v1beta1";
 import { isEnvoyFilter } from "../../operator/src/filters/index.ts";
-import { createFilters } from "../../operator/src/gatewayapi/filters/index.ts";
-import { createGrants } from "../../operator/src/gatewayapi/refs/index.ts";
 import { describeProblems } from "../../operator/src/gatewayapi/problem.ts";
 import { createGraph } from "../../operator/src/core/lib/index.ts";
 import { createStore, objectKey } from "../../operator/src/core/store/index.ts";
 import { checkExtension } from "../../operator/src/xds/index.ts";
 import { manifest } from "../support/manifest.ts";
+import { createFilterFixture } from "../support/route-side.ts";
 
 const hash = "{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=";
 const jwks = JSON.stringify({
@@ -48,19 +47,15 @@ function translate(spec: HTTPFilterSpec, ...grants: readonly ReferenceGrant[]) {
   ConfigMap.set("shop/idp", keys);
   for (const [index, grant] of grants.entries()) ReferenceGrant.set(objectKey("vault", String(index)), grant);
   HTTPFilter.set("shop/f", manifest("HTTPFilter", { name: "f", namespace: "shop" }, { spec }));
-  const filters = createFilters(
-    graph,
-    {
-      store,
-      checkExtension,
-      quarantine: graph.source("quarantine"),
-      placements: graph.source("placements"),
-      proxyStates: graph.source("proxyStates"),
-      refusedListeners: graph.source("refusedListeners"),
-      settings: { controllerName: "c", rootNamespace: "r" },
-    },
-    createGrants(graph, store),
-  );
+  const filters = createFilterFixture(graph, {
+    store,
+    checkExtension,
+    quarantine: graph.source("quarantine"),
+    placements: graph.source("placements"),
+    proxyStates: graph.source("proxyStates"),
+    refusedListeners: graph.source("refusedListeners"),
+    settings: { controllerName: "c", rootNamespace: "r" },
+  });
   graph.settle();
   const view = filters.get("shop/f");
   assert.ok(view !== undefined);

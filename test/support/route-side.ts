@@ -2,9 +2,19 @@ import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Service, ServicePort } from "@gatewright/crd-types/core/v1";
 import type { EndpointSlice } from "@gatewright/crd-types/discovery/v1";
 import type { HTTPRoute, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
-import { createBackendReader, policyTargetsIn } from "../../operator/src/gatewayapi/backends/index.ts";
-import { type ClassFilters, createFilters } from "../../operator/src/gatewayapi/filters/index.ts";
+import { policyTargetsIn, translateBackendKinds } from "../../operator/src/gatewayapi/backends/index.ts";
+import { createServiceExtensions } from "../../operator/src/gatewayapi/extensions/index.ts";
+import {
+  type ClassFilters,
+  createBackendGuards,
+  createFilters,
+  createFilterServers,
+  createFilterTargets,
+  createServiceFilters,
+  defaultRateLimitService,
+} from "../../operator/src/gatewayapi/filters/index.ts";
 import type { MeshView } from "../../operator/src/gatewayapi/mesh/index.ts";
+import { createEnrolments } from "../../operator/src/gatewayapi/mtls/index.ts";
 import { createBackendTls } from "../../operator/src/gatewayapi/policies/index.ts";
 import { createGrants } from "../../operator/src/gatewayapi/refs/index.ts";
 import type { ExtensionCheck, RejectedConfig, TranslationInputs } from "../../operator/src/gatewayapi/inputs.ts";
@@ -15,11 +25,12 @@ import type {
   AttachedListener,
   AttachmentView,
   ClassView,
+  FilterView,
   GatewayView,
   ListenerGroup,
 } from "../../operator/src/gatewayapi/views.ts";
 import { routeTableKey, virtualHostKey } from "../../operator/src/core/ir/index.ts";
-import { createGraph } from "../../operator/src/core/lib/index.ts";
+import { createGraph, type Graph, type Table } from "../../operator/src/core/lib/index.ts";
 import { createStore, objectKey } from "../../operator/src/core/store/index.ts";
 import { manifest } from "./manifest.ts";
 
@@ -73,6 +84,20 @@ const checkExtension: ExtensionCheck = ({ filter, typedConfig }) =>
     ? { kind: "invalid", problems: [{ reason: "Invalid", path: "typedConfig", message: "is bad" }] }
     : { kind: "valid", config: { typeUrl: filter, value: Buffer.from(JSON.stringify(typedConfig)) } };
 
+/** The HTTPFilters of a store. By default, their servers have guards but no policies. */
+export function createFilterFixture(
+  graph: Graph,
+  inputs: TranslationInputs,
+  readBackend = translateBackendKinds(graph, inputs.store, {
+    policyFor: () => undefined,
+    settingsFor: () => undefined,
+    guards: createBackendGuards(graph, inputs.store),
+  }).read,
+): Table<FilterView> {
+  const limiter = () => defaultRateLimitService(inputs.settings.rootNamespace);
+  return createFilters(graph, inputs, createGrants(graph, inputs.store), readBackend, limiter);
+}
+
 /**
  * The route side on hand-made classes, Gateways and attachments. A route that is put is attached to the table `webTable`, with
  * the hosts that it states, unless it is attached by hand.
@@ -98,7 +123,10 @@ export function createRouteFixture() {
   };
   const backendTls = createBackendTls(graph, store, createAuthorities(graph, { store }, []), policyTargetsIn(store));
   const classFilters = graph.source<ClassFilters>("classFilters");
-  const readBackend = createBackendReader(graph, store, { ...backendTls, settingsFor: () => undefined });
+  const readBackend = translateBackendKinds(graph, store, { ...backendTls, settingsFor: () => undefined }).read;
+  const filters = createFilterFixture(graph, inputs, readBackend);
+  const filterTargets = createFilterTargets(graph, store);
+  const mesh = graph.source<MeshView>("mesh");
   const side = createRouteSide(graph, inputs, {
     classes,
     classFilters,
@@ -109,13 +137,21 @@ export function createRouteFixture() {
     misdirectedHosts,
     clientCertificates: graph.source("clientCertificates"),
     clientSettings: graph.source("clientSettings"),
-    filters: createFilters(graph, inputs, createGrants(graph, store), readBackend),
+    filters,
+    filterTargets,
+    filterServers: createFilterServers(graph, store.objects.HTTPFilter),
+    serviceFilters: createServiceFilters(graph, store, filters, filterTargets),
+    serviceExtensions: createServiceExtensions(graph, store, classes),
+    enrolments: createEnrolments(graph, inputs, mesh),
+    guardRequirements: graph.source("guardRequirements"),
+    inFlightSettings: graph.source("inFlightSettings"),
+    telemetry: graph.source("telemetry"),
     backendTls,
     readBackend,
     listenerBackendKeys: [],
     proxies: graph.source("proxies"),
     listenerClusters: graph.source("listenerClusters"),
-    mesh: graph.source<MeshView>("mesh"),
+    mesh,
     routeObjects: createRouteObjects(graph, store),
   });
 

@@ -23,25 +23,16 @@ import { createdAt } from "./created-at.ts";
 import {
   createDeclaredGuards,
   createExtensions,
-  createServiceExtensions,
   createServiceUses,
   type ServiceExtensions,
   type TranslatedExtensions,
 } from "./extensions/index.ts";
-import {
-  createFilterServers,
-  createFilterTargets,
-  createServiceFilters,
-  type FilterTargets,
-  providersOf,
-  type ServiceFilters,
-} from "./filters/index.ts";
+import { type FilterTargets, providersOf, type ServiceFilters } from "./filters/index.ts";
 import type { TranslationInputs } from "./inputs.ts";
 import type { BackendTls, BackendTlsView, ServicePolicies } from "./policies/index.ts";
 import { createMeshGrants, indexCapturedTables, type MeshView } from "./mesh/index.ts";
 import {
   createEnrolledPods,
-  createEnrolments,
   createReceivers,
   type EnrolledPods,
   type Enrolments,
@@ -94,28 +85,27 @@ export type RouteSide = TranslatedRouteTables & {
 /** Tables that routes share with listeners. */
 export type RouteSources = {
   readonly proxies: Table<Proxy, GatewayKey>;
-  readonly inFlightSettings?: Table<Pick<Proxy, "namespaceBudget">>;
   /** The mesh's settings. Read them with `meshSettingsOf`. */
   readonly mesh: Table<MeshView>;
-  readonly enrolments?: Enrolments;
+  readonly enrolments: Enrolments;
   readonly routeObjects: RouteObjects;
   readonly borders?: HostBorders;
   /** Keyed by Gateway key. */
-  readonly guardRequirements?: Table<GuardRequirement>;
+  readonly guardRequirements: Table<GuardRequirement>;
   /** Keyed by HTTPFilter key. */
   readonly filters: Table<FilterView>;
   /** The keys of the backends that each HTTPFilter calls. */
-  readonly filterServers?: Table<readonly string[]>;
-  readonly filterTargets?: FilterTargets;
+  readonly filterServers: Table<readonly string[]>;
+  readonly filterTargets: FilterTargets;
   readonly backendTls: BackendTls;
   readonly servicePolicies?: ServicePolicies;
-  readonly serviceExtensions?: ServiceExtensions;
+  readonly serviceExtensions: ServiceExtensions;
   readonly readBackend: BackendReader;
   readonly podsOf?: PodsOf;
   /** Tables whose keys are those of the backends that listeners refer to. */
   readonly listenerBackendKeys: readonly Table<unknown>[];
-  readonly serviceFilters?: Table<ServiceFilters>;
-  readonly telemetry?: Table<TelemetryView>;
+  readonly serviceFilters: Table<ServiceFilters>;
+  readonly telemetry: Table<TelemetryView>;
   /** The names of the clusters that listeners need. */
   readonly listenerClusters: Table<readonly string[]>;
 };
@@ -124,16 +114,15 @@ export type RouteSources = {
 export function createRouteSide(
   graph: Graph,
   inputs: TranslationInputs,
-  gatewaySide: GatewaySide & RouteSources,
+  gatewaySide: GatewaySide & RouteSources & { readonly inFlightSettings: Table<Pick<Proxy, "namespaceBudget">> },
 ): RouteSide {
   const { store } = inputs;
   const { classes, gateways, listenerGroups, attachments, routeObjects, proxies, mesh, telemetry } = gatewaySide;
   const { filters, readBackend, backendTls, servicePolicies, clientCertificates } = gatewaySide;
+  const { filterServers: servers, filterTargets: targets, serviceExtensions, serviceFilters, enrolments } = gatewaySide;
 
   const grants = createGrants(graph, store, inputs.settings);
   const grantsOf = createMeshGrants(grants, mesh);
-  const servers = gatewaySide.filterServers ?? createFilterServers(graph, store.objects.HTTPFilter);
-  const targets = gatewaySide.filterTargets ?? createFilterTargets(graph, store);
   // Keyed by `attachments`, so that the many routes that a cluster may have for other controllers are skipped.
   const backendsOfRoute = graph.join("backendsOfRoute", {
     sharesParts: true,
@@ -147,7 +136,6 @@ export function createRouteSide(
   // Backends come before rules, which report unresolved references. Only referenced backends are read.
   const routesByBackend = graph.index("backendsInUse", backendsOfRoute, (keys) => keys);
   // Extensions come before backends, which they may call, and before hosts, whose routes may override them.
-  const serviceExtensions = gatewaySide.serviceExtensions ?? createServiceExtensions(graph, store, classes);
   const serviceUses = createServiceUses(graph, store, {
     serviceExtensions,
     routesOfBackend: routesByBackend,
@@ -171,9 +159,7 @@ export function createRouteSide(
   const providerBackends = graph.index("backendsOfProviders", filters, (view) =>
     providerBackendsOf(view).map(({ key }) => key),
   );
-  const serviceFilters = gatewaySide.serviceFilters ?? createServiceFilters(graph, store, filters, targets);
   const failover = createFailover(store, { grants, readBackend, servicePolicies, serviceFilters });
-  const enrolments = gatewaySide.enrolments ?? createEnrolments(graph, inputs, mesh);
   const enrolledPods = createEnrolledPods(graph, store, enrolments, serviceFilters);
   const receivers = createReceivers(graph, store, {
     enrolments,
@@ -223,15 +209,14 @@ export function createRouteSide(
       graph.index("clustersOfProviders", filters, (view) =>
         providerBackendsOf(view).map(({ cluster }) => cluster.name),
       ),
-      ...(telemetry ? [graph.index("clustersOfTelemetry", telemetry, collectorsOf)] : []),
+      graph.index("clustersOfTelemetry", telemetry, collectorsOf),
       graph.index("clustersOfListeners", gatewaySide.listenerClusters, (names) => names),
     ],
     gatewaySide.podsOf,
     receivers.clusters,
   );
-  const { guardRequirements = graph.source<GuardRequirement>("noGuardRequirements") } = gatewaySide;
   const declaredGuards = createDeclaredGuards(graph, store.objects.TrafficExtension, extensions.running);
-  const guards = createRequiredGuards(graph, store, { ...gatewaySide, guardRequirements, rules, declaredGuards });
+  const guards = createRequiredGuards(graph, store, { ...gatewaySide, rules, declaredGuards });
   // Budgets come before hosts, where a route's cost multiplies.
   const routesOfHost = indexRoutesOfHost(graph, attachments);
   const budgets = createBudgets(graph, { ...gatewaySide, rules, routesOfHost, routeDefaults });

@@ -85,7 +85,7 @@ describe("the handover of a mesh node", function () {
     assert.equal(outcomeOf(await shop().send(url)), "200 direct");
   });
 
-  it("holds the connections that an earlier version releases, since it cannot hand over", async () => {
+  it("holds the connections that an old process releases if it cannot hand over", async () => {
     const earlier = node.network.start(process.execPath, ["-e", "net.createServer().listen(15020, console.error)"]);
     await once(earlier.stderr ?? assert.fail(), "data");
     const set = `set services4 { type ipv4_addr . inet_service; flags timeout; elements = { ${clusterIPs.cart} . 80 timeout 9m }; }`;

@@ -58,5 +58,5 @@ export function warningsOfBoth(text: string): readonly string[] {
   return warnings.map(format);
 }
 
-/** What follows from the files' lack of a GatewayClass, or of any reference to an object. */
-const isAboutAbsence = (message: string): boolean => /^a new installation|^no route or listener refers/.test(message);
+/** What follows from the files' lack of any reference to an object. */
+const isAboutAbsence = (message: string): boolean => message.startsWith("no route or listener refers");

@@ -1,5 +1,6 @@
 // The ports, paths and limits on which an Envoy's pod and its bootstrap configuration must agree.
 import { createHash } from "node:crypto";
+import { defaultSettings } from "@gatewright/crd-types/internal";
 import {
   configurationKey,
   type ConfigurationKey,
@@ -20,8 +21,6 @@ export const reservedPorts: ReadonlyMap<number, string> = new Map([
 ]);
 
 export const bootstrapFile = "bootstrap.json";
-
-const defaultDrainSeconds = 30;
 
 /** What an Envoy's bootstrap configuration must contain for the rest of the deployment to work. */
 export type BootstrapRequirements = {
@@ -52,7 +51,7 @@ export const containerMemory = { runtimeKey: "gatewright.container_memory_bytes"
 
 export function bootstrapRequirementsOf(proxy: Proxy): BootstrapRequirements {
   const { namespace, name, uid, deployment } = proxy;
-  const seconds = deployment.drainSeconds ?? defaultDrainSeconds;
+  const seconds = deployment.drainSeconds ?? defaultSettings.proxy.drainSeconds;
   // Other pods can reach this port too, so the path must not be guessable.
   const path = `/drain/${createHash("sha256").update(uid).digest("hex").slice(0, 32)}`;
   return {

@@ -53,7 +53,7 @@ export function createLostGuards(
 ): LostGuards {
   const { rules, attachments, clientSettings, guards } = translation;
   const changedRoutes = [rules.watch(), attachments.watch()];
-  const changedParents = [guards.listeners.watch(), guards.extensions?.watch(), clientSettings.watch()];
+  const changedParents = [guards.listeners.watch(), guards.extensions.watch(), clientSettings.watch()];
   const changedObjects = routeKinds.map((kind) => ({ kind, changes: store.objects[kind].watch() }));
   /** The state of each route that has had a guard, by `routeKey` and then by listener. */
   const histories = new Map<string, ReadonlyMap<string, GuardHistory>>();
@@ -67,7 +67,7 @@ export function createLostGuards(
     // Adding a label changes no other table.
     for (const { kind, changes } of changedObjects)
       for (const key of changes.take()) if (histories.has(routeKey(kind, key))) routesToCheck.add(routeKey(kind, key));
-    const listeners = new Set(changedParents.flatMap((each) => [...(each?.take() ?? [])]));
+    const listeners = new Set(changedParents.flatMap((each) => [...each.take()]));
     const isConcerned = ({ parent, gateway }: ParentView) =>
       [parent, gateway, `Gateway ${gateway}`].some((key) => listeners.has(key));
     if (listeners.size > 0)

@@ -18,9 +18,9 @@ export const createAttachments = (
   routes: RouteObjects,
   attachPoints: Table<ParentAttachPoints>,
   labels: (namespace: string) => Labels,
-  service?: ServiceParents,
-  defaultGateways?: Table<ReadonlySet<string>>,
-  shares?: HostShares,
+  service: ServiceParents,
+  defaultGateways: Table<ReadonlySet<string>>,
+  shares: HostShares,
 ): Table<AttachmentView> =>
   graph.join<AttachmentView>("attachments", {
     sharesParts: true,
@@ -29,13 +29,13 @@ export const createAttachments = (
       const route = routes.get(key);
       if (route === undefined) return undefined;
       const { spec } = route.object;
-      const defaults = [...((spec.useDefaultGateways && defaultGateways?.get(spec.useDefaultGateways)) ?? [])];
+      const defaults = [...((spec.useDefaultGateways && defaultGateways.get(spec.useDefaultGateways)) ?? [])];
       const parentRefs = [...(spec.parentRefs ?? []), ...defaults.toSorted().map(parentRefToGateway)];
       const hostnames = "hostnames" in spec ? (spec.hostnames ?? []) : [];
       const { namespace = "", name = "" } = route.object.metadata;
       const parents = attachRoute(
         { namespace, name, parentRefs, hostnames, paths: () => pathsOfRoute(route) },
-        { kind: routeKinds[route.kind], parent: attachPoints.get, labels, shares, ...(service && { service }) },
+        { kind: routeKinds[route.kind], parent: attachPoints.get, labels, shares, service },
       );
       return parents.length === 0 ? undefined : { parents };
     },

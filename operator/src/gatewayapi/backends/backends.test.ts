@@ -5,7 +5,7 @@ import { manifest } from "../../../../test/support/manifest.ts";
 import type { Cluster } from "../../core/ir/index.ts";
 import { createGraph } from "../../core/lib/index.ts";
 import { createStore, objectKey } from "../../core/store/index.ts";
-import { createBackendReader, createBackends, createClusters } from "./index.ts";
+import { createBackends, createClusters, translateBackendKinds } from "./index.ts";
 
 const service = (spec: ServiceSpec, name = "app"): Service =>
   manifest("Service", { name, namespace: "team-a" }, { spec });
@@ -35,7 +35,7 @@ function fixture(...inUse: readonly string[]) {
   const backends = createBackends(
     graph,
     [graph.index("used", routes, (keys) => keys)],
-    createBackendReader(graph, store, { policyFor: () => undefined, settingsFor: () => undefined }),
+    translateBackendKinds(graph, store, { policyFor: () => undefined, settingsFor: () => undefined }).read,
   );
   const named = graph.map("named", {
     from: routes,

@@ -88,9 +88,6 @@ export function translateBackendKinds(
   return { read: guarded, reports: new Map(reports) };
 }
 
-export const createBackendReader = (...sources: Parameters<typeof translateBackendKinds>): BackendReader =>
-  translateBackendKinds(...sources).read;
-
 /** Adds a policy's retry budget and sessions to a backend. The backend's own sessions take precedence. */
 function withTrafficPolicy(view: BackendView, { retryBudget, session }: BackendTraffic = {}): BackendView {
   if (view.kind === "invalid") return view;

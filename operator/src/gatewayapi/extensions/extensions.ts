@@ -24,7 +24,7 @@ export type TranslatedExtensions = WorkloadSelection & {
   /** The extensions of each workload. */
   readonly running: Table<readonly RunningExtension[]>;
   /** The Gateways that forward to each Service with extensions. */
-  readonly uses: Table<readonly ServiceUse[]> | undefined;
+  readonly uses: Table<readonly ServiceUse[]>;
   /** Keys of the workloads that a TrafficExtension or an EnvoyFilter selects; none for other kinds. */
   readonly selectedBy: (kind: string, key: string) => Iterable<string>;
   readonly envoyFilters: Table<EnvoyFilterView>;

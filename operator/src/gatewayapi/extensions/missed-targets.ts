@@ -33,7 +33,7 @@ export const targetRefProblems = (
     const field = `spec.targetRefs[${index}]`;
     if (store.objects[kind].get(key) === undefined) return { reason, field, ...missingObject(kind, key) };
     const unused =
-      kind === "Service" && lacksGateway(object, uses?.get(key)) ? "gets requests from no Gateway, and " : "";
+      kind === "Service" && lacksGateway(object, uses.get(key)) ? "gets requests from no Gateway, and " : "";
     return { reason: targetNotServedReason, field, message: `${kind} ${key} ${unused}${notServedMessages[kind]}` };
   });
 

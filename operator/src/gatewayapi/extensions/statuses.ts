@@ -197,7 +197,7 @@ function gatewayBypassWarnings(
         ? "set spec.atGateways: true to run it there, or false to accept that"
         : "it cannot run on the connections of a TCPRoute or TLSRoute";
   return [...new Set(targetedServices(object))].flatMap((service) => {
-    const skipping = (uses?.get(service) ?? []).filter((use) => matchesPort(spec, use.port) && !isRun(use));
+    const skipping = (uses.get(service) ?? []).filter((use) => matchesPort(spec, use.port) && !isRun(use));
     return [...Map.groupBy(skipping, remedyFor)].map(([remedy, own]): Problem => {
       const gateways = formatList([...new Set(own.map(({ gateway }) => `Gateway ${gateway}`))]);
       const message = `Service ${service} is reached without this extension by ${gateways}; ${remedy}`;

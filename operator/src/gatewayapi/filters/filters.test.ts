@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import type { HTTPFilter, HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { manifest } from "../../../../test/support/manifest.ts";
+import { createFilterFixture } from "../../../../test/support/route-side.ts";
 import { createGraph } from "../../core/lib/index.ts";
 import { createStore, objectKey } from "../../core/store/index.ts";
 import { type ExtensionCheck, quarantineKey, type RejectedConfig, type TranslationInputs } from "../inputs.ts";
 import { describeProblems } from "../problem.ts";
-import { createGrants } from "../refs/index.ts";
-import { createFilters } from "./filters.ts";
 
 const opaque = { filter: "envoy.filters.http.header_mutation", typedConfig: { "@type": "mutation" } };
 
@@ -44,7 +43,7 @@ function fixture() {
     checkExtension: check,
     settings: { controllerName: "gatewright.dev/gateway-controller", rootNamespace: "gatewright-system" },
   };
-  const filters = createFilters(graph, inputs, createGrants(graph, store));
+  const filters = createFilterFixture(graph, inputs);
   return {
     graph,
     asked,

@@ -6,7 +6,7 @@ import { unreadFieldsOf } from "../../core/store/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { extensionFilterNames, knownFilters, traitsOfName, typedForms } from "../../filters/index.ts";
 import { type Grants, objectRejectionOf, overrideProblem, overrideTestFailure } from "../refs/index.ts";
-import { type BackendReader, backendResolverFor, createBackendReader, withGuards } from "../backends/index.ts";
+import { type BackendReader, backendResolverFor } from "../backends/index.ts";
 import type { ExtensionCheck, TranslationInputs } from "../inputs.ts";
 import type { Problem } from "../problem.ts";
 import type { FilterView } from "../views.ts";
@@ -16,9 +16,8 @@ import { parseForm } from "./form.ts";
 import type { FilterInputs } from "./fetch-authorities.ts";
 import { withJwksFallback } from "./key-servers.ts";
 import { enforceProviderQuota, withProviders } from "./providers.ts";
-import { defaultRateLimitService, type RateLimitService } from "./rate-limit-service.ts";
+import type { RateLimitService } from "./rate-limit-service.ts";
 import { createServerResolver } from "./servers.ts";
-import { createBackendGuards } from "./service-filters.ts";
 import { withUrlServer } from "./url-server.ts";
 import { redactSecretMessage } from "./values-from.ts";
 import { createValueReader, type RecordingValueReader } from "./values.ts";
@@ -28,12 +27,8 @@ export function createFilters(
   graph: Graph,
   inputs: FilterInputs,
   grants: Grants,
-  readBackend: BackendReader = withGuards(
-    createBackendReader(graph, inputs.store, noPolicies),
-    inputs.store,
-    createBackendGuards(graph, inputs.store),
-  ),
-  rateLimitService: RateLimitService = () => defaultRateLimitService(inputs.settings.rootNamespace),
+  readBackend: BackendReader,
+  rateLimitService: RateLimitService,
 ): Table<FilterView> {
   const { store, quarantine, checkExtension } = inputs;
   const serversOf = createServerResolver(grants, readBackend, rateLimitService);
@@ -64,8 +59,6 @@ export function createFilters(
   });
   return enforceProviderQuota(graph, store.objects.HTTPFilter, translatedFilters);
 }
-
-const noPolicies = { policyFor: () => undefined, settingsFor: () => undefined };
 
 function moduleOverrideProblem(
   { metadata: { namespace = "" }, spec: { moduleOverride } }: HTTPFilter,

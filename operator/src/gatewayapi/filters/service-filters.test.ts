@@ -1,14 +1,13 @@
 import assert from "node:assert/strict";
 import { manifest, type Manifest } from "../../../../test/support/manifest.ts";
+import { createFilterFixture } from "../../../../test/support/route-side.ts";
 import { maxPausingServiceFilters } from "../../core/ir/index.ts";
 import { createWorld } from "../../../../test/support/translation.ts";
-import { createGrants } from "../refs/index.ts";
-import { createFilters } from "./filters.ts";
 import { createServiceFilters } from "./service-filters.ts";
 
 const world = () =>
   createWorld((graph, inputs) => ({
-    at: createServiceFilters(graph, inputs.store, createFilters(graph, inputs, createGrants(graph, inputs.store))),
+    at: createServiceFilters(graph, inputs.store, createFilterFixture(graph, inputs)),
   }));
 
 type Stated = { readonly created?: string; readonly filter?: string; readonly config?: string; readonly spec?: object };

@@ -16,7 +16,7 @@ const mesh = (accessLog: AccessLog | undefined): MeshConfig =>
   );
 
 describe("accessLogOf()", () => {
-  it("is disabled by default", () => {
+  it("is absent for settings without a log", () => {
     assert.equal(accessLogOf(undefined, settings), undefined);
     assert.equal(accessLogOf(mesh(undefined), settings), undefined);
   });

@@ -9,7 +9,6 @@ import {
   clientCertClusterName,
   createBackends,
 } from "../backends/index.ts";
-import { createFilterServers } from "../filters/index.ts";
 import { backendsCalledBy, clustersCalledBy } from "../routes/index.ts";
 import type { GatewaySide, ListenerGroup } from "../views.ts";
 import { declaredListenerFilters } from "./listener-filters.ts";
@@ -27,8 +26,8 @@ export function createListenerBackends(
   ownGateways: Table<Gateway>,
   read: BackendReader,
   /** Further tables, whose keys are the backend keys of other servers that filters call. */
-  otherServerKeys: readonly Table<unknown>[] = [],
-  filterServers = createFilterServers(graph, objects.HTTPFilter),
+  otherServerKeys: readonly Table<unknown>[],
+  filterServers: Table<readonly string[]>,
 ): ListenerBackends {
   const listenerBackendKeys = [
     ...otherServerKeys,

@@ -45,7 +45,7 @@ type ReceiverSources = {
   readonly mesh: Table<MeshView>;
   readonly readBackend: BackendReader;
   readonly serviceFilters: Table<ServiceFilters>;
-  readonly telemetry?: Table<Telemetry> | undefined;
+  readonly telemetry: Table<Telemetry>;
 };
 
 type PortReceiver = { readonly chain: FilterChain; readonly cluster: Cluster; readonly rule?: ReceivedRule };
@@ -152,7 +152,7 @@ export function createReceivers(graph: Graph, { objects }: Store, sources: Recei
     listener: graph.join<Listener>("receivingListener", {
       keysOf: [needed],
       compute: (key) =>
-        withTelemetry(telemetry?.get(nodesConfiguration), {
+        withTelemetry(telemetry.get(nodesConfiguration), {
           proxy: nodesConfiguration,
           name: receiverListenerName,
           port: meshPort,

@@ -2,8 +2,8 @@
 // wasm plugin to restrict its calls. Secret cluster names would not help, since metrics reveal them. An upstream filter
 // cannot tell which extension calls, and would cost every route. Binaryen is a whole compiler, where one pass is
 // enough. A rewritten plugin reaches Envoy as bytes, and the offsets in its stack traces differ from the original's.
-// Only the operator's namespace may give a plugin `backendRefs`, because the agents of earlier releases add no
-// wrappers.
+// Only the operator's namespace may give a plugin `backendRefs`. Other plugins lack the capabilities for calls, so
+// Envoy itself confines them, whatever this rewrite might miss.
 //
 // Native modules cannot be confined like this. `dlsym` and raw system calls bypass a list of imports. seccomp and
 // Landlock apply to threads, which a module shares with Envoy, and the module could still read keys from memory.

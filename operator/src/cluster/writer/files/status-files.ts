@@ -17,9 +17,10 @@ export type StatusFilesOptions = {
   readonly logger: Logger;
   /** How long to wait before retrying a failed write. Default: 5,000. */
   readonly retryMs?: number;
-  /** How often to check whether the folder was removed or replaced. Default: 2,000. */
-  readonly checkMs?: number;
 };
+
+/** How often to check whether the folder was removed or replaced. */
+const folderCheckMs = 2_000;
 
 /** Writes statuses to `<directory>/<Kind>/<namespace>/<name>.yaml`, in the format of the API server. */
 export type StatusFiles = {
@@ -83,8 +84,7 @@ export function createStatusFiles(options: StatusFilesOptions): StatusFiles {
     if (loggedFailure !== "") logger.info({ directory }, "statuses can be written again");
     loggedFailure = "";
     cancelFolderCheck?.();
-    if (folderIdentity !== undefined && !isClosed)
-      cancelFolderCheck = clock.after(options.checkMs ?? 2_000, startWriting);
+    if (folderIdentity !== undefined && !isClosed) cancelFolderCheck = clock.after(folderCheckMs, startWriting);
   }
 
   /** If the folder was removed or replaced, all statuses are written again. */

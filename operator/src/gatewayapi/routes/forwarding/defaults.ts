@@ -44,15 +44,15 @@ function translateRuleDefaults(spec: api.RuleDefaults): RuleDefaults {
 export const createRouteDefaults = (
   graph: Graph,
   settings: Table<ClientSettings>,
-  budgets?: Table<Pick<Proxy, "namespaceBudget">>,
+  budgets: Table<Pick<Proxy, "namespaceBudget">>,
 ): Table<RouteDefaults> =>
   graph.join<RouteDefaults>("routeDefaults", {
-    keysOf: budgets ? [settings, budgets] : [settings],
+    keysOf: [settings, budgets],
     compute: (key) => {
       const { routeDefaults, buffers: { connectionBytes = connectionBufferBytes } = {} } = settings.get(key) ?? {};
       const bufferDefaults: RuleDefaults = {
         ...(connectionBytes > connectionBufferBytes && { connectionBytes }),
-        ...(budgets?.get(key)?.namespaceBudget?.bufferedBytes !== undefined && { countsBuffers: true }),
+        ...(budgets.get(key)?.namespaceBudget?.bufferedBytes !== undefined && { countsBuffers: true }),
       };
       if (Object.keys(bufferDefaults).length === 0) return routeDefaults;
       return Object.fromEntries(

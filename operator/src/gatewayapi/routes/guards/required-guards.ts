@@ -29,17 +29,13 @@ export type RequiredGuards = {
   /** An entry changes when the guards of a listener do. Keyed by `parentKey`. */
   readonly listeners: Table<unknown>;
   /** An entry changes when the declared guards among a Gateway's TrafficExtensions do. Keyed by `parentKey`. */
-  readonly extensions?: Table<unknown>;
+  readonly extensions: Table<unknown>;
   /** Evaluates a route's access, whether or not its Gateway requires guards. */
   readonly accessAt: AccessReader;
-  /** The rules of a route that fail closed at a parent. */
-  readonly closuresAt: (routeKey: string, parent: ParentView) => readonly UnguardedRuleProblem[];
-  /** The warnings about a route at a parent. */
-  readonly remarksAt?: (routeKey: string, parent: ParentView) => readonly RouteWarning[];
   /** The indexes of the rules of a route that fail closed at a host. */
   readonly closedAt: (routeKey: string, routeTable: string, host: string) => readonly number[];
   /** Why one of these rules fails closed in a route table. */
-  readonly causesAt?: (routeKey: string, routeTable: string, rule: number) => readonly Cause[];
+  readonly causesAt: (routeKey: string, routeTable: string, rule: number) => readonly Cause[];
   /** Adds the closed rules to what the route's status says for a parent. */
   readonly withClosures: (routeKey: string, parent: ParentView, view: RulesView) => RulesView;
 };
@@ -123,9 +119,7 @@ export function createRequiredGuards(
     requirements,
     listeners: listenerGuards,
     extensions: sources.declaredGuards,
-    remarksAt: (route, parent) => publicLabelWarnings(route, enforcedAccessAt(route, parent)),
     accessAt,
-    closuresAt: (route, parent) => unguardedProblemsOf(route, parent, enforcedAccessAt(route, parent)),
     closedAt: (route, table, host) =>
       (attachments.get(route)?.parents ?? []).flatMap((parent) => {
         if (requirements.get(parent.gateway) === undefined) return [];

@@ -64,28 +64,26 @@ export function createVirtualHosts(
   > & {
     readonly serviceFilters: Table<ServiceFilters>;
     /** Keyed by Gateway key. */
-    readonly routeDefaults?: Table<RouteDefaults>;
+    readonly routeDefaults: Table<RouteDefaults>;
     /** Keyed by the key of a route table. */
-    readonly receivedRules?: Table<ReceivedRule>;
-    readonly guards?: Pick<RequiredGuards, "closedAt" | "causesAt">;
-    readonly routesOfHost?: Table<ReadonlySet<string>>;
+    readonly receivedRules: Table<ReceivedRule>;
+    readonly guards: Pick<RequiredGuards, "closedAt" | "causesAt">;
+    readonly routesOfHost: Table<ReadonlySet<string>>;
     readonly borders?: HostBorders | undefined;
     /** The routes that replace a route that does not fit into its namespace's budget. */
-    readonly standInsAt?: (routeKey: string, gateway: string, isCopy: boolean) => readonly RankedRoute[] | undefined;
+    readonly standInsAt: (routeKey: string, gateway: string, isCopy: boolean) => readonly RankedRoute[] | undefined;
   },
   servedTables: Table<unknown>,
   rules: Table<RulesView>,
   extend: (host: VirtualHost) => VirtualHost,
-  filterCreatedAt: (key: string) => string = () => "",
+  filterCreatedAt: (key: string) => string,
 ): Table<VirtualHost> {
   const { classFilters, attachments, clientCertificates, reservedHosts, misdirectedHosts } = gatewaySide;
   const xfccGateways = createXfccGateways(graph, gatewaySide.clientSettings);
   const tenantAt = createTenantCaLookup(graph, gatewaySide.listenerGroups);
   const filtersOf = createHostFilters(graph, gatewaySide, xfccGateways);
-  const routesOf = gatewaySide.routesOfHost ?? indexRoutesOfHost(graph, attachments);
-  const { receivedRules, borders } = gatewaySide;
-  const inboundHosts =
-    receivedRules && graph.index("receivingHosts", receivedRules, (_, table) => [virtualHostKey(table, anyHost)]);
+  const { receivedRules, borders, routesOfHost: routesOf } = gatewaySide;
+  const inboundHosts = graph.index("receivingHosts", receivedRules, (_, table) => [virtualHostKey(table, anyHost)]);
   // A table of this one setting, so that edits of other client settings do not recompute all hosts.
   const sessionCookies = graph.map("sessionCookies", {
     from: gatewaySide.clientSettings,
@@ -112,16 +110,16 @@ export function createVirtualHosts(
     const statedHost = mostSpecificHostname(attachment, routeTable, host);
     const { createdAt } = view;
     const { kind, key } = parseRouteKey(routeKey);
-    const stubRoutes = gatewaySide.standInsAt?.(routeKey, gatewayOf(parseRouteTableKey(routeTable).proxy), isCopy);
+    const stubRoutes = gatewaySide.standInsAt(routeKey, gatewayOf(parseRouteTableKey(routeTable).proxy), isCopy);
     if (stubRoutes) return stubRoutes.map((ranked) => ({ ...ranked, statedHost, createdAt, key }));
     const httpKind = kind === "GRPCRoute" ? kind : "HTTPRoute";
     const parentFilters = parentFiltersOf(routeTable, gatewaySide.serviceFilters);
-    const closed = gatewaySide.guards?.closedAt(routeKey, routeTable, host);
+    const closed = gatewaySide.guards.closedAt(routeKey, routeTable, host);
     return view.rules.flatMap((stated, index) => {
       const rule = withParentFilters(withInvalidMatchRoutes(stated, routeTable, host), parentFilters);
       const location = { statedHost, createdAt, key };
-      if (closed?.includes(index)) {
-        const causes = gatewaySide.guards?.causesAt?.(routeKey, routeTable, index) ?? [];
+      if (closed.includes(index)) {
+        const causes = gatewaySide.guards.causesAt(routeKey, routeTable, index);
         return failClosedRoutesOfRule(stated, causes).map((ranked) => ({ ...ranked, ...location }));
       }
       return candidatesOfRule(rule, routeTable, httpKind, location);
@@ -179,7 +177,7 @@ export function createVirtualHosts(
   }
 
   return graph.join<VirtualHost>("virtualHosts", {
-    keysOf: [routesOf, reservedHosts, misdirectedHosts, ...[inboundHosts ?? [], borders?.hosts ?? []].flat()],
+    keysOf: [routesOf, reservedHosts, misdirectedHosts, inboundHosts, ...[borders?.hosts ?? []].flat()],
     compute: (key) => {
       const { routeTable, host } = parseVirtualHostKey(key);
       if (servedTables.get(routeTable) === undefined) return undefined;
@@ -188,7 +186,7 @@ export function createVirtualHosts(
       if (misdirectedHosts.get(key) !== undefined) return { ...location, routes: [misdirectedRoute(proxy)] };
       const gateway = gatewayOf(proxy);
       const filters = filtersOf(routeTable, host);
-      const inboundRule = isReceiverRouteTable(routeTable) ? receivedRules?.get(routeTable) : undefined;
+      const inboundRule = isReceiverRouteTable(routeTable) ? receivedRules.get(routeTable) : undefined;
       const candidates = inboundRule
         ? candidatesOfRule(inboundRule, proxy, "HTTPRoute", { statedHost: anyHost, createdAt: "", key: "" })
         : candidatesOfHost(routeTable, host);
@@ -212,7 +210,7 @@ export function createVirtualHosts(
             : { port, scheme: "https" },
         certificate: clientCertificates.get(gateway),
         cookies: sessionCookies.get(gateway),
-        defaults: gatewaySide.routeDefaults?.get(gateway),
+        defaults: gatewaySide.routeDefaults.get(gateway),
         forwardsCertificates: xfccGateways.get(gateway) === true,
         tenantWithAuthority: () => tenantAt(routeTable),
         idleMs: () => gatewaySide.clientSettings.get(gateway)?.streamIdleTimeoutMs,

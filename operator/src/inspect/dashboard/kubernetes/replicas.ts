@@ -40,7 +40,7 @@ export function fetchReplicaReports(
 }
 
 const isReport = (value: unknown): value is ReplicaReport =>
-  Array.isArray(fieldOf(value, "clients")) && Array.isArray(fieldOf(value, "traffic"));
+  ["clients", "traffic", "failing"].every((name) => Array.isArray(fieldOf(value, name)));
 
 /** One address of each other pod of the operator's Service. */
 function otherReplicaAddresses({ objects }: Store, namespace: string): readonly string[] {

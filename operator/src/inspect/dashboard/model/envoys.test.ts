@@ -11,7 +11,9 @@ describe("envoyItems()", () => {
     const proxy = "shop/web";
     const clients = ["well", "stale"].map((nodeId) => ({ proxy, nodeId, address: "", isCurrent: true, rejected: [] }));
     const behind = ["stale", "lost"].map((nodeId) => ({ proxy, nodeId, lag: `about ${nodeId}` }));
-    const items = [...envoyItems(reconciler, [{ replica: "one", clients, traffic: [], unread: 0 }], behind)];
+    const items = [
+      ...envoyItems(reconciler, [{ replica: "one", clients, traffic: [], failing: [], unread: 0 }], behind),
+    ];
     assert.deepEqual(
       items.map(({ name, state, lag }) => [name, state, lag]),
       [

@@ -86,7 +86,7 @@ export function createDashboardModel(options: ModelOptions): DashboardModel {
         logged.map((request) => ({ ...request, id: `${replica} ${request.id}` })),
       ),
     ]);
-    const failingNow = reports.flatMap((report) => report.failing ?? []);
+    const failingNow = reports.flatMap((report) => report.failing);
     if (!deepEqual(failing, failingNow)) backends.outdate();
     failing = failingNow;
     const gaps = [

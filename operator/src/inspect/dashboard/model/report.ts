@@ -16,8 +16,8 @@ export type ReplicaReport = {
   readonly replica: string;
   readonly clients: readonly AdsClient[];
   readonly traffic: readonly (readonly [id: string, traffic: Traffic])[];
-  /** The clusters whose connections fail. A replica of an earlier release does not send them. */
-  readonly failing?: FailingClusters;
+  /** The clusters whose connections fail. */
+  readonly failing: FailingClusters;
   /** How many Envoys did not send their counters. */
   readonly unread: number;
   /** In a cluster, the requests that the replica's Envoys have logged to it. */

@@ -113,7 +113,7 @@ function describeOutcome(line: LoggedFields, filters: readonly FilterUse[] | und
 function requestItem(id: string, line: LoggedFields, translation: Translation | undefined): RequestItem {
   const { time, method, host, path, status, grpcStatus, route, durationMs, client, endpoint } = line;
   // Cuts the details off at a bracket or `?`, since what follows may be confidential: brackets may hold a policy's
-  // name or parts of a token, and an Envoy that still has an earlier release's configuration also logs query strings.
+  // name or parts of a token, and a query may hold credentials.
   const details = line.details.replace(/[[{?].*/, "");
   const { proxy, port, httpsListener } = parseRouteTableKey(line.table);
   const { owner, filters } = translation ? findRouteAndFilters(line, translation) : {};
