@@ -27,6 +27,8 @@ import {
 } from "./support/upgrade-guide.ts";
 import { openShop, type UpgradedShop } from "./support/upgraded-shop.ts";
 
+const releasedImage = "gatewright/released:0.1.0";
+
 describeInLab("an upgrade", function () {
   this.timeout(30 * 60_000);
   describe("from the last release", () => describeUpgrade(lastRelease));
@@ -37,8 +39,6 @@ describeInLab("an upgrade", function () {
   slow.describe("on the oldest Kubernetes", () => describeUpgrade(firstRelease, { kubernetes }));
   slow.describe("into the mode for some namespaces", () => describeUpgrade(firstRelease, {}, ["shop"]));
 });
-
-const releasedImage = "gatewright/released:0.1.0";
 
 function describeUpgrade(commit: string, options: UpOptions = {}, watchNamespaces: readonly string[] = []): void {
   const { lab, folder, startLab, removeLab } = ownLab("upgrade");
