@@ -102,7 +102,7 @@ export async function openFormerClass(lab: Lab, place: Place, isFirstRelease: bo
         ...gatewrightMain,
         "doctor",
         "--skip-providers",
-        "-o=json",
+        "--output=json",
       ]);
       const results = (JSON.parse(stdout) as DoctorReport).results.filter(({ check }) => check === "upgrade");
       assert.equal(code, 1);
