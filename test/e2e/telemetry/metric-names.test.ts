@@ -100,6 +100,7 @@ describe("Envoy's metrics, if names have dots", function () {
   it("have the names of objects only in labels", () => {
     assert.deepEqual(text.match(/^# TYPE \S*dotted\S*/gm) ?? [], []);
     for (const name of names) {
+      assert.match(text, new RegExp(`^envoy_\\w+_chain_limit_config_reload.route_table=".*${name}".* 1$`, "m"));
       assert.ok(text.includes(`envoy_filter_chain_lua_executions{script="httpfilter_team-a.${name}.0"} 1`));
       assert.ok(text.includes(`envoy_gatewright_requests{route="team-a/${name}/${name}/0",code="200"`));
       assert.match(text, new RegExp(`^envoy_cluster_membership_healthy.*${name.replaceAll(".", "_")}.*} 1$`, "m"));
