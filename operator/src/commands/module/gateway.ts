@@ -112,9 +112,11 @@ function supportingObjects(namespace: string, port: number, backendPort: number)
   const [gateway, config] = ["gateway.networking.k8s.io/v1", "config.aether.io"];
   const parametersRef = { group: config, kind: "MeshConfig", ...metadata };
   const listeners = [{ name, port, protocol: "HTTP" }];
+  // The access log would come between the lines that the module prints.
+  const settings = { modules: { enabled: true }, telemetry: { accessLog: { enabled: false } } };
   const rules = [{ backendRefs: [{ name, port: 80 }] }];
   return [
-    { apiVersion: `${config}/v1`, kind: "MeshConfig", metadata, spec: { modules: { enabled: true } } },
+    { apiVersion: `${config}/v1`, kind: "MeshConfig", metadata, spec: settings },
     { apiVersion: gateway, kind: "GatewayClass", metadata: { name }, spec: { controllerName, parametersRef } },
     { apiVersion: gateway, kind: "Gateway", metadata, spec: { gatewayClassName: name, listeners } },
     { apiVersion: gateway, kind: "HTTPRoute", metadata, spec: { parentRefs: [{ name }], rules } },
