@@ -246,5 +246,8 @@ describe("a limit of requests, while other objects change", function () {
     assert.equal(await call(), "8");
   });
 
-  it("makes Envoy log nothing about requests", () => assert.doesNotMatch(gateway.output(), /hits_addend|error/i));
+  it("makes Envoy log nothing about requests or unfinished features", () => {
+    const besideAccessLog = gateway.output().replaceAll(/^\[.*\n/gm, "");
+    assert.doesNotMatch(besideAccessLog, /hits_addend|error|work-in-progress/i);
+  });
 });

@@ -23,6 +23,8 @@ const ignorableMessages = [
   // The same for the sampler of `untracedRoutes`.
   "CELSamplerConfig.expression\\' is marked as work-in-progress",
   "xds/type/v3/cel.proto\\' marked as work-in-progress",
+  // The same for the ranges of addresses that a local rate limit exempts.
+  "xds/core/v3/cidr.proto\\' marked as work-in-progress",
   // Our bootstrap uses this unfinished filter, so that parallel requests share one refresh of an OIDC token. Tests
   // cover what we need of it (xds/provider-calls.ts).
   "cache_v2/v3/cache.proto\\' marked as work-in-progress",
