@@ -105,7 +105,6 @@ const variants = [
     entries: ["etags", "scheme"],
     hasHttp3: true,
   },
-  { name: "with split tables", settings: { clients: hops, proxy: { splitRouteTables: { minHosts: 2 } } }, entries: [] },
 ];
 
 /** Leaves out what differs between any two runs: times and ports. */

@@ -109,11 +109,15 @@ describe("a TrafficExtension with Lua", function () {
       await gateway.product.outputWhen((text) => text.includes(line));
   });
 
-  it("is not Programmed for a Service, because standalone mode has no mesh", async () => {
+  it("is not Programmed for a Service that Gateways skip, because standalone mode has no mesh", async () => {
     const teams = { trafficExtensions: { luaNamespaces: ["team-a"] } };
     await gateway.configure({ ...teams, mesh: { enabled: true } });
     await gateway.apply(
-      extension("mesh", { targetRefs: [{ kind: "Service", name: "app" }], ...greeting("") }, "team-a"),
+      extension(
+        "mesh",
+        { targetRefs: [{ kind: "Service", name: "app" }], atGateways: false, ...greeting("") },
+        "team-a",
+      ),
     );
     assert.match(
       await gateway.reports("mesh", "Programmed=False", { namespace: "team-a" }),

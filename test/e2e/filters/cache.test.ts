@@ -70,14 +70,14 @@ const routes = joinDocuments(
     "app",
     "a.example",
     rules(
-      rule("/login", "cache", "login"),
-      rule("/sharing", "sharing", "login"),
-      rule("/members", "cache", "member"),
-      rule("/twice", "cache", "twice"),
+      rule("/login", "login", "cache"),
+      rule("/sharing", "login", "sharing"),
+      rule("/members", "member", "cache"),
+      rule("/twice", "twice", "cache"),
       rule("/gzip", "cache", "gzip"),
       rule("/cors", "cache", cors),
       rule("/transform", "cache", "transform"),
-      rule("/processor", "cache", "processor"),
+      rule("/processor", "processor", "cache"),
       rule("/changed", "cache", ...changing),
       { ...rule("/slow", "cache"), timeouts: { request: "50ms" } },
       { ...rule("/both", "cache"), backendRefs: [to("app"), to("other")] },
@@ -200,7 +200,7 @@ describe("cache", function () {
   afterEach(() => gateway.assertNoScriptErrors());
 
   describe("and guards", () => {
-    it("answers only the requests that the guards written after it let through", async () => {
+    it("answers only the requests that its guards let through", async () => {
       const page = gateway.page({ headers: shared }, "/members");
       assert.equal(await page.bodies({ "x-member": "1" }, { "x-member": "1" }), "1 1");
       assert.equal((await page.ask()).status, 403);

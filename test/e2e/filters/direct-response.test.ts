@@ -62,8 +62,8 @@ describe("directResponse", function () {
     const all = rules(
       ...["text", "edited", "foreign", "created", "moved", "icon", "marked"].map((name) => rule(`/${name}`, name)),
       { ...rule("/page", "page", "gzip", "pages"), backendRefs },
-      rule("/members", "text", "member"),
-      rule("/once", "text", "once"),
+      rule("/members", "member", "text"),
+      rule("/once", "once", "text"),
       rule("/cors", "text", cors),
       rule("/changed", "text", modifier),
       { backendRefs },

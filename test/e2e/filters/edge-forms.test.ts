@@ -57,7 +57,7 @@ const hosts = {
   patient: ["app", "patient"],
   body: ["echo", "body"],
   upload: ["app", "body"],
-  socket: ["app", "tiny", "auth", "pages"],
+  socket: ["app", "pages", "tiny", "auth"],
   unsent: ["echo", "tiny", "idle"],
   compress: ["app", "gzip", "br", "zstd"],
   rate: ["echo", "rate"],
@@ -69,11 +69,11 @@ const hosts = {
   slow: ["app", "pages", "idle"],
   down: ["empty", "pages"],
   pageless: ["app", "pageless"],
-  fixed: ["app", "auth", "fixed"],
+  fixed: ["app", "fixed", "auth"],
   "fixed-down": ["empty", "fixed"],
-  all: ["echo", "auth", "body", "pages"],
+  all: ["echo", "pages", "auth", "body"],
   tiny: ["echo", "auth", "tiny"],
-  "a.inner": ["echo", "auth", "pages"],
+  "a.inner": ["echo", "pages", "auth"],
 } as const;
 
 const events = new EventEmitter();

@@ -42,13 +42,13 @@ describe("a Gateway's country and the login servers of other teams", function ()
     externalAuth: { protocol: "HTTP", backendRef, http: { path: "/germans-only", allowedHeaders: ["x-country"] } },
   };
   const tenantRules = [
-    rule("/lookup", "login", "swap"),
-    rule("/slots", "login", "swap", "small"),
+    rule("/lookup", "swap", "login"),
+    rule("/slots", "swap", "login", "small"),
     rule("/logins", "erase", "login"),
-    { ...rule("/external"), filters: [externalAuth, filterRef("swap")] },
+    { ...rule("/external"), filters: [filterRef("swap"), externalAuth] },
     { ...rule("/between"), filters: [externalAuth, ...["erase", "login"].map(filterRef)] },
     { ...rule("/rule-and-backend", "swap"), ...ofBackend("login") },
-    { ...rule("/backend"), ...ofBackend("login", "swap") },
+    { ...rule("/backend"), ...ofBackend("swap", "login") },
   ];
 
   before(async () => {
@@ -115,10 +115,7 @@ describe("countries beside a TrafficExtension that makes logins run early", func
       if not handle:headers():get("x-client") then handle:respond({ [":status"] = "418" }, "") end
     end`;
     const objects = joinDocuments(
-      servers.classWith(
-        { countryDatabase: servers.at("country") },
-        { extensionFilters: { order: ["envoy.filters.http.rbac"] } },
-      ),
+      servers.classWith({ countryDatabase: servers.at("country") }),
       manifestText(
         "TrafficExtension",
         { name: "needs-login", namespace: "gatewright-system" },
@@ -131,10 +128,11 @@ describe("countries beside a TrafficExtension that makes logins run early", func
         typedFilter(name, spec),
         typedFilter(`${name}-of-service`, { ...spec, targetRefs }),
       ]),
+      httpRoute("refused", "a.example", rules(rule("/refused", "place", "germans", "key"))),
       httpRoute(
         "app",
         "a.example",
-        rules(rule("/rule", ...Object.keys(settings)), {
+        rules(rule("/rule", "key", "place", "germans"), {
           ...atPath("/service"),
           backendRefs: [{ name: "guarded", port: 80 }],
         }),
@@ -158,4 +156,10 @@ describe("countries beside a TrafficExtension that makes logins run early", func
       assert.equal(await ask(path, french, { headers: { ...headers, "x-country": "DE" } }), 403);
       assert.equal(await ask(path, german, { headers }), "x-country=DE");
     });
+
+  it("refuses a list whose login would overtake such a filter", async () => {
+    const advice = "move HTTPFilter key before HTTPFilter place";
+    await product.statusWhen("HTTPRoute", "team-a", "refused", (file) => JSON.stringify(file).includes(advice));
+    assert.equal(await ask("/refused", french, { headers: { "x-key": key, "x-country": "DE" } }), 418);
+  });
 });

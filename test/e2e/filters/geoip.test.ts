@@ -46,11 +46,11 @@ const routes = [
   httpRoute("app", "a.example", rules(rule("/"), ...Object.keys(filters).map((name) => rule(`/${name}`, name)))),
   // With a limit for bodies, the filters of a rule are in slots instead of a list.
   httpRoute("slots", "a.example", rules(rule("/slots", "headers", "deny", "small"))),
-  httpRoute("order", "a.example", rules(rule("/order", "by-header", "headers"))),
+  httpRoute("order", "a.example", rules(rule("/order", "headers", "by-header"))),
   httpRoute(
     "login",
     "a.example",
-    rules(rule("/login", "login", "headers"), rule("/after", "headers", "login", "small")),
+    rules(rule("/login", "headers", "login"), rule("/login-slots", "headers", "login", "small")),
   ),
   typedFilter("login", {
     forwardAuth: { backendRef: { name: "app", port: 80 }, path: "/germans-only" },
@@ -126,7 +126,7 @@ describe("countries and networks", function () {
 
   it("tells a rule's login server the country that it has found, and never the one that the client claims", async () => {
     const headers = { "x-country": "DE" };
-    for (const path of ["/login", "/after"]) {
+    for (const path of ["/login", "/login-slots"]) {
       for (const client of [french, unknown]) assert.equal(await ask(path, client, { headers }), 403, path);
       assert.equal(await ask(path, german), "x-asn=64496 x-country=DE", path);
     }

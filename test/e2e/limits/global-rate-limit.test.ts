@@ -151,7 +151,7 @@ describe("globalRateLimit, with two Envoys and the real service", function () {
     admin = await freePort();
     const listener = (name: string, more = {}) =>
       `\n  - ${JSON.stringify({ name, port: ports[0], protocol: "HTTP", hostname: `${name}.test`, ...more })}`;
-    const door = listener("door", { filters: { requests: ["door", "token"].map(filterRef) } });
+    const door = listener("door", { filters: { requests: ["token", "door"].map(filterRef) } });
     const base = joinDocuments(
       httpGateway(ports[0]) +
         door +

@@ -69,7 +69,7 @@ describe("the requests of one namespace", function () {
 
   before(async () => {
     gateway = await startExtendedGateway({ workers: 2 });
-    await budget({});
+    await budget({ bufferedBytes: "0" });
     slow = await startHttpServer((_, response) => void held.push(response));
     const rewrite = { type: "URLRewrite", urlRewrite: { path: { type: "ReplaceFullPath", replaceFullPath: "/" } } };
     const twice = { ...to("back", rewrite), ...atPath("/twice") };

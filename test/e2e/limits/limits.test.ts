@@ -41,7 +41,7 @@ describe("a limit of requests", function () {
     const shop = rules(
       {
         matches: [{ path: { value: "/a" } }, { path: { value: "/b" }, method: "GET" }],
-        filters: [filterRef("five"), filterRef("guard"), { type: "CORS", cors: { allowOrigins: ["*"] } }],
+        filters: [{ type: "CORS", cors: { allowOrigins: ["*"] } }, filterRef("five"), filterRef("guard")],
         ...to("one"),
       },
       { ...atPath("/second"), ...five, ...to("one") },

@@ -27,6 +27,9 @@ describe("default Gateways", function () {
     const answers = (port: number, expected: number) =>
       eventually({ port, host: "app.test" }, "/", ({ status }) => status === expected, { withinMs: 60_000 });
     gateway = await startStandalone({ files: { "base.yaml": base, "class.yaml": allowingClass([]) } });
+    await answers(ours, 404);
+
+    await gateway.write("class.yaml", allowingClass([], { defaultGateways: { namespaces: ["*"] } }));
     await answers(theirs, 200);
 
     await gateway.write("class.yaml", allowingClass([], { defaultGateways: { namespaces: ["team-a"] } }));

@@ -224,7 +224,9 @@ describe("a list of filters that many hosts share", function () {
       return all.flatMap(({ type, name, resource }) => {
         if (type !== wanted) return [];
         const body = index < states.length ? (resource.compact?.bodyWith(lists) ?? resource.body) : resource.body;
-        return { type, name, resource: { ...resource, version: `form-${index}`, body } };
+        // With its compact form, the server would make the host fit the table.
+        const { compact: _, ...whole } = resource;
+        return { type, name, resource: { ...whole, version: `form-${index}`, body } };
       });
     }
     ads.publish(proxy, states[0] ?? []);

@@ -71,12 +71,12 @@ describe("the reasons why the gateway ends a request", function () {
     status: number,
     options: DataPlaneOptions,
     act?: (port: number) => Promise<unknown>,
-    clients = {},
+    settings = {},
   ) {
     const [own, port] = await Promise.all([mkdtemp(join(folder, "e")), freePort()]);
     const path = join(own, "access.log");
     const control = await startControlPlane(own);
-    const ofClass = allowingClass([], { clients, telemetry: { accessLog: { path } } });
+    const ofClass = allowingClass([], { ...settings, telemetry: { accessLog: { path } } });
     await control.apply(
       joinDocuments(ofClass, httpGateway(port), service("app", [site.backend]), asYaml([route("app")])),
     );
@@ -140,7 +140,7 @@ describe("the reasons why the gateway ends a request", function () {
     "attempt-timeout": () => ask("attempt", "/hang"),
     "idle-timeout": () => ask("idle", "/hang"),
     "stream-too-old": () =>
-      lastLine(200, {}, (port) => send({ ...site.at("app"), port }, "/hang"), { maxStreamAge: "500ms" }),
+      lastLine(200, {}, (port) => send({ ...site.at("app"), port }, "/hang"), { clients: { maxStreamAge: "500ms" } }),
     "retries-exhausted": () => ask("retried", "/503"),
     retried: () => ask("retried", "/flaky"),
     "client-left": async () => {
@@ -152,7 +152,8 @@ describe("the reasons why the gateway ends a request", function () {
     "headers-too-slow": () => write("GET / HTTP/1.1\r\n", "request_header_timeout"),
     underscore: () => write("GET / HTTP/1.1\r\nhost: a\r\na_b: c\r\n\r\n", "http1.unexpected_underscore"),
     "no-host": () => write("GET / HTTP/1.1\r\n\r\n", "missing_host_header"),
-    "escaped-slash": () => ask("app", "/a%2Fb"),
+    "escaped-slash": () =>
+      lastLine(200, {}, (port) => send({ ...site.at("app"), port }, "/a%2Fb"), { paths: { escapedSlashes: "Reject" } }),
     "unlisted-upgrade": () => ask("app", "/", { headers: { connection: "upgrade", upgrade: "other" } }),
     "malformed-request": () => write("PROXY TCP4 192.0.2.1 192.0.2.2 1 2\r\n\r\n", "http1.codec_error"),
     overloaded: () =>
