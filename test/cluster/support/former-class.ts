@@ -13,7 +13,7 @@ import { gatewrightMain } from "../../support/commands.ts";
 import { bareManifest } from "../../support/manifest.ts";
 import { poll } from "../../support/wait.ts";
 import { patienceMs, type Place, says } from "./case-places.ts";
-import { gateway, route } from "./manifests.ts";
+import { gateway, route, systemNamespace } from "./manifests.ts";
 import { operatorPods } from "./upgrade-guide.ts";
 
 export type FormerClass = {
@@ -27,8 +27,8 @@ export type FormerClass = {
   readonly assertRefuses: () => Promise<void>;
 };
 
-export const handMadeClass = (name: string) =>
-  bareManifest("GatewayClass", name, { controllerName: "gatewright.dev/gateway-controller" });
+export const handMadeClass = (name: string, spec: object = {}) =>
+  bareManifest("GatewayClass", name, { controllerName: "gatewright.dev/gateway-controller", ...spec });
 
 /** The first release has no typed `rbac`. */
 const opaqueAdmins = bareManifest("HTTPFilter", "admins", {
@@ -53,15 +53,17 @@ export async function openFormerClass(lab: Lab, place: Place, isFirstRelease: bo
   const cases = isFirstRelease ? (["modifier"] as const) : (["modifier", "strip", "default"] as const);
   const changing = [...cases.map((name) => routesThatOpen[name]), ...(isFirstRelease ? [] : routesThatClose)];
   const plain = gateway("former");
+  // An extension for all classes is accepted only if each of them allows its module.
+  const parametersRef = { group: "config.aether.io", kind: "MeshConfig", namespace: systemNamespace, name: "default" };
   await place.apply(
-    handMadeClass("former"),
+    handMadeClass("former", { parametersRef }),
     { ...plain, spec: { ...plain.spec, gatewayClassName: "former", ...(!isFirstRelease && { defaultScope: "All" }) } },
     ...(isFirstRelease ? [opaqueAdmins] : formerFilters),
     ...changing,
     ...openRoutes,
   );
   const address = await place.serves("former");
-  const system = (...args: readonly string[]) => lab.kubectl([`--namespace=${operatorPods.namespace}`, ...args]);
+  const system = (...args: readonly string[]) => lab.kubectl([`--namespace=${systemNamespace}`, ...args]);
 
   async function assertRefuses(): Promise<void> {
     for (const name of cases) {
@@ -110,7 +112,7 @@ export async function openFormerClass(lab: Lab, place: Place, isFirstRelease: bo
         results.find(({ message }) => message.startsWith("GatewayClass former was"))?.advice ?? stdout,
         /annotate/,
       );
-      const named = results.flatMap(({ message }) => /^HTTPRoute shop\/(\S+)/.exec(message)?.[1] ?? []);
+      const named = results.flatMap(({ message }) => /^HTTPRoute shop\/(\S+) \(\w+\.test\)/.exec(message)?.[1] ?? []);
       const expected = [...changing.map(({ metadata }) => metadata.name), ...(isFirstRelease ? [] : ["default"])];
       assert.deepEqual(named.toSorted(), expected.toSorted(), JSON.stringify(results, undefined, 1));
     },
