@@ -10,17 +10,21 @@ import type { RequestKind } from "./requests.ts";
  * Those of the last three are half of what the cheapest script costs.
  */
 export const requestBudgets: Readonly<Record<Exclude<RequestKind, "bare">, Budget>> = {
-  plain: { figure: 2_700, margin: 1_400, why: "the protections of every request, and the empty entries of the chain" },
-  guarded: { figure: 12_600, margin: 1_400, why: "rbac in a list, and the checks of path and method that guards need" },
-  behindListener: { figure: 16_700, margin: 1_400, why: "the same rbac in the entry for listeners" },
-  withToken: { figure: 80_300, margin: 3_000, why: "jwt_authn with a cached token, between two scripts" },
+  plain: {
+    figure: 27_100,
+    margin: 1_400,
+    why: "the access log, the protections of every request, and the empty entries of the chain",
+  },
+  guarded: { figure: 36_950, margin: 1_400, why: "rbac in a list, and the checks of path and method that guards need" },
+  behindListener: { figure: 39_900, margin: 1_400, why: "the same rbac in the entry for listeners" },
+  withToken: { figure: 104_500, margin: 3_000, why: "jwt_authn with a cached token, between two scripts" },
   loggedIn: {
-    figure: 218_200,
+    figure: 238_900,
     margin: 4_000,
     why: "oauth2, jwt_authn with a cached token, a script, and a header mutation",
   },
-  traced: { figure: 36_600, margin: 2_000, why: "a span that is not sampled, a UUID and one CEL expression" },
-  tracedWithParent: { figure: 62_600, margin: 3_000, why: "the same, and two matches of traceparent" },
+  traced: { figure: 58_700, margin: 2_000, why: "a span that is not sampled, a UUID and one CEL expression" },
+  tracedWithParent: { figure: 84_600, margin: 3_000, why: "the same, and two matches of traceparent" },
   recommended: {
     figure: 100_400,
     margin: 9_000,
@@ -45,11 +49,7 @@ const code = (modules: number, kilobytes: number, why: string) => ({
 
 /** The code that these files below operator/src load, with a margin of 5 %. */
 export const startBudgets = {
-  "commands/cli/index.ts": code(
-    128,
-    204,
-    "the options of all commands, and the small modules of core",
-  ),
+  "commands/cli/index.ts": code(120, 204, "the options of all commands, and the small modules of core"),
   "commands/operator/index.ts": code(
     1_919,
     4_174,
@@ -65,10 +65,10 @@ const change = (computations: number, bytes: number, why: string) => ({
 
 /** Keys that the tables compute again, and bytes of the resources that Envoy gets. */
 export const changeBudgets = {
-  newRoute: change(19, 215, "one virtual host, the budget, and two statuses"),
-  wildcardRoute: change(22, 438, "two virtual hosts, the budget, and two statuses"),
-  changedRoute: change(13, 212, "one virtual host, the budget, and one status"),
-  newBackend: change(23, 737, "a virtual host, the budget, a cluster and its endpoints"),
+  newRoute: change(19, 220, "one virtual host, the budget, and two statuses"),
+  wildcardRoute: change(22, 448, "two virtual hosts, the budget, and two statuses"),
+  changedRoute: change(13, 217, "one virtual host, the budget, and one status"),
+  newBackend: change(23, 742, "a virtual host, the budget, a cluster and its endpoints"),
   changedEndpoint: change(3, 41, "the endpoints of one cluster"),
   changedLabel: change(4, 0, "the tables that read the route"),
   sameRoute: change(0, 0, "the store drops an equal object"),
@@ -110,7 +110,7 @@ const sent = (figure: number, why: string): Budget => ({ figure, margin: Math.ro
 
 /** The bytes that an Envoy gets for a table with 1,000 hosts, by where their login is. */
 export const tableBudgets = {
-  withoutLogin: sent(182_100, "a route for each host"),
+  withoutLogin: sent(187_100, "a route for each host"),
   ofGateway: sent(294_300, "the login once, and in each host its name"),
   ofRules: sent(995_400, "the login once, and in each host its name, callback, logout and checks of path and method"),
 };
@@ -129,11 +129,26 @@ const ofHost = (routes: number, bytes: number, encodedMessages: number, decodedF
 
 /** What Envoy builds again for a host at any edit of its table, and what the operator encodes and decodes for a new host. */
 export const featureBudgets = {
-  plain: ofHost(1, 179, 1, 0, "one route"),
-  retry: ofHost(2, 881, 1, 0, "the route and its copy for uploads, each with a policy and a header"),
-  backendRequest: ofHost(1, 265, 1, 0, "a policy and a header"),
-  redirectToHttps: ofHost(1, 82, 1, 0, "the redirect states its host"),
-  gatewayLimit: ofHost(1, 1_021, 2, 7, "the names of two lists in the table, and the cuts of idle backstops"),
-  gatewayGzip: ofHost(1, 274, 2, 6, "the name of a list in the table"),
-  gatewayLimitLoginGzip: ofHost(1, 947, 2, 7, "the names of two lists in the table, and the cuts of idle backstops"),
+  plain: ofHost(1, 184, 1, 0, "one route"),
+  retry: ofHost(2, 886, 1, 0, "the route and its copy for uploads, each with a policy and a header"),
+  backendRequest: ofHost(1, 270, 1, 0, "a policy and a header"),
+  redirectToHttps: ofHost(1, 87, 1, 0, "the redirect states its host"),
+  gatewayLimit: ofHost(
+    3,
+    260,
+    1,
+    0,
+    "the switch of the limit in the chain, and routes for odd methods and for no match",
+  ),
+  gatewayGzip: {
+    ...ofHost(1, 696, 2, 12, "the listener's list, which 100 hosts do not yet share"),
+    expressions: built(1, "that of the list"),
+  },
+  gatewayLimitLoginGzip: ofHost(
+    1,
+    548,
+    2,
+    25,
+    "the name of a list in the table, and the switches of three entries of the chain",
+  ),
 };

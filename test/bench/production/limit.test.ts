@@ -7,8 +7,8 @@ import { neverReached } from "./setups.ts";
 
 const limit = ofExample<{ localRateLimit: { requests: number } }>("HTTPFilter", "limit");
 
-/** The keys of the filter state in which the hosts tell a backstop what a request costs. */
-async function chargesWith(requests: number): Promise<readonly string[]> {
+/** The entries of the chain that the hosts switch on or charge for the limit. */
+async function entriesWith(requests: number): Promise<readonly string[]> {
   const objects = [
     withSpec(ofExample("Gateway", gatewayName), { infrastructure: undefined }),
     withSpec(limit, { localRateLimit: { ...limit.spec.localRateLimit, requests } }),
@@ -21,14 +21,14 @@ async function chargesWith(requests: number): Promise<readonly string[]> {
   return (
     Buffer.concat(bodies)
       .toString("latin1")
-      .match(/gatewright\.[\w.-]+\.cost/g) ?? []
+      .match(/gatewright\.(chain-limit|[\w.-]+\.cost)/g) ?? []
   );
 }
 
 describe("the limit of the production workload", () => {
-  it("charges its backstop, as the example's limit does", async () => {
-    const ofExampleLimit = await chargesWith(limit.spec.localRateLimit.requests);
+  it("runs in the same entries of the chain as the example's limit", async () => {
+    const ofExampleLimit = await entriesWith(limit.spec.localRateLimit.requests);
     assert.notDeepEqual(ofExampleLimit, []);
-    assert.deepEqual(await chargesWith(neverReached), ofExampleLimit);
+    assert.deepEqual(await entriesWith(neverReached), ofExampleLimit);
   });
 });

@@ -19,7 +19,7 @@ type Setup = {
   readonly guardSpec?: object;
 };
 
-/** Requests in a minute. A limit of a billion would get no backstop, and so be cheaper than the example's. */
+/** Requests in a minute. */
 export const neverReached = 1_000_000;
 /** The client that the routes with filters of their own deny. */
 export const deniedAddress = "127.0.0.9";
