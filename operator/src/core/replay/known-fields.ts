@@ -26,7 +26,7 @@ const knownFieldsByType: Readonly<Record<string, string>> = {
     request_headers_timeout stream_idle_timeout common_http_protocol_options max_request_headers_kb http_protocol_options
     http2_protocol_options preserve_external_request_id request_id_extension scheme_header_transformation
     forward_client_cert_details set_current_client_cert_details skip_xff_append local_reply_config http1_safe_max_connection_duration
-    strip_any_host_port proxy_100_continue forward_proto_config`,
+    strip_any_host_port proxy_100_continue forward_proto_config delayed_close_timeout`,
   "config.core.v3.HttpProtocolOptions":
     "idle_timeout max_connection_duration max_connection_duration_jitter max_stream_duration max_headers_count headers_with_underscores_action",
   "config.core.v3.Http1ProtocolOptions":
