@@ -24,7 +24,7 @@ const requestCount = Math.max(numRuns, 5_000);
 const classes = Object.entries({
   plain: {},
   hops: {
-    paths: { escapedSlashes: "KeepUnchanged", repeatedSlashes: "KeepUnchanged" },
+    paths: { repeatedSlashes: "KeepUnchanged" },
     clients: {
       trustedProxies: { hops: 1 },
       headersWithUnderscores: "Drop",
@@ -35,6 +35,7 @@ const classes = Object.entries({
     },
   },
   trusting: {
+    paths: { escapedSlashes: "UnescapeAndRedirect" },
     virtualHostDiscovery: { threshold: 1_000 },
     clients: { trustedProxies: { addresses: ["127.0.0.2"] }, headersWithUnderscores: "Reject" },
   },

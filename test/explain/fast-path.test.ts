@@ -35,8 +35,8 @@ describe("the commands on examples/production with and without the fast path", f
   const password = (scheme: string) => ["-H", `authorization: ${scheme} YWRtaW46c2VjcmV0`];
 
   it("translate gives only the fast path the entries", async () => {
-    assert.doesNotMatch(await run("translate", folderOf("plain")), /chain-limit/);
-    assert.match(await run("translate", folderOf("quick")), /chain-limit/);
+    assert.doesNotMatch(await run("translate", folderOf("plain")), /chain-limit\//);
+    assert.match(await run("translate", folderOf("quick")), /chain-limit\//);
   });
 
   for (const [args, expected] of [

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { explain, type TranslationTables } from "../../operator/src/inspect/explain/index.ts";
 import { filterRef, prefixRewrite } from "../support/manifest.ts";
 import { gatewayClass, httpGateway, joinDocuments, service } from "../e2e/support/manifests.ts";
-import { manifest, tablesOf } from "./support/tables.ts";
+import { classWith, manifest, tablesOf } from "./support/tables.ts";
 
 const rule = (value: string, filters: readonly (string | object)[] = [], method?: string) => ({
   matches: [{ path: { value }, method }],
@@ -48,7 +48,8 @@ describe("explain, about what Gatewright does by itself", () => {
   for (const [expected, path, ...headers] of [
     [/matches without its parameters/, "/admin;x"],
     [/matches case-insensitively/, "/Admin"],
-    [/400: the path's parameters/, "/a/%2e%2e;x/admin"],
+    [/400: the path has a dot segment with parameters/, "/a/%2e%2e;x/admin"],
+    [/400: the path has a dot segment beside an escaped slash/, "/a/..%2Fadmin"],
     [/matches with the method that an override header names/, "/items", override("DELETE")],
     [/400: a header such as X-HTTP-Method-Override/, "/files", override("PUT")],
     [/403: the matching rule would rewrite.*the backend may read the request as one for a guarded rule/, "/de/env"],
@@ -63,4 +64,15 @@ describe("explain, about what Gatewright does by itself", () => {
       const question = { kind: "request", url: `http://a.io${path}`, method: "POST", headers } as const;
       assert.match(JSON.stringify(explain(tables, question, {})), expected);
     });
+
+  it("gives the reasons in a class that redirects escaped slashes", async () => {
+    const ofClass = classWith("gatewright", { paths: { escapedSlashes: "UnescapeAndRedirect" } });
+    const redirecting = await tablesOf(site.replace(gatewayClass, ofClass));
+    const answerTo = (path: string) =>
+      JSON.stringify(
+        explain(redirecting, { kind: "request", url: `http://a.io${path}`, method: "GET", headers: [] }, {}),
+      );
+    assert.match(answerTo("/cart%2Fx"), /307 to \/cart\/x: .*before routing.*MeshConfig/);
+    assert.match(answerTo("/a/%2e%2e;x/admin"), /400: the path's parameters/);
+  });
 });

@@ -45,10 +45,10 @@ const questions: Readonly<Record<string, readonly [string, string | undefined, R
     "demo/all/0/0",
     /compared as sent: write red%20shoe/,
   ],
-  "why is a link with %2F sent away": [
+  "why does a link with %2F miss my rule": [
     "shop.io:8080/cart%2Fx",
-    undefined,
-    /^307 to \/cart\/x: .*before routing.*MeshConfig/,
+    "demo/all/0/0",
+    /rule cart .*path is not \/cart or below it, since %2F does not count as a slash/,
   ],
   "why do some requests fail, and which path arrives": [
     "shop.io:8080/cart/a?b=1",

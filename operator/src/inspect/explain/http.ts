@@ -37,6 +37,7 @@ import {
 } from "./protections.ts";
 import { mtlsPortOfCluster, type ReceiverOutcome, replayReceiver } from "./receiver.ts";
 import {
+  ambiguityIn,
   CannotSay,
   type ClusterOutcome,
   compareHeaders,
@@ -77,7 +78,7 @@ export function explainHttp(http: HttpContext, hostSelection: HostSelection): vo
   const { route, request, response } = routing;
   explainIgnoredExceptions(context, draft, host.filters, request);
   if (response !== undefined && response.details !== "route_not_found")
-    return explainLocalReply(http, response, filters.causesIn(routing.events));
+    return explainLocalReply(http, response, filters.causesIn(routing.events), ambiguityIn(routing.events));
   if (builtinRefusalOf(route)?.status !== 400) position.request = request;
 
   // An HTTPRoute and a GRPCRoute can have the same name.
@@ -93,13 +94,11 @@ export function explainHttp(http: HttpContext, hostSelection: HostSelection): vo
       : undefined;
   const builtinRouteEvents = builtinRouteOutcome?.events ?? [];
   for (const event of builtinRouteEvents) filters.explainEvent(draft, event);
-  if (route === undefined || rule === undefined || builtinRouteOutcome !== undefined)
-    return explainLocalReply(
-      http,
-      builtinRouteOutcome?.response ?? response,
-      filters.causesIn(builtinRouteEvents),
-      route,
-    );
+  if (route === undefined || rule === undefined || builtinRouteOutcome !== undefined) {
+    const reply = builtinRouteOutcome?.response ?? response;
+    const refusal = reply?.details === "direct_response" ? builtinRefusalOf(route)?.cause : undefined;
+    return explainLocalReply(http, reply, filters.causesIn(builtinRouteEvents), refusal);
+  }
   position.isRouted = true;
   if (isVisible(context, originToRef(rule.origin))) explainRule(http, routing, route, rule);
   else draft.summary = "A route of another namespace takes the request.";
@@ -175,12 +174,11 @@ function explainLocalReply(
   http: HttpContext,
   response: LocalResponse | undefined,
   causes: readonly Cause[],
-  route?: SentRoute,
+  refusal: string | undefined,
 ): void {
   if (response === undefined) throw new CannotSay("a route that belongs to no rule");
-  const refusal = response.details === "direct_response" && builtinRefusalOf(route)?.cause;
   http.draft.response = { ...response, ...(causes[0] && { reason: causes[0].reason }) };
-  http.draft.summary = `${statusText(http, response)}: ${describeCauses(causes) || refusal || describeLocalReplyCause(response, http.position)}`;
+  http.draft.summary = `${statusText(http, response)}: ${describeCauses(causes) || (refusal ?? describeLocalReplyCause(response, http.position))}`;
 }
 
 /** The errors that make a rule fail closed with this response. Empty if the rule itself configures the response. */

@@ -91,18 +91,27 @@ const filterReplays = new Map([
 export const filterTypeName = (config: Any): string =>
   scriptNameOf(config) ?? /\.filters\.http\.(\w+)\./.exec(config.typeUrl)?.[1] ?? config.typeUrl;
 
+const dotsWithParameters = { label: "path", text: "has a dot segment with parameters, which backends may resolve" };
+const escapedDots = { label: "path", text: "has a dot segment beside an escaped slash, which backends may resolve" };
+const lowerCaseMethod = {
+  label: "arrival",
+  text: "the method has lower-case letters, which backends may treat as upper case",
+};
+
 /** Gatewright's own filters that refuse ambiguous requests, each with the explanation of its refusal. */
-const ambiguityRefusalEvents = new Map<string, ReplayEvent>([
-  [dotSegmentsFilterName, { label: "path", text: "has a dot segment with parameters, which backends may resolve" }],
-  [
-    escapedDotsFilterName,
-    { label: "path", text: "has a dot segment beside an escaped slash, which backends may resolve" },
-  ],
-  [
-    lowerCaseMethodFilterName,
-    { label: "arrival", text: "the method has lower-case letters, which backends may treat as upper case" },
-  ],
+const ambiguityRefusalEvents = new Map<string, (request: ReplayRequest) => ReplayEvent>([
+  [dotSegmentsFilterName, () => dotsWithParameters],
+  // This filter runs first, and refuses both spellings.
+  [escapedDotsFilterName, ({ path }) => (/^[^?]*\/\.\.?;/.test(path) ? dotsWithParameters : escapedDots)],
+  [lowerCaseMethodFilterName, () => lowerCaseMethod],
 ]);
+
+/** Why a request is refused as ambiguous, if its events end with that. */
+export function ambiguityIn(events: readonly ReplayEvent[]): string | undefined {
+  const last = events.at(-1);
+  if (last === dotsWithParameters || last === escapedDots) return `the path ${last.text}`;
+  return last === lowerCaseMethod ? last.text : undefined;
+}
 
 /** Runs entries of the HTTP filter chain until one sends a local reply. */
 export function runFilters(entries: readonly HttpFilter[], run: ChainRun): LocalResponse | undefined {
@@ -124,7 +133,7 @@ export function runFilters(entries: readonly HttpFilter[], run: ChainRun): Local
       const ambiguity = ambiguityRefusalEvents.get(instanceName);
       if (ambiguity !== undefined) {
         if (response === undefined) continue;
-        run.events.push(ambiguity);
+        run.events.push(ambiguity(run.request));
         return response;
       }
       // A script that only supports another filter gets no step in the explanation.

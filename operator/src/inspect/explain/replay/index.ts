@@ -2,7 +2,7 @@
 // objects lack the routes that we add for preflights, sessions and invalid rules. Envoy's own router check tool would
 // miss listeners, path normalization and filters. `test/explain/differential.property.test.ts` compares this model with
 // a real Envoy. It never verifies credentials, or viewers of the dashboard could use it to try out passwords.
-export { filterTypeName } from "./chain.ts";
+export { ambiguityIn, filterTypeName } from "./chain.ts";
 export {
   acceptConnection,
   type AcceptedConnection,

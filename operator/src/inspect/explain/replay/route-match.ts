@@ -41,8 +41,12 @@ function pathMismatch({ pathSpecifier: specifier }: RouteMatch, path: string): s
       return path === specifier.value ? undefined : `path is not ${specifier.value}`;
     case "prefix":
       return path.startsWith(specifier.value) ? undefined : `path does not start with ${specifier.value}`;
-    case "pathSeparatedPrefix":
-      return `${path}/`.startsWith(`${specifier.value}/`) ? undefined : `path is not ${specifier.value} or below it`;
+    case "pathSeparatedPrefix": {
+      const isCovered = (each: string) => `${each}/`.startsWith(`${specifier.value}/`);
+      if (isCovered(path)) return undefined;
+      const hasEscapedSlash = isCovered(path.replaceAll(/%2f/gi, "/"));
+      return `path is not ${specifier.value} or below it${hasEscapedSlash ? ", since %2F does not count as a slash" : ""}`;
+    }
     case "safeRegex":
       return matchesRegex(specifier.value.regex, path)
         ? undefined
