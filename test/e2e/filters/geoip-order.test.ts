@@ -132,7 +132,7 @@ describe("countries beside a TrafficExtension that makes logins run early", func
       httpRoute(
         "app",
         "a.example",
-        rules(rule("/rule", "key", "place", "germans"), {
+        rules(rule("/rule", "key", "place", "germans"), rule("/lookup-first", "place", "key", "germans"), {
           ...atPath("/service"),
           backendRefs: [{ name: "guarded", port: 80 }],
         }),
@@ -150,7 +150,7 @@ describe("countries beside a TrafficExtension that makes logins run early", func
     stop(servers?.backend, servers?.source);
   });
 
-  for (const path of ["/rule", "/service"])
+  for (const path of ["/rule", "/lookup-first", "/service"])
     it(`keeps a filter that reads the country behind the lookup: ${path}`, async () => {
       const headers = { "x-key": key };
       assert.equal(await ask(path, french, { headers: { ...headers, "x-country": "DE" } }), 403);
@@ -158,7 +158,7 @@ describe("countries beside a TrafficExtension that makes logins run early", func
     });
 
   it("refuses a list whose login would overtake such a filter", async () => {
-    const advice = "move HTTPFilter key before HTTPFilter place";
+    const advice = "move HTTPFilter key before HTTPFilter germans";
     await product.statusWhen("HTTPRoute", "team-a", "refused", (file) => JSON.stringify(file).includes(advice));
     assert.equal(await ask("/refused", french, { headers: { "x-key": key, "x-country": "DE" } }), 418);
   });

@@ -123,6 +123,9 @@ function effectOnResponses(first: TitledFilter, second: TitledFilter): string | 
   if (!mayRespond(traits)) return undefined;
   if (isRateLimit(second.traits)) return `the limit also counts the requests that ${title} refuses`;
   if (isRateLimit(traits)) return `the limit does not count the requests that ${second.title} refuses`;
+  // A valid `geoIP` refuses no request, so only its headers can matter to an authentication filter.
+  if (traits.provides === "country" && second.traits.authenticates && second.filter.servers === undefined)
+    return undefined;
   return second.filter.servers === undefined
     ? `a request that both refuse gets its response, not that of ${title}`
     : `its server also gets the requests that ${title} refuses, and may respond to them`;
