@@ -228,7 +228,8 @@ describe("operator and proxy", function () {
         token: new Sensitive(""),
         publicKey: "",
       });
-      assert.deepEqual(reply, { kind: "earlier operator" }, "a node gets as far as the missing method");
+      const missingMethod = { kind: "unreachable", message: "unknown method /gatewright.v1.Nodes/Certify" };
+      assert.deepEqual(reply, missingMethod, "a node gets as far as the missing method");
       // The API server verifies the webhook in this way.
       assert.equal((await promisify(execFile)(goClient, [identity.bundle(), serverName, String(port)])).stdout, "ok\n");
     });

@@ -51,7 +51,7 @@ describe("createReconciler(): a removed route table", () => {
   it("is published until no Envoy subscribes to it", async () => {
     const { envoy, clock, namesAt } = world;
     clock.advance(3_600_000);
-    assert.deepEqual(await namesAt(80), ["team-a/gw|80+host", "team-a/gw|80+host/*"]);
+    assert.deepEqual(await namesAt(80), ["team-a/gw|80+fast+host", "team-a/gw|80+fast+host/*"]);
     envoy.isSubscribed = false;
     clock.advance(60_000);
     assert.deepEqual(await namesAt(80), []);

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { defaultSettings } from "@gatewright/crd-types/internal";
 import { createWorld } from "../../../test/support/translation.ts";
 import { createClasses } from "./classes.ts";
 
@@ -34,7 +35,7 @@ describe("createClasses()", () => {
   it("accepts a class with our controller name, with safe defaults", () => {
     const { classes, accepted } = open(gatewayClass());
     assert.equal(accepted()?.status, "True");
-    assert.equal(classes.get("ours")?.mesh, undefined);
+    assert.deepEqual(classes.get("ours")?.mesh?.spec, defaultSettings);
   });
 
   it("says which version of the API it is for", () => {

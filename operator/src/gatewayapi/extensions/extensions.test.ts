@@ -106,12 +106,12 @@ describe("translation of extensions", () => {
     assert.match(accepted({}), /"TargetNotServed".*gets requests from no Gateway, and is not in the mesh/);
     const rules = "rules: [{backendRefs: [{name: app, port: 80}]}]";
     apply(`{apiVersion: ${group}/v1, kind: HTTPRoute, ${metadata}, spec: {parentRefs: [{name: gw}], ${rules}}}`);
-    assert.match(accepted({}), /"TargetNotServed".*a\/app is not in the mesh.*by Gateway a\/gw; set spec\.atGateways/);
+    const inSidecars = accepted({ trafficExtensions: { wasmNamespaces: ["a"], atGateways: false } });
+    assert.match(inSidecars, /"TargetNotServed".*a\/app is not in the mesh.*by Gateway a\/gw; set spec\.atGateways/);
+    assert.match(inSidecars, cures);
+    assert.match(accepted({}), /"NotAllowed".*traffic is denied/);
     assert.match(accepted({}), cures);
-    const trafficExtensions = { atGateways: true };
-    assert.match(accepted({ trafficExtensions }), /"NotAllowed".*traffic is denied/);
-    assert.match(accepted({ trafficExtensions }), cures);
-    const allowing = { trafficExtensions, rootNamespace: "a", modules: { enabled: true } };
+    const allowing = { rootNamespace: "a", modules: { enabled: true } };
     assert.match(accepted(allowing), /"RefNotFound","message":"spec.dynamicModule.imagePullSecret: [^;"]*"/);
   });
 

@@ -46,7 +46,8 @@ function openWorld(settings: object = {}) {
 
 describe("a TrafficExtension of a Service", () => {
   for (const [atGateways, byDefault, runs, warns] of [
-    [undefined, undefined, false, true],
+    [undefined, undefined, true, false],
+    [undefined, false, false, true],
     [undefined, true, true, false],
     [true, false, true, false],
     [false, true, false, false],

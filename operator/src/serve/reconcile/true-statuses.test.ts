@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
+import { defaultSettings } from "@gatewright/crd-types/internal";
 import { makeCertificate } from "../../../../test/support/certificates.ts";
 import { manifestText } from "../../../../test/support/manifest.ts";
 import { conditionsIn } from "../../../../test/support/translation-dump.ts";
@@ -153,7 +154,7 @@ describe("The statuses of a running reconciler", () => {
         meshConfig("shop/own", "{proxy: {replicas: 3}}"),
         withOwn,
       );
-      assert.deepEqual(deployment(), { replicas: 3 });
+      assert.deepEqual(deployment(), { ...defaultSettings.proxy, replicas: 3 });
       await apply(meshConfig("shop/own", "{proxy: {replicas: 3, autoscaling: {maxReplicas: 5}}}"));
       assert.equal(deployment()?.autoscaling?.maxReplicas, 5);
       assert.match(conditionsOf("MeshConfig shop/own"), /spec.proxy.replicas: has no effect together with autoscaling/);
@@ -165,7 +166,11 @@ describe("The statuses of a running reconciler", () => {
         meshConfig("shop/own", "{proxy: {replicas: 3}}"),
         withOwn,
       );
-      assert.deepEqual(reconciler.ir.proxies.get("shop/gw")?.deployment, { kind: "Deployment", replicas: 3 });
+      assert.deepEqual(reconciler.ir.proxies.get("shop/gw")?.deployment, {
+        ...defaultSettings.proxy,
+        kind: "Deployment",
+        replicas: 3,
+      });
       assert.match(
         conditionsOf(`MeshConfig ${rootNamespace}/class`),
         /replicas: has no effect together with kind DaemonSet/,
@@ -189,11 +194,12 @@ describe("The statuses of a running reconciler", () => {
           );
         await apply(grant("other"), meshConfig("shop/own", JSON.stringify({ proxy: own })), withOwn);
         assert.match(conditionsOf("Gateway shop/gw"), /InvalidParameters.* has shop in spec.hostAccess.namespaces/);
-        assert.deepEqual({ network: "Pod", ...(deployment() ?? ofClass) }, { network: "Pod", ...ofClass });
+        const withoutGrant = { ...defaultSettings.proxy, network: "Pod", ...ofClass };
+        assert.deepEqual({ network: "Pod", ...(deployment() ?? withoutGrant) }, withoutGrant);
         await apply(grant("shop"));
-        assert.deepEqual(deployment(), { ...ofClass, ...own });
+        assert.deepEqual(deployment(), { ...defaultSettings.proxy, ...ofClass, ...own });
         await apply(grant("other"));
-        assert.deepEqual(deployment(), { network: "Pod", ...ofClass });
+        assert.deepEqual(deployment(), withoutGrant);
       });
 
     it("name the fields that only a class can set", async () => {
