@@ -61,8 +61,17 @@ export function askByTls({
       resumed = socket.isSessionReused();
       socket.write(["GET / HTTP/1.1", `host: ${host}`, "connection: close", ...headers, "\r\n"].join("\r\n"));
     });
-    socket.on("data", (chunk: Buffer) => (text += chunk.toString("latin1")));
+    socket.on("data", (chunk: Buffer) => {
+      text += chunk.toString("latin1");
+      // After a response of its own, Envoy waits for the client to close first.
+      if (isComplete(text)) socket.end();
+    });
     socket.on("error", (error: NodeJS.ErrnoException) => end(`error: ${error.code ?? error.message}`));
     socket.on("close", () => end(/^HTTP\/1\.1 (\d+)/.exec(text)?.[1] ?? "error: closed without an answer"));
   });
+}
+
+function isComplete(response: string): boolean {
+  const [, length, body] = /\r\ncontent-length: (\d+)(?:\r\n.+)*\r\n\r\n([\s\S]*)/.exec(response) ?? [];
+  return body !== undefined && body.length >= Number(length);
 }

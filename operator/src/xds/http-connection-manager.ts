@@ -120,6 +120,8 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
     // request, but silence the counter `downstream_rq_header_timeout`, and leave a minute to routes without a backend.
     requestHeadersTimeout: durationFromMs(60_000),
     streamIdleTimeout: durationFromMs(clients.streamIdleTimeoutMs ?? defaultIdleMs),
+    // A receiver's clients are Envoys, whose own delay would add to this one.
+    ...(!isReceiver && { delayedCloseTimeout: durationFromMs(delayedCloseMs) }),
     commonHttpProtocolOptions: {
       idleTimeout: durationFromMs(clients.idleTimeoutMs ?? defaultIdleMs),
       ...(clients.maxAgeMs !== undefined && {
@@ -157,6 +159,18 @@ export function buildHttpConnectionManager(http: HttpConnectionManager, options:
     },
   });
 }
+
+/**
+ * Envoy has one timer for two waits on a connection that it closes, so this value is a compromise:
+ * - It drops the unsent end of a response if the socket takes nothing for this long. A full socket takes more only
+ *   after about 64 KiB have left, so the default of 1 s cuts downloads below about 125 kB/s, and 5 s below 30 kB/s.
+ * - Except after a backend's response to a request that asked for the close, it then waits this long for the client to
+ *   close first. Until then, a client does not learn that its response was cut off, or its idle connection is dead.
+ *
+ * 0 would turn off both, but a client that still uploads would then often get a reset in place of an early 401.
+ * https://github.com/envoyproxy/envoy/issues/6616
+ */
+const delayedCloseMs = 5000;
 
 /**
  * Offers of upgrades that Envoy ignores. Clients such as Apache HttpClient send them with ordinary requests, which

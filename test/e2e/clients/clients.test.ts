@@ -4,6 +4,8 @@ import { once } from "node:events";
 import { Agent } from "node:http";
 import { connect as connectHttp2 } from "node:http2";
 import { connect, createServer, type Server, type Socket } from "node:net";
+import { buffer } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { connect as connectTls } from "node:tls";
 import { until } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
@@ -456,6 +458,23 @@ describe("Clients, with real traffic", function () {
       for (const each of [client, backend]) each.destroy();
     });
 
+  it("get the end of a response after a pause, on a connection that Envoy closes", async () => {
+    // More than the sockets hold, so the end waits in Envoy's buffer.
+    const body = Buffer.alloc(4 * 2 ** 20);
+    const accepted = new Promise<Socket>((resolve) => silent.once("connection", resolve));
+    const client = connect(portOf("hops", "http"), "127.0.0.1");
+    client.write(`GET /silent HTTP/1.1\r\nhost: ${host}\r\nconnection: close\r\n\r\n`);
+    const backend = await accepted;
+    await once(backend, "data");
+    backend.write(`HTTP/1.1 200 OK\r\ncontent-length: ${body.length}\r\n\r\n`);
+    // Envoy closes its side when it has read the whole response.
+    await once(backend.end(body), "close");
+    // By default Envoy gives up after a second. No event shows that it has not.
+    await sleep(1300);
+    const response = await buffer(client);
+    assert.equal(response.subarray(response.indexOf("\r\n\r\n") + 4).length, body.length);
+  });
+
   it("are identified by the new settings after an edit", async () => {
     await gateway.write("optional.yaml", meshConfig("optional", policies.hops));
     const headers = { "x-forwarded-for": "203.0.113.9, 198.51.100.4" };
@@ -469,6 +488,8 @@ function exchange(port: number, text: string): Promise<string> {
     let answer = "";
     const socket = connect(port, "127.0.0.1", () => socket.write(text));
     socket.on("data", (chunk: Buffer) => (answer += chunk.toString()));
+    // After a response of its own, Envoy waits for the client to close first.
+    if (text.includes("connection: close")) socket.once("data", () => socket.end());
     // Envoy may reset a connection that it rejects.
     socket.on("error", () => undefined).on("close", () => resolve(answer));
   });

@@ -75,8 +75,7 @@ function clientOf(gateway: CombinationGateway, { name, features }: Combination, 
     const what = `${method} ${page.replace(/-\d+$/, "")}`;
     const answer = await send(target, `${path}?${page}`, {
       method,
-      // Envoy gives up the end of a response on a closing connection if this busy process reads nothing for a second.
-      headers: { ...headers, connection: "keep-alive" },
+      headers,
       timeoutMs: 60_000,
       ...(body && { body }),
     }).catch((error: unknown) => assert.fail(`${what} got no answer\n${String(error)}`));

@@ -236,6 +236,7 @@ listener:
                 - upgrade_type: websocket
                 - upgrade_type: spdy/3.1
               stream_idle_timeout: 3600s
+              delayed_close_timeout: 5s
               max_request_headers_kb: 128
               normalize_path: true
               merge_slashes: true
@@ -536,6 +537,7 @@ listener:
                 - upgrade_type: websocket
                 - upgrade_type: spdy/3.1
               stream_idle_timeout: 3600s
+              delayed_close_timeout: 5s
               max_request_headers_kb: 128
               normalize_path: true
               merge_slashes: true
@@ -1004,6 +1006,7 @@ listener:
                 - upgrade_type: websocket
                 - upgrade_type: spdy/3.1
               stream_idle_timeout: 3600s
+              delayed_close_timeout: 5s
               max_request_headers_kb: 128
               normalize_path: true
               merge_slashes: true

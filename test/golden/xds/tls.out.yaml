@@ -190,6 +190,7 @@ listener:
                 - upgrade_type: websocket
                 - upgrade_type: spdy/3.1
               stream_idle_timeout: 3600s
+              delayed_close_timeout: 5s
               max_request_headers_kb: 128
               normalize_path: true
               merge_slashes: true
@@ -523,6 +524,7 @@ listener:
                 - upgrade_type: websocket
                 - upgrade_type: spdy/3.1
               stream_idle_timeout: 3600s
+              delayed_close_timeout: 5s
               max_request_headers_kb: 128
               normalize_path: true
               merge_slashes: true
@@ -772,6 +774,7 @@ listener:
                 - upgrade_type: websocket
                 - upgrade_type: spdy/3.1
               stream_idle_timeout: 3600s
+              delayed_close_timeout: 5s
               max_request_headers_kb: 128
               normalize_path: true
               merge_slashes: true
@@ -1029,6 +1032,7 @@ listener:
                 - upgrade_type: websocket
                 - upgrade_type: spdy/3.1
               stream_idle_timeout: 3600s
+              delayed_close_timeout: 5s
               max_request_headers_kb: 128
               normalize_path: true
               merge_slashes: true
