@@ -96,8 +96,7 @@ export function explainHttp(http: HttpContext, hostSelection: HostSelection): vo
   for (const event of builtinRouteEvents) filters.explainEvent(draft, event);
   if (route === undefined || rule === undefined || builtinRouteOutcome !== undefined) {
     const reply = builtinRouteOutcome?.response ?? response;
-    const refusal = reply?.details === "direct_response" ? builtinRefusalOf(route)?.cause : undefined;
-    return explainLocalReply(http, reply, filters.causesIn(builtinRouteEvents), refusal);
+    return explainLocalReply(http, reply, filters.causesIn(builtinRouteEvents), causeOfBuiltinRefusal(route, reply));
   }
   position.isRouted = true;
   if (isVisible(context, originToRef(rule.origin))) explainRule(http, routing, route, rule);
@@ -169,6 +168,9 @@ const statusText = ({ original }: HttpContext, { status, location }: LocalRespon
 
 const describeCauses = (causes: readonly Cause[]): string =>
   [...new Set(causes.map(({ message, reason }) => `${message} [${reason}]`))].join("; ");
+
+const causeOfBuiltinRefusal = (route: SentRoute | undefined, reply: LocalResponse | undefined): string | undefined =>
+  reply?.details === "direct_response" ? builtinRefusalOf(route)?.cause : undefined;
 
 function explainLocalReply(
   http: HttpContext,
