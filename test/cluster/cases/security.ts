@@ -83,7 +83,7 @@ export function describeSecurity(lab: () => FaultLab): void {
       it(`is not sent to a client that ${name}`, async () => {
         const { resources, refusal } = await asks(proof());
         assert.deepEqual(resources, []);
-        assert.ok(refusal !== undefined && !/nothing came/.test(refusal), refusal);
+        assert.ok(refusal !== undefined && !/nothing came|another generation/.test(refusal), refusal);
       });
   });
 

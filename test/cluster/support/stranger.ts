@@ -5,6 +5,7 @@ import {
   DeltaDiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { Client, credentials } from "@grpc/grpc-js";
+import { nodeClusterOf } from "../../../operator/src/core/ir/index.ts";
 import { adsMethodPath } from "../../../operator/src/serve/ads/request.ts";
 
 export type StrangerOptions = {
@@ -59,7 +60,7 @@ function main({ target, serverName, cluster, authority, certificate, privateKey 
   call.on("error", (error) => end(error.message));
   call.on("end", () => end("it was ended"));
   for (const [index, type] of types.entries()) {
-    const node = index === 0 ? { node: { id: "stranger", cluster } } : {};
+    const node = index === 0 ? { node: { id: "stranger", cluster: nodeClusterOf(cluster) } } : {};
     const request = create(DeltaDiscoveryRequestSchema, {
       ...node,
       typeUrl: `type.googleapis.com/${type}`,
