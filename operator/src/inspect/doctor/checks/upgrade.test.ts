@@ -94,7 +94,8 @@ function assertLines(lines: readonly string[], patterns: readonly RegExp[]): voi
 }
 
 const asksConsent = /^error GatewayClass c was last served without .* \| .*: kubectl annotate gatewayclass c /;
-const getsDefaults = /^warning GatewayClass c: it would get the defaults .*paths.escapedSlashes: "KeepUnchanged"/;
+const getsDefaults =
+  /^warning GatewayClass c: on all its routes, a path with %2F .*; it would get the defaults .*Slashes/;
 
 describe("the doctor, about an upgrade", () => {
   it("asks for consent, and names the routes that would open or close", async () => {

@@ -45,7 +45,15 @@ const addedFields = (before: unknown, after: unknown): readonly string[] =>
 
 function newDefaults({ kind, name: key, settings = {} }: FormerlyServed): readonly RequestChange[] {
   const added = addedFields(settings, mergeSettings({}).spec);
-  return added.length === 0 ? [] : [{ kind, key, what: `it would get the defaults ${added.join(", ")}` }];
+  // This default changes responses of every route, so it must not be lost in the list.
+  const slashes =
+    fieldAt(settings, "paths", "escapedSlashes") === undefined
+      ? [
+          "on all its routes, a path with %2F would reach the backend as it is, or get 403 beside a guard, not a redirect",
+        ]
+      : [];
+  const defaults = added.length === 0 ? [] : [`it would get the defaults ${added.join(", ")}`];
+  return [...slashes, ...defaults].map((what) => ({ kind, key, what }));
 }
 
 function orderChanges(translated: TranslatedCluster, served: Served, former: FormerlyServed): readonly RequestChange[] {
