@@ -346,7 +346,7 @@ function describeFailures(): void {
       // A copy of a pod with one more argument has the class's image and environment, and a name that sorts first.
       const selector = "--selector=gateway.networking.k8s.io/gateway-name=mirror-3";
       const [{ metadata, spec: own }] = JSON.parse(await lab.kubectl(["get", "pods", selector, "--output=json"])).items;
-      own.containers[0].args.push("--log-format-escaped");
+      own.containers[0].args.push("--skip-deprecated-logs");
       const { "pod-template-hash": _, ...labels } = metadata.labels;
       await apply(
         "default",
