@@ -23,7 +23,7 @@ function history(named: Readonly<Record<string, Certificate>>): readonly string[
   const store = createStore(graph);
   const clock = graph.source<number>("clock");
   const wanted = graph.source<ReadonlySet<string>>("wanted");
-  const { resolve, deadlines = assert.fail() } = createAuthorities(graph, { store, clock }, [wanted]);
+  const { resolve, deadlines } = createAuthorities(graph, { store, clock }, [wanted]);
   const refs = Object.entries(named).map(([name, { certificate }]) => {
     const metadata = { name, namespace: "a" };
     const data = { "ca.crt": certificate };
