@@ -81,6 +81,7 @@ new JsonFile(project, "biome.json", {
         "!**/*.json",
         "!**/*.md",
         "!test/golden/**/*.yaml",
+        "!test/stored/releases",
         "!docs/conformance/*.yaml",
         "!examples/**/*.yaml",
       ],
