@@ -87,6 +87,8 @@ function describeUpgrade(commit: string, options: UpOptions = {}, watchNamespace
     const upgrade = () => guide.run(commands, { checkout: root, files: folder, image });
     await shop.changeRelease(() => former.consentDuring(upgrade));
     await former.assertRefuses();
+    // The changelog's step for the first build, whose role had another name.
+    if (commit === firstRelease) await lab.kubectl(["delete", "clusterrolebinding,clusterrole", "gatewright-operator"]);
     const secrets = lab.kubectl([
       "get",
       "secrets",
