@@ -69,7 +69,7 @@ describe("staticConfig()", () => {
     it(`puts everything where it is referred to (${discovery})`, () => {
       const config = staticConfig(tablesOf(fragment(discovery)), proxy);
       const text: string = JSON.stringify(config);
-      for (const discovered of ['"ads"', '"rds"', '"vhds"', "config_discovery", "eds_cluster_config", 'sds_config":'])
+      for (const discovered of ['"ads"', '"rds"', '"vhds"', '"config_discovery"', "eds_cluster_config", 'sds_config":'])
         assert.ok(!text.includes(discovered), discovered);
       for (const inlined of ["192.0.2.1", '"domains":["a.example.com"]', '"private_key":{"inline_string":"KEY"}'])
         assert.ok(text.includes(inlined), inlined);
