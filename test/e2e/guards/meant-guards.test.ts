@@ -139,6 +139,44 @@ describe("a guard whose text is not what it means", function () {
   guardedBy("as-sent", raw("DENY", { header }), "raw-path");
   gets("as-sent", "denies only one spelling if the filter says so", { "/admin/a": 403, "/admin;x/a": 200 });
 
+  const typed = (name: string, type: string, config: object) => ({
+    name,
+    typedConfig: { "@type": `type.googleapis.com/envoy.${type}`, ...config },
+  });
+  const inputOf = (headerName: string) => typed("in", "type.matcher.v3.HttpRequestHeaderMatchInput", { headerName });
+  const [allow, deny] = ["ALLOW", "DENY"].map((action) => ({
+    action: typed(action, "config.rbac.v3.Action", { name: action, action }),
+  }));
+  const has = (valueMatch: object, name = ":path") => ({ singlePredicate: { input: inputOf(name), valueMatch } });
+  const list = (predicate: object, onMatch: unknown, onNoMatch: unknown) => ({
+    matcherList: { matchers: [{ predicate, onMatch }] },
+    onNoMatch,
+  });
+  const byMatcher = (matcher: object) => opaque("rbac", "RBACPerRoute", { rbac: { matcher } });
+  const isAdmin = has({ prefix: "/admin/" });
+  guardedBy("listed", byMatcher(list(isAdmin, deny, allow)));
+  gets("listed", "denies all spellings of a :path in a matcher", { ...spellings, "/A;x/b": 200 });
+  guardedBy("negated", byMatcher(list({ notMatcher: isAdmin }, allow, deny)));
+  gets("negated", "admits no spelling of a :path that a matcher excludes", { ...spellings, "/A;x/b": 200 });
+  const map = { "/": allow, "/admin/": deny, "/admin/help": allow };
+  guardedBy("mapped", byMatcher({ matcherTree: { input: inputOf(":path"), prefixMatchMap: { map } } }));
+  gets("mapped", "denies all spellings of a prefix in a map", { ...spellings, "/admin/help": 200, "/Shop": 200 });
+  const exactMatchMap = { map: { "/keys": deny } };
+  guardedBy("exact", byMatcher({ matcherTree: { input: inputOf(":path"), exactMatchMap }, onNoMatch: allow }));
+  gets("exact", "denies an exact :path with any query", { "/keys": 403, "/keys?a": 403, "/Keys": 403, "/keys/a": 200 });
+  const forGet = { matcher: list(has({ exact: "GET" }, ":method"), allow, deny) };
+  guardedBy("nested", byMatcher(list(isAdmin, forGet, allow)));
+  gets("nested", "refuses the spellings that would skip a nested matcher", { ...spellings, "/admin/a": 200 });
+  guardedBy("public", byMatcher(list(has({ prefix: "/public/" }), allow, deny)));
+  gets("public", "admits no other spelling by a matcher", { "/public/A": 200, "/Public/a": 403 });
+  guardedBy("query", byMatcher(list(has({ contains: "debug=1" }), deny, allow)));
+  gets("query", "leaves a matcher's test of the query alone", { "/?debug=1": 403, "/?DEBUG=1": 200 });
+  guardedBy("listed-as-sent", byMatcher(list(isAdmin, deny, allow)), "raw-path");
+  gets("listed-as-sent", "denies one spelling by a matcher if the filter says so", {
+    "/admin/a": 403,
+    "/ADMIN/a": 200,
+  });
+
   const metadata = { filter: "envoy.lb", path: [{ key: "tenant" }], value: { presentMatch: true } };
   const byTenant = { ...raw("DENY", { any: true }, { metadata }), except: [{ path: { value: "/health" } }] };
   filter("tenant", { headerToMetadata: { rules: [{ header: "x-tenant", metadataKey: "tenant" }] } });

@@ -17,6 +17,8 @@ import type { ExtensionConfig } from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
 import { fitsEnvoyRegexLimit, type MetadataEntry, metadataReadByConfig, regexStringMatcher } from "../kit/index.ts";
 import { conditionOf, type LeafCondition, leafConditionsOf, metadataTestOf } from "./conditions.ts";
+import { deniesPaths, markPathTests } from "./matcher-spellings.ts";
+import { isTestOfPath } from "./paths.ts";
 
 type Node = Permission | Principal;
 
@@ -98,12 +100,7 @@ function stringMatcherOf({ headerMatchSpecifier: expected }: HeaderMatcher): Str
 function urlPathTestsOf(node: Node): readonly Node[] {
   const part = conditionOf(node);
   const matcher = part.case === "header" && part.value.name === ":path" ? stringMatcherOf(part.value) : undefined;
-  if (matcher === undefined) return [];
-  const { matchPattern: pattern } = matcher;
-  const text = pattern.case === "safeRegex" ? pattern.value.regex : pattern.value;
-  const isOfQuery = (value: string) => value.includes("=") || (pattern.case !== "safeRegex" && value.includes("?"));
-  if (typeof text !== "string" || ["/", "*"].includes(text) || isOfQuery(text)) return [];
-  return [pathTest(node, clone(StringMatcherSchema, matcher))];
+  return matcher && isTestOfPath(matcher) ? [pathTest(node, clone(StringMatcherSchema, matcher))] : [];
 }
 
 /** The name by which an HTTPFilter does without each widening. The second also widens the results of the first. */
@@ -136,6 +133,7 @@ function addAlternatives({ node, isInverted }: LeafCondition, others: readonly N
 }
 
 export function widenDenials({ rbac }: RBACPerRoute, acknowledged: readonly string[]): void {
+  if (rbac?.matcher && !acknowledged.includes("raw-path") && deniesPaths(rbac.matcher)) markPathTests(rbac.matcher);
   for (const [, testsOf] of widenings.filter(([each]) => !acknowledged.includes(each)))
     for (const leaf of [rbac?.rules, rbac?.shadowRules].flatMap(leafConditionsOf)) {
       const others = leaf.denies ? testsOf(leaf.node) : [];
@@ -143,15 +141,16 @@ export function widenDenials({ rbac }: RBACPerRoute, acknowledged: readonly stri
     }
 }
 
-const denialsOf = ({ typeUrl, value }: ExtensionConfig): readonly Node[] =>
-  typeUrl.endsWith(RBACPerRouteSchema.typeName)
-    ? leafConditionsOf(fromBinary(RBACPerRouteSchema, value).rbac?.rules).flatMap(({ node, denies }) =>
-        denies ? node : [],
-      )
-    : [];
+const rbacOf = ({ typeUrl, value }: ExtensionConfig) =>
+  typeUrl.endsWith(RBACPerRouteSchema.typeName) ? fromBinary(RBACPerRouteSchema, value).rbac : undefined;
+
+const denialsOf = (config: ExtensionConfig): readonly Node[] =>
+  leafConditionsOf(rbacOf(config)?.rules).flatMap(({ node, denies }) => (denies ? node : []));
 
 /** The names that a filter must acknowledge if it is to refuse only what it literally says. */
 export function wideningsOf(config: ExtensionConfig): readonly (typeof widenings)[number][0][] {
+  const matcher = rbacOf(config)?.matcher;
+  if (matcher) return deniesPaths(matcher) ? ["raw-path"] : [];
   const denials = denialsOf(config);
   return widenings.flatMap(([name, testsOf]) => (denials.some((node) => testsOf(node).length > 0) ? name : []));
 }

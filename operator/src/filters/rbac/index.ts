@@ -11,6 +11,7 @@ import { claimKeysIn, claimTraitsOf } from "./claims.ts";
 import { widenDenials } from "./denials.ts";
 import { foreignCaWarning } from "./distrust.ts";
 import { form } from "./form.ts";
+import { denyOtherSpellings } from "./matcher-spellings.ts";
 import { hardenRbacPaths } from "./paths.ts";
 import { geoIpHeadersReadBy } from "./geo-ip.ts";
 import { replayRbac } from "./replay.ts";
@@ -42,6 +43,7 @@ export const rbac = envoyFilter({
   complete: widenDenials,
   prepare: ({ rbac: config }) => {
     if (config !== undefined) hardenRbacPaths(config);
+    if (config?.matcher) denyOtherSpellings(config.matcher);
     const typedConfig = packAny(RBACSchema, config ?? {});
     const headers = geoIpHeadersReadBy(typedConfig.value);
     const preparedRbac = {

@@ -9,6 +9,8 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import type { RBAC } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import type { PathMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/path_pb";
+import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
+import type { StringMatcher as MatcherStringMatcher } from "@gatewright/crd-types/proto/xds/type/matcher/v3/string_pb";
 import { mappedRange, unmappedRange } from "../../core/ir/index.ts";
 import { escapeRegex } from "../../core/lib/index.ts";
 import {
@@ -65,20 +67,39 @@ function hardenPrincipal(principal: Principal, denies: boolean): void {
 
 const wildcards = { exact: ["", ""], prefix: ["", ".*"], suffix: [".*", ""], contains: [".*", ".*"] };
 
-function pathVariantMatchers({ rule }: PathMatcher, denies: boolean) {
-  const { matchPattern: match, ignoreCase } = rule.value ?? {};
-  if (match?.case === undefined || match.case === "custom") return undefined;
+/** `rules` and `matcher` have the same test in messages of two packages. */
+type TextTest = Pick<StringMatcher | MatcherStringMatcher, "matchPattern" | "ignoreCase">;
+
+/** Whether a test of the header `:path` means a path. That header also has the query, and `*` in `OPTIONS *`. */
+export function isTestOfPath({ matchPattern: match }: TextTest): boolean {
+  const text = match.case === "safeRegex" ? match.value.regex : match.value;
+  if (typeof text !== "string" || ["/", "*"].includes(text)) return false;
+  return !text.includes("=") && (match.case === "safeRegex" || !text.includes("?"));
+}
+
+function patternOf({ matchPattern: match, ignoreCase }: TextTest): string | undefined {
+  if (match.case === undefined || match.case === "custom") return undefined;
+  if (match.case === "safeRegex") return match.value.regex;
+  return (ignoreCase ? "(?i)" : "") + wildcards[match.case].join(escapeRegex(match.value));
+}
+
+/** A pattern for all spellings of the paths that a test matches, with any query. */
+export function spellingsPattern(test: TextTest): string | undefined {
+  const pattern = patternOf(test);
+  if (pattern === undefined) return undefined;
+  return patternIgnoringParameters(caseInsensitivePattern(pattern)) ?? hasPathParametersPattern;
+}
+
+function pathVariantMatchers({ rule: { value: test } }: PathMatcher, denies: boolean) {
+  const pattern = test && (denies ? spellingsPattern(test) : patternOf(test));
+  if (pattern === undefined) return undefined;
+  if (denies) return { path: urlPath(pattern), unless: undefined };
+  const by = test?.matchPattern.case;
   // Path parameters cannot make a path match an exact or prefix rule that allows, so it needs no change.
-  if (!denies && (match.case === "exact" || match.case === "prefix")) return undefined;
-  const pattern =
-    match.case === "safeRegex"
-      ? match.value.regex
-      : (ignoreCase ? "(?i)" : "") + wildcards[match.case].join(escapeRegex(match.value));
-  const regex =
-    patternIgnoringParameters(denies ? caseInsensitivePattern(pattern) : pattern) ??
-    (denies ? hasPathParametersPattern : "[^;]*");
-  const slashes = !denies && match.case === "safeRegex" ? keptSlashesPattern(pattern) : undefined;
-  return { path: urlPath(regex), unless: slashes === undefined ? undefined : urlPath(slashes) };
+  if (by === "exact" || by === "prefix") return undefined;
+  const slashes = by === "safeRegex" ? keptSlashesPattern(pattern) : undefined;
+  const path = urlPath(patternIgnoringParameters(pattern) ?? "[^;]*");
+  return { path, unless: slashes === undefined ? undefined : urlPath(slashes) };
 }
 
 const urlPath = (regex: string) =>
