@@ -300,10 +300,10 @@ describe("gatewright dev", function () {
     });
 
     it("names each option that has no effect, and what to do about a port in use", async () => {
-      assert.doesNotMatch(dev.lines.join("\n"), /has no effect/);
+      assert.doesNotMatch(dev.lines.join("\n"), /has no effect|until your server listens/);
       const flags = ["--port", `80=${dev.ports.http}`, "--port", "81=8081", "--backend", "a=1", "--backend", "b=1"];
       const secrets = ["keys", "kys", "other/keys"].flatMap((name) => ["--secret", `${name}/VERSION=1`]);
-      const second = await startDev(project, [...flags, ...secrets]);
+      const second = await startDev(project, [...flags, ...secrets, "--backend", `shop-app=${await freePort()}`]);
       try {
         const output = await second.after(() => undefined, /each save is served/);
         assert.deepEqual(output.match(/(?<=WARN +)\S.*(?= has no effect)/g), [
@@ -313,6 +313,7 @@ describe("gatewright dev", function () {
           "the Secret other/keys",
           "--port 81=8081",
         ]);
+        assert.match(output, /shop-app returns 503 until your server listens on 127.0.0.1:\d+/);
         assert.match(output, /in use by another process.*--port 80=PORT.*started with errors/s);
       } finally {
         await second.stop();

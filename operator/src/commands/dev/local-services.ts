@@ -4,7 +4,7 @@ import type { Change } from "../../core/store/index.ts";
 import { createStubFor, type ObjectReference, referenceGrantFor } from "../../inspect/overview/index.ts";
 import { maxHoldMs } from "./handler-hosts.ts";
 import type { ServedPod } from "./local-pods.ts";
-import { loopback } from "./loopback.ts";
+import { isListening, loopback } from "./loopback.ts";
 import { keyOf, type Manifests, metadataOf } from "./manifests.ts";
 
 type LocalServers = {
@@ -61,6 +61,8 @@ export async function addEndpoints(manifests: Manifests, servers: LocalServers):
       warnings.push(`HTTPFilter ${asker.from.key} calls the Service ${key}, which does not run here; ${advice}`);
       continue;
     }
+    if (given !== undefined && !(await isListening(given)))
+      warnings.push(`the Service ${key} returns 503 until your server listens on ${loopback}:${given}`);
     local.add(key);
     const ports = (spec.ports ?? []).map(async (port) => {
       // An echo speaks only HTTP/1.1, and no local server has the certificate of its Service.

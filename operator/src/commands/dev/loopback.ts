@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { createServer, type Server } from "node:net";
+import { connect, createServer, type Server } from "node:net";
 import { fieldOf } from "../../core/lib/index.ts";
 
 export const loopback = "127.0.0.1";
@@ -8,6 +8,13 @@ export const loopback = "127.0.0.1";
 export async function listen(server: Server): Promise<number> {
   await once(server.unref().listen(0, loopback), "listening");
   return Number(fieldOf(server.address(), "port"));
+}
+
+export async function isListening(port: number): Promise<boolean> {
+  const socket = connect(port, loopback);
+  return await once(socket, "connect")
+    .then(Boolean, () => false)
+    .finally(() => socket.destroy());
 }
 
 export async function freePort(): Promise<number> {
