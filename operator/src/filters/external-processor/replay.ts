@@ -22,13 +22,15 @@ const bufferOverflowBranch = {
 
 function changedPartsOf(mode: ExternalProcessor["processingMode"], rules: ExternalProcessor["mutationRules"]) {
   const changesHeaders = rules?.disallowAll !== true;
-  return [
-    changesHeaders && mode?.requestHeaderMode !== HeaderMode.SKIP && "request headers",
+  const changesRequestHeaders = changesHeaders && mode?.requestHeaderMode !== HeaderMode.SKIP;
+  const parts = [
+    changesRequestHeaders && "request headers",
     changesHeaders && !rules?.disallowExpression?.regex.split("|").includes(":path") && "path",
     mode?.requestBodyMode && "request body",
     changesHeaders && mode?.responseHeaderMode !== HeaderMode.SKIP && "response headers",
     mode?.responseBodyMode && "response body",
   ].filter(Boolean);
+  return { parts, changesRequestHeaders };
 }
 
 export const replayProcessor: FilterReplay = (config, request) => {
@@ -39,8 +41,8 @@ export const replayProcessor: FilterReplay = (config, request) => {
     statusOnError,
     metadataOptions,
   } = unpack(ExternalProcessorSchema, config);
-  const parts = changedPartsOf(mode, mutationRules);
-  if (parts.includes("request headers")) request.unsettled.add("*");
+  const { parts, changesRequestHeaders } = changedPartsOf(mode, mutationRules);
+  if (changesRequestHeaders) request.unsettled.add("*");
   const status = statusOnError?.code ?? 500;
   const failures = [
     { on: "server", status, text: `${status}, if the server fails` },
