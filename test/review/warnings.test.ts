@@ -226,13 +226,6 @@ describeRule("open-at-listener", {
   ],
   "a route that names both ports": [verifying + shopAt("https-443", "https-8443")],
   "a public route": [verifying + asPublic(shop(rule("/")))],
-  "a match of a header that only one listener sets": [
-    twoPorts() +
-      onGateway("one", naming, "https-443") +
-      onGateway("two", basicAuth, "https-8443") +
-      shop(rule(header("Exact", "ann"))),
-    /matches on x-user.* any client can send at listener https-8443/,
-  ],
   "a match of a header that all listeners set": [
     twoPorts() + onGateway("one", naming) + shop(rule(header("Exact", "ann"))),
   ],

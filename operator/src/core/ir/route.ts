@@ -89,6 +89,8 @@ export type Route = {
   readonly mayBeHidden?: true;
   /** Set over plain HTTP for a rule that is redirected or refused there: the HTTPS listener at which it has a guard. */
   readonly httpsOnly?: string;
+  /** Set if the route is refused, since it matches on this header, which a filter sets only at another listener. */
+  readonly forgeableHeader?: string;
   /** The hostnames that a guard excepts, but not for this route. Never empty. */
   readonly unlistedHosts?: readonly UnlistedHost[];
 };

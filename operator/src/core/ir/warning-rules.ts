@@ -62,7 +62,7 @@ export const warningRules = {
   "skipped-redirect": "A route without sectionName is served over plain HTTP, in spite of a redirect to HTTPS.",
   "plain-password": "Clients are asked for a password over plain HTTP, although the listener redirects to HTTPS.",
   "open-over-http": "A rule is open over plain HTTP, but needs a client certificate or has a guard at an HTTPS port.",
-  "open-at-listener": "A route without sectionName has a guard, or a verified header, at only some of its listeners.",
+  "open-at-listener": "A route without sectionName has a guard at only some of its listeners.",
   "open-exception":
     "A guard's exception exposes a route that is not labelled as public, or a route that matches any host.",
   "futile-exception": "Requests skip authentication, but a later policy refuses them because they have no claims.",

@@ -16,7 +16,7 @@ import {
   virtualHostKey,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
-import { identityHeadersOf, refuseAll, shortNameOf, traitsOf } from "../../filters/index.ts";
+import { refuseAll, shortNameOf, traitsOf } from "../../filters/index.ts";
 import { widerHostnames } from "../attach/index.ts";
 import { type Problem, warningOf } from "../problem.ts";
 import { routeKey } from "../route-objects.ts";
@@ -110,19 +110,6 @@ export function createListenerWarnings(
   const listenerFiltersAt = (parent: string, { listener }: AttachedListener): readonly RequestFilter[] =>
     Object.entries(listenerFilters.get(parent) ?? {}).flatMap(([name, own]) => (name === listener ? own : []));
 
-  function* forgedMatches(routes: readonly Route[], { parent, listeners }: ParentView): Generator<Problem> {
-    for (const route of routes)
-      for (const { name } of route.match.headers) {
-        const isSet = (at: AttachedListener) =>
-          listenerFiltersAt(parent, at).flatMap(identityHeadersOf).includes(name.toLowerCase());
-        const safe = listeners.find(isSet);
-        const open = safe && listeners.find((at) => !isSet(at) && hostsReaching(route, at).length > 0);
-        if (safe === undefined || open === undefined) continue;
-        const message = `the rule matches on ${name}, which a filter sets at listener ${safe.listener}, but which any client can send at listener ${open.listener}; ${attachOnlyAdvice(safe)}`;
-        yield warningOf("open-at-listener", message, route.origin.field);
-      }
-  }
-
   function* unguardedRules(
     key: string,
     { rules }: RulesView,
@@ -169,10 +156,7 @@ export function createListenerWarnings(
     const routes = view.rules.flatMap((rule) =>
       rule.routes.flatMap(({ route }) => (route.action.kind === "forward" ? route : [])),
     );
-    if (parent.listeners.length > 1) {
-      yield* skippedRedirects(routes, parent);
-      yield* forgedMatches(routes, parent);
-    }
+    if (parent.listeners.length > 1) yield* skippedRedirects(routes, parent);
     const siblings = parents.filter(({ gateway }) => gateway === parent.gateway);
     const mayDiffer =
       (siblings.length > 1 || parent.listeners.length > 1) &&

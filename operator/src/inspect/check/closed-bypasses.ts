@@ -4,7 +4,7 @@ import { gatewayOf, keyOfOrigin, type Route, type VirtualHost } from "../../core
 import { namespaceOf } from "../../core/lib/index.ts";
 import { parseRouteKey } from "../../gatewayapi/index.ts";
 import { admittedProxiesOn } from "./bypasses/admitted-proxies.ts";
-import { type ClosedBypass, hostsOf, objectOf } from "./bypasses/closed-bypass.ts";
+import { type ClosedBypass, hostsOf, objectOf, waivable } from "./bypasses/closed-bypass.ts";
 import { findRedirectsBeforeLogins } from "./bypasses/https-redirects.ts";
 import { meantDenialsOn } from "./bypasses/meant-denials.ts";
 import { unverifiedNamesOn } from "./bypasses/unverified-names.ts";
@@ -34,6 +34,10 @@ function bypassesOn(host: VirtualHost): readonly ClosedBypass[] {
           }),
         }),
       ),
+    ...host.routes.flatMap(({ origin, forgeableHeader: name }) => {
+      const what = `${origin.field} would refuse the requests with ${name} at the listeners where no filter sets it`;
+      return name === undefined ? [] : waivable(origin, "open-at-listener", what);
+    }),
     ...host.routes.flatMap((route) =>
       (route.unlistedHosts ?? []).map(({ guard, hostname }) =>
         changeOf(route, `would pass HTTPFilter ${keyOfOrigin(guard)} for ${hostname}, which its route does not list`),

@@ -17,6 +17,7 @@ const effects = {
   "literal-path": "a * or :name in the path of a guarded rule is literal text, and guards no other path",
   "literal-star": "a * in a denied value is literal text",
   "lost-listener-guard": "the guards of its listeners do not hold for the hosts of other namespaces' ListenerSets",
+  "open-at-listener": "at some listeners, a client can send the header that names the user and selects a rule",
   "open-over-http": "it is served over plain HTTP without the guard that it has over HTTPS",
   "plain-password": "clients must log in over plain HTTP before they are redirected to HTTPS",
   "proxy-address": "a trusted proxy that names no client passes by its own address",

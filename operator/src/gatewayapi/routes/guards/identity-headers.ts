@@ -103,6 +103,10 @@ const replacesHeader = (filter: RequestFilter, name: string): boolean =>
   clientNamingHeadersOf(filter).includes(name) ||
   (filter.except === undefined && headersSetByMutation(filter).replaced.includes(name));
 
+/** Whether a listener's filter keeps a client from choosing the header that selects a route. */
+export const mayComeFromListener = (filter: RequestFilter, name: string): boolean =>
+  replacesHeader(filter, name) || maySetAtListener(filter, name);
+
 /** Whether a filter may write or rely on the header. An authentication filter may read it as its credential. */
 function mayUseHeader(filter: RequestFilter, name: string): boolean {
   const { changesAnyHeader, changesMessages, comparedHeaders = [], writesMetadata } = traitsOf(filter);

@@ -100,6 +100,9 @@ export type TrustedHeaderLookup = (
   asksServer: boolean,
 ) => readonly string[];
 
+/** Whether a filter at a listener of the parent with this `parentKey` names the client in a header. */
+export type ListenerSettingHeader = (parent: string, listener: string, name: string) => boolean;
+
 /**
  * Whether what `author` has configured counts for the requests of a rule of `namespace`. The owners of the Gateway and
  * of the backend could remove any header from those anyway.
@@ -107,13 +110,13 @@ export type TrustedHeaderLookup = (
 const hasSay = (author: string, namespace: string, gateway: string, destination: string): boolean =>
   [namespace, namespaceOf(gateway), namespaceOfDestination(destination)].includes(author);
 
-export function createTrustedHeaderLookup(
+export function createTrustedHeaderLookups(
   graph: Graph,
   { attachments, listenerGroups }: Pick<GatewaySide, "attachments" | "listenerGroups">,
   rules: Table<RulesView>,
   acknowledges: AcknowledgementTest,
   { objects }: Store,
-): TrustedHeaderLookup {
+): { readonly trustedHeaders: TrustedHeaderLookup; readonly setsHeader: ListenerSettingHeader } {
   /** An ExternalAuth is no object of its own, so it belongs to the `owner` of its list. */
   const headersSetBy = (filters: FilterList, owner: Origin) =>
     filters.flatMap((filter) => {
@@ -210,11 +213,17 @@ export function createTrustedHeaderLookup(
   const claims = graph.index("routesOfIdentityClaim", claimsOfRoute, (all) => all);
   const claimsAt = graph.index("identityClaimsOfBackend", claims, (_, claim) => [claim.split(" ", 2).join(" ")]);
 
-  return (gateway, rule, destination, asksServer) =>
+  const trustedHeaders: TrustedHeaderLookup = (gateway, rule, destination, asksServer) =>
     [...(claimsAt.get(`${gateway} ${destination}`) ?? [])].flatMap((claim) => {
       const [, , author = "", name = ""] = claim.split(" ");
       const isLifted = author === rule.namespace && acknowledges(rule, optOut);
       if (isLifted || !hasSay(author, rule.namespace, gateway, destination)) return [];
       return name !== assumed ? name : asksServer ? [] : usualIdentityHeaders;
     });
+  const setsHeader: ListenerSettingHeader = (parent, listener, header) =>
+    (ofListeners.get(parent) ?? []).some(
+      ({ name, listener: at }) =>
+        at === listener && (name === assumed ? usualIdentityHeaders : [name]).includes(header),
+    );
+  return { trustedHeaders, setsHeader };
 }

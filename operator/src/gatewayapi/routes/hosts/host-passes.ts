@@ -13,6 +13,7 @@ import { withRouteDefaults } from "../forwarding/defaults.ts";
 import { withGates, withHostExceptions } from "../guards/exceptions.ts";
 import { type ExceptedHostSources, withListedHostExceptions } from "../guards/excepted-hosts.ts";
 import { type PlainHttpSources, withoutHttpBypasses } from "../guards/plain-http.ts";
+import { type ForgedMatchSources, withoutForgedMatches } from "../guards/forged-matches.ts";
 import { withFilterSettings } from "../rule-filters/filter-settings.ts";
 import { withGuardedHeaders } from "../guards/guarded-headers.ts";
 import { withRedirectsBeforeLogins } from "../guards/https-redirects.ts";
@@ -34,6 +35,7 @@ import { withMeshLimits } from "./mesh-limits.ts";
 
 /** What the passes read. They call the functions only if the host needs the value, so that an edit recomputes few hosts. */
 type HostContext = PlainHttpSources &
+  ForgedMatchSources &
   ExceptedHostSources & {
     readonly listener: RedirectListener;
     /** The client certificate that the Gateway presents to backends. */
@@ -105,6 +107,7 @@ const passes: readonly { readonly apply: HostPass; readonly reason: string }[] =
     apply: withoutHttpBypasses,
     reason: "its refusals come before the ordered filters, and have exceptions that later passes adapt",
   },
+  { apply: withoutForgedMatches, reason: "a rule that is not served over HTTP needs no second refusal" },
   { apply: withListedHostExceptions, reason: "later passes copy the exceptions of guards" },
   {
     apply: (host, { filterViews }) => withMeshLimits(withPasswordLimits(host, filterViews), filterViews),

@@ -42,7 +42,7 @@ import { createTenantCaLookup, createXfccGateways } from "../guards/certificate-
 import { withoutUngrantedSecrets } from "./granted-secrets.ts";
 import type { AcknowledgementTest } from "../guards/acknowledgement-test.ts";
 import { createSilentProxies } from "../guards/proxy-addresses.ts";
-import { createTrustedHeaderLookup } from "../guards/trusted-headers.ts";
+import { createTrustedHeaderLookups } from "../guards/trusted-headers.ts";
 import { indexUnverifiedTables } from "../guards/unverified-certificates.ts";
 import { createHostFilters } from "./host-filters.ts";
 import { catchAllMatch } from "../matches/match.ts";
@@ -96,7 +96,7 @@ export function createVirtualHosts(
   const xfccGateways = createXfccGateways(graph, gatewaySide.clientSettings);
   const tenantAt = createTenantCaLookup(graph, gatewaySide.listenerGroups);
   const unverifiedTables = indexUnverifiedTables(graph, gatewaySide.listenerGroups);
-  const trustedHeaders = createTrustedHeaderLookup(graph, gatewaySide, rules, gatewaySide.acknowledges, store);
+  const headerLookups = createTrustedHeaderLookups(graph, gatewaySide, rules, gatewaySide.acknowledges, store);
   const silentProxies = createSilentProxies(graph, gatewaySide.clientSettings);
   const filterCreatedAt = (key: string) => createdAtOf(store.objects.HTTPFilter.get(key) ?? { metadata: {} });
   const isDeclared = ({ origin }: RequestFilter) =>
@@ -268,7 +268,7 @@ export function createVirtualHosts(
         unverifiedTables,
         acknowledges: gatewaySide.acknowledges,
         isDeclared,
-        trustedHeaders,
+        ...headerLookups,
         silentProxies: () => silentProxies.get(gateway),
         idleMs: () => gatewaySide.clientSettings.get(gateway)?.streamIdleTimeoutMs,
         settings: () => classFilters.get(gateway),

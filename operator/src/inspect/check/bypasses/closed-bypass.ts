@@ -7,6 +7,7 @@ type WaiverName =
   | "hidden-rule"
   | "literal-path"
   | "literal-star"
+  | "open-at-listener"
   | "open-over-http"
   | "plain-password"
   | "proxy-address"

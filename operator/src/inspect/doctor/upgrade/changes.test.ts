@@ -60,6 +60,19 @@ describe("the doctor, about the requests that an upgrade changes", () => {
     assert.equal(found(acknowledging("forged-identity")), "");
   });
 
+  it("names the match on a header that only one listener sets", () => {
+    const listeners = [80, 81].map((port) => ({ name: `at-${port}`, port, protocol: "HTTP" }));
+    const found = (target: object) =>
+      changesFoundBy(
+        closedBypassesOf,
+        gateway({ listeners }),
+        inShop("HTTPFilter", "login", { basicAuth, targetRefs: [{ kind: "Gateway", name: "gw", ...target }] }),
+        route("site", { matches: [{ headers: [{ name: "X-User", value: "ann" }] }] }),
+      );
+    assert.match(found({ sectionName: "at-80" }), /shop\/site: spec.rules\[0\] would refuse the requests with x-user/);
+    assert.equal(found({}), "");
+  });
+
   it("names the allowlist that contains a trusted proxy", () => {
     const found = (cidr: string) =>
       changesFoundBy(
