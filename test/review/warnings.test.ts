@@ -799,3 +799,19 @@ describeRule("unhashed-backends", {
   "a canary without weight": [canary(0) + hashing("app")],
   "a rule with sessions": [canary(1, { sessionPersistence: { cookie: {} } }) + hashing("app")],
 });
+
+const trusting = (...additionalOrigins: readonly object[]) =>
+  gateway +
+  filter(
+    "csrf",
+    opaque("csrf", "CsrfPolicy", { filterEnabled: { defaultValue: { numerator: 100 } }, additionalOrigins }),
+  ) +
+  shop(rule("/", "app", ["csrf"]));
+
+describeRule("no-effect", {
+  "a trusted origin with a scheme": [
+    trusting({ exact: "a.io" }, { exact: "https://a.io" }, { safeRegex: { regex: "^https?://.*" } }),
+    /additionalOrigins\[1\] never matches.*\n.*additionalOrigins\[2\] never matches/,
+  ],
+  "trusted hosts": [trusting({ exact: "a.io:8443" }, { suffix: ".a.io" }, { safeRegex: { regex: "https://b|c" } })],
+});

@@ -433,6 +433,8 @@ export type FilterView =
       readonly urlCluster?: Cluster;
       /** Set for a typed form, which cannot express anything unsafe and needs no entry in the allow-list. */
       readonly typed?: true;
+      /** The parts of its Secrets that it leaves out. Never empty. */
+      readonly warnings?: readonly Problem[];
       readonly providers?: readonly ProviderUse[];
     }
   | { readonly kind: "built-in"; readonly builtIn: RuleSetting; readonly except?: readonly FilterException[] }

@@ -15,7 +15,9 @@ export function checkBasicAuth(config: BasicAuth, report: ReportField): void {
     report(["allow_missing"], "is not supported: requests would be allowed without a password", "NotSupported");
 }
 
-const unsupportedHashMessage =
+export const shaHash = /^\{SHA\}[A-Za-z0-9+/]{27}=$/;
+
+export const unsupportedHashMessage =
   "has no {SHA} hash, the only kind that Envoy reads: write it with `htpasswd -s FILE USER`, or let a server check bcrypt and apr1 through forwardAuth";
 
 /** Validates a file in the format of `htpasswd -s`. */
@@ -28,7 +30,7 @@ function htpasswdProblems(text: string): readonly string[] {
     const at = `line ${index + 1}`;
     if (line !== line.trimEnd()) problems.push(`${at} ends with a space or a carriage return, which Envoy rejects`);
     else if (hash === undefined || name === "") problems.push(`${at} is not of the form user:{SHA}hash`);
-    else if (!/^\{SHA\}[A-Za-z0-9+/]{27}=$/.test(hash)) problems.push(`${at} ${unsupportedHashMessage}`);
+    else if (!shaHash.test(hash)) problems.push(`${at} ${unsupportedHashMessage}`);
     else if (names.has(name)) problems.push(`${at} names a user for the second time`);
     names.add(name);
   }

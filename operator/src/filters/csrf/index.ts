@@ -1,3 +1,4 @@
+import { fromBinary } from "@bufbuild/protobuf";
 import { CsrfPolicySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/csrf/v3/csrf_pb";
 import { possibleResponseEffect } from "../../core/replay/index.ts";
 import { envoyFilter } from "../kit/index.ts";
@@ -10,6 +11,12 @@ export const csrf = envoyFilter({
   byDefault: true,
   traits: { isInstant: true, keepsHeaders: true, isGuard: true },
   perRoute: CsrfPolicySchema,
+  opaqueWarningsOf: ({ value }) =>
+    fromBinary(CsrfPolicySchema, value).additionalOrigins.flatMap(({ matchPattern: { value: pattern } }, index) => {
+      const text = typeof pattern === "object" ? ("regex" in pattern ? pattern.regex : "") : (pattern ?? "");
+      const message = `additionalOrigins[${index}] never matches: Envoy compares only an origin's host and port, so leave out the scheme`;
+      return /^\^?https?\??:\\?\/\\?\/[^|]*$/.test(text) ? { rule: "no-effect", message } : [];
+    }),
   replay: (_, { method }) =>
     ["POST", "PUT", "DELETE", "PATCH"].includes(method)
       ? possibleResponseEffect(403, "the origin is missing or is another site")

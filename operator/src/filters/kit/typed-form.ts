@@ -25,6 +25,8 @@ export type ValueReader = {
   readonly provider: (ref: ProviderRef, field: string) => Provider;
   /** Records that an entry cannot be used. Readers that return placeholders lack this method. */
   readonly reject?: (field: string, message: string) => void;
+  /** Records that a part of an entry is left out. The message must not quote the entry. */
+  readonly warn?: (field: string, message: string) => void;
   /** The operator's `sessionKey` setting, from which OIDC filters derive the keys of their sessions. */
   readonly sessionKey?: Sensitive | undefined;
 };

@@ -103,6 +103,15 @@ function missingFeatureOf(node: Node, defined: ReadonlySet<string>): string | un
 const definedGlobalNames = (targets: readonly Node[]): ReadonlySet<string> =>
   new Set([...luaGlobals, ...targets.flatMap((target) => globalNameOf(target) ?? [])]);
 
+/** The nodes within a global function. The parser completes its name first, then its body, and then the function. */
+function nodesOfFunction(nodes: readonly Node[], global: string): ReadonlySet<Node> {
+  const declaration = nodes.findLast(
+    (node) => node.type === "FunctionDeclaration" && node.identifier && globalNameOf(node.identifier) === global,
+  );
+  const [name] = declaration ? assignmentTargetsOf(declaration) : [];
+  return new Set(declaration && name ? nodes.slice(nodes.indexOf(name), nodes.indexOf(declaration)) : []);
+}
+
 /** How a script is used. `refs` is the name of the field that lists its `clusters`. */
 type ScriptUse = { readonly clusters: readonly string[]; readonly refs: string; readonly isGuard: boolean };
 
@@ -111,6 +120,7 @@ export function scriptWarnings(nodes: readonly Node[], { clusters, refs, isGuard
   const targets = nodes.flatMap(assignmentTargetsOf);
   const defined = definedGlobalNames(targets);
   const constantStringOf = createConstantResolver(nodes, targets);
+  const ofResponse = nodesOfFunction(nodes, "envoy_on_response");
   const effect = isGuard ? "a request that reaches this line gets 500" : "the script stops at this line";
 
   function failureOf(node: Node): string | undefined {
@@ -133,7 +143,8 @@ export function scriptWarnings(nodes: readonly Node[], { clusters, refs, isGuard
     const failure = failureOf(node);
     if (failure !== undefined) return `${failure}, so ${effect}`;
     const method = calledMethodName(node);
-    return isGuard && (method === "bodyChunks" || method === "trailers")
+    const isOfRequest = defined.has("envoy_on_request") && !ofResponse.has(node);
+    return isGuard && isOfRequest && (method === "bodyChunks" || method === "trailers")
       ? `${method}() lets the request continue to the backend; call body() to refuse it by its content`
       : undefined;
   }
@@ -153,13 +164,7 @@ export function protectedHeaderWarnings(
   { names, prefixes }: ProtectedHeaders,
 ): readonly string[] {
   const constantStringOf = createConstantResolver(nodes, nodes.flatMap(assignmentTargetsOf));
-  // The parser completes a function's name first, then its body, and then the function.
-  const handler = nodes.findLast(
-    (node) =>
-      node.type === "FunctionDeclaration" && node.identifier && globalNameOf(node.identifier) === "envoy_on_request",
-  );
-  const [name] = handler ? assignmentTargetsOf(handler) : [];
-  const inHandler = new Set(handler && name ? nodes.slice(nodes.indexOf(name), nodes.indexOf(handler)) : []);
+  const inHandler = nodesOfFunction(nodes, "envoy_on_request");
   return nodes.flatMap((node) => {
     if (!/^(?:add|remove|replace)$/.test(calledMethodName(node) ?? "")) return [];
     const header = canonicalHeaderName(constantStringOf(firstArgumentOf(node)) ?? "");

@@ -144,6 +144,7 @@ export function translateFilter(
     ...(isAlwaysAllowed && { typed: true as const }),
     ...(except.length > 0 && { except }),
     ...(acknowledged.length > 0 && { acknowledged }),
+    ...(values.warnings.length > 0 && { warnings: values.warnings }),
   } as const;
   const secret = counterSecretOf(filter, metadata, values);
   if (form.typed && !knownFilters.has(filter))

@@ -51,6 +51,7 @@ export function validateFilter(
  */
 const stubReader = (fields: Set<string>): RecordingValueReader => ({
   problems: [],
+  warnings: [],
   provider: placeholderProvider,
   text: (_, field) => {
     fields.add(field);

@@ -6,7 +6,7 @@ import { missingObject, type Problem } from "../problem.ts";
 import { grantProblem, type Grants } from "../refs/index.ts";
 
 /** A `ValueReader`, with the problems that it has recorded while reading Secrets and ConfigMaps. */
-export type RecordingValueReader = ValueReader & { readonly problems: Problem[] };
+export type RecordingValueReader = ValueReader & { readonly problems: Problem[]; readonly warnings: Problem[] };
 
 export function createValueReader(
   { Secret, ConfigMap }: Store["objects"],
@@ -14,6 +14,7 @@ export function createValueReader(
   ownNamespace: string,
 ): RecordingValueReader {
   const problems: Problem[] = [];
+  const warnings: Problem[] = [];
 
   /** Reads the Secret or ConfigMap of a reference. Returns undefined, and records a problem, if it is unavailable. */
   function dataOf(ref: Pick<KeyReference, "kind" | "name" | "namespace">, field: string) {
@@ -33,6 +34,8 @@ export function createValueReader(
 
   return {
     problems,
+    warnings,
+    warn: (field, message) => void warnings.push({ reason: "NoEffect", field, message }),
     provider: placeholderProvider,
     reject: (field, message) => {
       // A missing entry is read as an empty one, which the caller may then reject. Report that field only once.

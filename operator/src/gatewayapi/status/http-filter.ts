@@ -211,6 +211,7 @@ export function createFilterStatuses(
           ...sources.inFlight.warningsOf(`HTTPFilter ${key}`),
           ...sources.memory.ofFilter(key),
           ...typedConfigWarnings(view),
+          ...((view.kind === "valid" && view.warnings) || []),
           ...formWarnings(filter.spec),
         ])
       : falseCondition(HTTPFilterConditionAccepted, problem);

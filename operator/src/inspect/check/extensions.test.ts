@@ -211,6 +211,12 @@ spec:
   ] as const)
     it(`names the mistake in ${JSON.stringify(code)}`, () => assertOnly(ofScript(onRequest(code)), expected));
 
+  it("says nothing about requests if a script streams only responses", () => {
+    const inlineCode = "function envoy_on_response(handle) for chunk in handle:bodyChunks() do end end";
+    for (const more of ["", "\nfunction envoy_on_request() end"])
+      assert.deepEqual(ofScript({ lua: { inlineCode: inlineCode + more } }), []);
+  });
+
   it("refuses a script that certainly needs what the sandbox lacks while it loads, and only such a script", () => {
     const atTop = (code: string) => ofScript({ lua: { inlineCode: `${code}\nfunction envoy_on_request() end` } });
     for (const code of [`local json = require("cjson")`, `key = "a" .. os.getenv("KEY")`, `print({io.open("a")})`])
