@@ -45,18 +45,20 @@ type PagedProps<T> = {
   readonly items: readonly T[];
   /** Shown if there are no items. */
   readonly empty: string;
+  /** How many it shows at first. */
+  readonly first?: number;
   readonly children: (shown: readonly T[]) => ComponentChildren;
 };
 
 /** Renders the first items of a long list, and more on request. */
-export function Paged<T>({ items, empty, children }: PagedProps<T>) {
-  const [limit, setLimit] = useState(pageSize);
+export function Paged<T>({ items, empty, first = pageSize, children }: PagedProps<T>) {
+  const [limit, setLimit] = useState(first);
   if (items.length === 0) return <p class="empty">{empty}</p>;
   return (
     <>
       {children(items.slice(0, limit))}
       {items.length > limit && (
-        <button type="button" class="more" onClick={() => setLimit(limit * 2)}>
+        <button type="button" class="more" onClick={() => setLimit(Math.max(pageSize, limit * 2))}>
           Show more ({formatNumber(items.length - limit)} left)
         </button>
       )}

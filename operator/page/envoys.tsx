@@ -1,5 +1,5 @@
 import type { EnvoyItem } from "../src/inspect/dashboard/items.ts";
-import { State, Table } from "./controls.tsx";
+import { State, Table, type Tone } from "./controls.tsx";
 import { Costs } from "./costs.tsx";
 import type { Tables } from "./live.ts";
 import { keyOf, sortedBy } from "./words.ts";
@@ -11,17 +11,22 @@ const states = {
   disconnected: { tone: "error", text: "not connected" },
 } as const;
 
-const toneOf = ({ state, lag }: EnvoyItem) => (lag === undefined ? states[state].tone : "error");
+function stateOf({ state, lag, isSilent }: EnvoyItem): { readonly tone: Tone; readonly text: string } {
+  const known =
+    isSilent && state === "current" ? ({ tone: "warning", text: "does not answer" } as const) : states[state];
+  return lag === undefined ? known : { ...known, tone: "error" };
+}
 
-export const failingEnvoys = ({ envoy }: Tables): number =>
-  [...envoy.values()].filter((item) => toneOf(item) === "error").length;
+const needsAttention = (item: EnvoyItem): boolean => item.isSilent ?? stateOf(item).tone === "error";
+
+export const failingEnvoys = ({ envoy }: Tables): number => [...envoy.values()].filter(needsAttention).length;
 
 export const Envoys = ({ tables }: { readonly tables: Tables }) => (
   <>
     <h2>Envoys</h2>
     <Table
       label="Envoys"
-      items={sortedBy(tables.envoy.values(), (item) => `${toneOf(item) === "error" ? 0 : 1} ${item.id}`)}
+      items={sortedBy(tables.envoy.values(), (item) => `${needsAttention(item) ? 0 : 1} ${item.id}`)}
       empty="There are no Envoys that you may see."
       columns={{
         Gateway: ({ object }) => (object.kind === "Nodes" ? "Mesh" : keyOf(object)),
@@ -33,7 +38,7 @@ export const Envoys = ({ tables }: { readonly tables: Tables }) => (
         ),
         Configuration: (item) => (
           <>
-            <State tone={toneOf(item)}>{states[item.state].text}</State>
+            <State tone={stateOf(item).tone}>{stateOf(item).text}</State>
             {item.lag && <p>{item.lag}</p>}
             {item.rejected.map(({ what, message }, index) => (
               <p key={index}>

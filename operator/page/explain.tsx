@@ -1,37 +1,43 @@
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import type { ComponentChildren } from "preact";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { Explanation, ExplanationStep, LosingRoute } from "../src/inspect/explain/explanation.ts";
-import { describeFailure, get } from "./api.ts";
+import { mayHoldCredentials } from "./address.ts";
 import { Filter, Paged, State } from "./controls.tsx";
 import type { Tables } from "./live.ts";
-import type { Question } from "./question.tsx";
+import { usePolled } from "./polled.ts";
+import { ask, type Question, useQuestion } from "./question.tsx";
 import { distinct, formatNumber } from "./words.ts";
 
 const methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"];
 
-type ExplainProps = { readonly tables: Tables; readonly question?: Question };
+type ExplainProps = { readonly tables: Tables };
 
 /** An explanation beside the view that it was opened from. */
-export function ExplainDialog({ onClose, ...props }: ExplainProps & { readonly onClose: () => void }) {
+export function ExplainDialog({ tables, children }: ExplainProps & { readonly children: ComponentChildren }) {
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current?.showModal(), []);
   return (
-    <dialog ref={dialog} aria-label="Explanation" closedby="any" onClose={onClose}>
+    <dialog ref={dialog} aria-label="Explanation" closedby="any" onClose={() => ask({})}>
       <div class="toolbar">
         <h2>Explain</h2>
         <button type="button" onClick={() => dialog.current?.close()}>
           Close
         </button>
       </div>
-      <Explain {...props} />
+      {children}
+      <Explain tables={tables} />
     </dialog>
   );
 }
 
-export function Explain({ tables, question }: ExplainProps) {
-  const [draft, setDraft] = useState<Question>({ line: "", ...question, remark: "" });
-  const [asked, setAsked] = useState(question);
-  const answer = useAnswer(asked);
-  const { line, method = "GET", headers, gateway = "" } = draft;
+export function Explain({ tables }: ExplainProps) {
+  const asked = useQuestion();
+  const [draft, setDraft] = useState(asked);
+  const [wantsHeaders, setWantsHeaders] = useState(false);
+  useLayoutEffect(() => setDraft(asked), [queryOf(asked)]);
+  const { line, headers, gateway, from } = draft;
+  const method = draft.method || "GET";
+  const hasHeaders = wantsHeaders || headers !== "";
   const edit = (change: Partial<Question>) => setDraft({ ...draft, ...change });
   return (
     <>
@@ -39,7 +45,7 @@ export function Explain({ tables, question }: ExplainProps) {
         class="toolbar"
         onSubmit={(event) => {
           event.preventDefault();
-          setAsked({ ...draft });
+          ask({ ...draft, remark: "" });
         }}
       >
         <select
@@ -61,6 +67,14 @@ export function Explain({ tables, question }: ExplainProps) {
           // Browsers turn the line breaks of a pasted curl command into spaces.
           onInput={({ currentTarget }) => edit({ line: currentTarget.value.replaceAll(/ \\ +/g, " ") })}
         />
+        <input
+          class="client"
+          aria-label="Client's address"
+          placeholder="Client's IP (--from)"
+          spellcheck={false}
+          value={from}
+          onInput={({ currentTarget }) => edit({ from: currentTarget.value.trim() })}
+        />
         {tables.gateway.size > 1 && (
           <Filter
             label="Gateway"
@@ -71,64 +85,73 @@ export function Explain({ tables, question }: ExplainProps) {
         )}
         <button
           type="button"
-          aria-pressed={headers !== undefined}
-          onClick={() => setDraft({ line, method, gateway, ...(!headers && { headers: [] }) })}
+          aria-pressed={hasHeaders}
+          onClick={() => {
+            setWantsHeaders(!hasHeaders);
+            edit({ headers: "" });
+          }}
         >
           Headers
         </button>
         <button type="submit" class="primary">
           Explain
         </button>
-        {headers && (
+        {hasHeaders && (
           <textarea
             aria-label="Headers, one on each line"
             placeholder="x-canary: true"
             spellcheck={false}
-            value={headers.join("\n")}
-            onInput={({ currentTarget }) => edit({ headers: currentTarget.value.split("\n") })}
+            value={headers}
+            onInput={({ currentTarget }) => {
+              setWantsHeaders(true);
+              edit({ headers: currentTarget.value });
+            }}
           />
         )}
       </form>
       <div aria-live="polite">
-        {asked === undefined && (
+        {asked.line === "" && (
           <p class="empty">
             Enter a URL, paste a curl command, or name an object such as <code>httproute/shop</code>. No request is
             sent.
           </p>
         )}
-        {asked?.remark && <p class="notice">{asked.remark}</p>}
-        {typeof answer === "string" ? <p class="notice">{answer}</p> : answer && <Answer explanation={answer} />}
+        {asked.remark && <p class="notice">{asked.remark}</p>}
+        {mayHoldCredentials(asked) && (
+          <p class="notice">This question may hold credentials, so the page's address leaves it out.</p>
+        )}
+        {asked.line !== "" && <LiveAnswer query={queryOf(asked)} tables={tables} />}
       </div>
     </>
   );
 }
 
-/** The explanation, or why there is none yet. */
-function useAnswer(question: Question | undefined): Explanation | string | undefined {
-  const [answer, setAnswer] = useState<Explanation | string>();
-  useEffect(() => {
-    if (question === undefined) return undefined;
-    const { line, method = "GET", headers = [], gateway = "" } = question;
-    // GET is the default, which a curl command may override.
-    const query = new URLSearchParams({
-      line,
-      ...(method !== "GET" && { method }),
-      ...(gateway !== "" && { gateway }),
-    });
-    for (const header of headers) if (header.trim() !== "") query.append("header", header);
-    const outdated = new AbortController();
-    setAnswer("Explaining…");
-    get(`explain?${query}`, outdated.signal)
-      .then((response) => response.json())
-      .then(setAnswer, (error: unknown) => outdated.signal.aborted || setAnswer(describeFailure(error)));
-    return () => outdated.abort();
-  }, [question]);
-  return answer;
+function queryOf({ line, method, headers, gateway, from }: Required<Question>): string {
+  // GET is the default, which a curl command may override.
+  const query = new URLSearchParams({ line, method: method === "GET" ? "" : method, gateway, from });
+  for (const header of headers.split("\n")) if (header.trim() !== "") query.append("header", header);
+  return String(query);
 }
 
-function Answer({ explanation }: { readonly explanation: Explanation }) {
-  const { summary, place, certainty, on, steps, notes } = explanation;
-  const [isCopied, setCopied] = useState(false);
+function LiveAnswer({ query, tables }: ExplainProps & { readonly query: string }) {
+  const answer = usePolled("explain", query) ?? "Explaining…";
+  return typeof answer === "string" ? <p class="notice">{answer}</p> : <Answer explanation={answer} tables={tables} />;
+}
+
+/** An explanation knows only the configuration. That a backend in it takes no connections shows in Envoy's counters. */
+function connectionFailures({ steps }: Explanation, { backend }: Tables): readonly ExplanationStep[] {
+  const words = new Set(steps.flatMap(({ text }) => text.split(/[ ,;]/)));
+  return [...backend.values()].flatMap(({ id, failing }) => {
+    const name = id.replace(/^\w+:/, "");
+    if (failing === undefined || !words.has(name)) return [];
+    return { label: "last seen", text: `${failing} connections to ${name} fail`, isProblem: true };
+  });
+}
+
+function Answer({ explanation, tables }: ExplainProps & { readonly explanation: Explanation }) {
+  const { summary, place, certainty, on, notes } = explanation;
+  const steps = [...explanation.steps, ...connectionFailures(explanation, tables)];
+  const [copied, setCopied] = useState("");
   const text = [summary, ...steps.map((step) => `  ${step.label}: ${step.text} ${step.place ?? ""}`.trimEnd())].join(
     "\n",
   );
@@ -143,8 +166,8 @@ function Answer({ explanation }: { readonly explanation: Explanation }) {
             {place && <Place place={place} />}
           </p>
         </div>
-        <button type="button" onClick={() => void navigator.clipboard.writeText(text).then(() => setCopied(true))}>
-          {isCopied ? "Copied" : "Copy"}
+        <button type="button" onClick={() => void navigator.clipboard.writeText(text).then(() => setCopied(text))}>
+          {copied === text ? "Copied" : "Copy"}
         </button>
       </div>
       <Steps steps={steps} class="steps way" />

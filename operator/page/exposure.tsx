@@ -1,11 +1,9 @@
-import { useEffect, useState } from "preact/hooks";
 import type { AccessLevel, Exposure, ExposureLine } from "../src/inspect/review/results.ts";
-import { describeFailure, get } from "./api.ts";
+import { useParameter } from "./address.ts";
 import { State, Table, type Tone } from "./controls.tsx";
-import { isFound } from "./paths.ts";
+import { usePolled } from "./polled.ts";
+import { isFound, mayServe, SearchBox, targetOf } from "./search.tsx";
 import { hidden, listSome } from "./words.ts";
-
-const refreshMs = 3_000;
 
 const states: Readonly<Record<AccessLevel, readonly [Tone, string]>> = {
   guarded: ["ok", "guarded"],
@@ -15,29 +13,6 @@ const states: Readonly<Record<AccessLevel, readonly [Tone, string]>> = {
 };
 
 const pathTypes = { PathPrefix: [], Exact: ["exact path"], RegularExpression: ["regular expression"] };
-
-/** Fetches the table for as long as the view is open. A text says why that has failed. */
-function useExposure(): Exposure | string | undefined {
-  const [exposure, setExposure] = useState<Exposure | string>();
-  useEffect(() => {
-    const closing = new AbortController();
-    let timer: number | undefined;
-    async function refresh(): Promise<void> {
-      const answer: Exposure | string = await get("exposure", closing.signal)
-        .then((response) => response.json())
-        .catch(describeFailure);
-      if (closing.signal.aborted) return;
-      setExposure(answer);
-      timer = setTimeout(() => void refresh(), refreshMs);
-    }
-    void refresh();
-    return () => {
-      closing.abort();
-      clearTimeout(timer);
-    };
-  }, []);
-  return exposure;
-}
 
 const noticesOf = ({ partlyGuarded, sharedHosts, leftOut }: Exposure): readonly string[] => [
   ...partlyGuarded.map(
@@ -51,9 +26,15 @@ const noticesOf = ({ partlyGuarded, sharedHosts, leftOut }: Exposure): readonly 
 const textOf = ({ access, url, answer, guards, otherGuards, rule }: ExposureLine): string =>
   [states[access][1], url, answer, ...guards, ...otherGuards, rule].join(" ");
 
+const isLineFound = (search: string, line: ExposureLine): boolean =>
+  isFound(search, textOf(line), (target) => {
+    const own = targetOf(line.url);
+    return own !== undefined && mayServe(own.host, [line.pathType === "RegularExpression" ? "/" : own.path], target);
+  });
+
 export function ExposureView() {
-  const exposure = useExposure();
-  const [search, setSearch] = useState("");
+  const exposure = usePolled("exposure");
+  const [search] = useParameter("search");
   if (typeof exposure !== "object") return <p class="empty">{exposure ?? "Loading…"}</p>;
   const lines = exposure.lines.map((line, index) => ({ ...line, id: String(index) }));
   const notices = noticesOf(exposure).filter((text) => isFound(search, text));
@@ -61,13 +42,7 @@ export function ExposureView() {
     <>
       <div class="toolbar">
         <h2>What is served, and what is open</h2>
-        <input
-          type="search"
-          aria-label="Search"
-          placeholder="Search"
-          value={search}
-          onInput={({ currentTarget }) => setSearch(currentTarget.value)}
-        />
+        <SearchBox />
       </div>
       {notices.slice(0, 10).map((text) => (
         <p key={text} class="notice">
@@ -77,7 +52,7 @@ export function ExposureView() {
       {notices.length > 10 && <p class="facts">{notices.length - 10} more such notices; search to find them.</p>}
       <Table
         label="Exposure"
-        items={lines.filter((line) => isFound(search, textOf(line)))}
+        items={lines.filter((line) => isLineFound(search, line))}
         empty={lines.length === 0 ? "Nothing that you may see is served." : "Nothing matches."}
         columns={{
           Access: ({ access }) => <State tone={states[access][0]}>{states[access][1]}</State>,

@@ -4,7 +4,7 @@ import type { RequestCounts, Traffic } from "../src/inspect/dashboard/items.ts";
 import { State } from "./controls.tsx";
 import { formatDuration, formatNumber, formatRate, percent } from "./words.ts";
 
-export const periods = { recent: "Last minute", all: "Since Envoy started" } as const;
+export const periods = { all: "Since Envoy started", recent: "Last minute" } as const;
 
 export type Period = keyof typeof periods;
 

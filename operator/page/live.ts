@@ -7,10 +7,18 @@ export type Tables = {
   readonly [T in DashboardItem["type"]]: ReadonlyMap<string, Extract<DashboardItem, { type: T }>>;
 };
 
-export type Live = Partial<Pick<DashboardUpdate, "asOfMs" | "user" | "gaps">> & {
+export type Live = Partial<Pick<DashboardUpdate, "asOfMs" | "user" | "gaps" | "recentSeconds">> & {
   readonly tables: Tables;
   /** Why the tables are no longer updated. */
   readonly failure?: string;
+};
+
+export type ViewProps = {
+  readonly tables: Tables;
+  readonly isCluster: boolean;
+  readonly recentSeconds: number | undefined;
+  /** Whether the figures of some Envoys are missing. */
+  readonly hasGaps: boolean;
 };
 
 const none = new Map<string, never>();

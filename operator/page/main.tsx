@@ -1,22 +1,21 @@
 /*! Contains Preact, under the MIT License: see NOTICE. */
 import { type FunctionComponent, render } from "preact";
-import { useLayoutEffect, useMemo, useState } from "preact/hooks";
-import { takeKey } from "./api.ts";
+import { useMemo } from "preact/hooks";
+import { followAddress, useAddress } from "./address.ts";
 import { Certificates, certificateAlerts } from "./certificates.tsx";
 import { State } from "./controls.tsx";
 import { Envoys, failingEnvoys } from "./envoys.tsx";
 import { Explain, ExplainDialog } from "./explain.tsx";
 import { ExposureView } from "./exposure.tsx";
-import { type Tables, useLive } from "./live.ts";
+import { type Tables, useLive, type ViewProps } from "./live.ts";
 import { MapView } from "./map.tsx";
 import { Problems } from "./problems.tsx";
-import { Ask, type Question } from "./question.tsx";
 import { Requests } from "./requests.tsx";
 import { formatNumber, timeOfDay } from "./words.ts";
 
 type Tab = {
   readonly name: string;
-  readonly View: FunctionComponent<{ readonly tables: Tables; readonly isCluster: boolean }>;
+  readonly View: FunctionComponent<ViewProps>;
   /** How many things in it need attention. */
   readonly alerts?: (tables: Tables) => number;
 };
@@ -38,21 +37,30 @@ const tabs: readonly [Tab, ...Tab[]] = [
   { name: "Certificates", View: Certificates, alerts: certificateAlerts },
 ];
 
-const hashOf = ({ name }: Tab) => `#${name.toLowerCase()}`;
+const idOf = ({ name }: Tab) => name.toLowerCase();
 
 function App() {
-  const { tables, asOfMs, user, gaps = [], failure } = useLive();
-  const [hash, setHash] = useState(location.hash);
-  const [question, ask] = useState<Question>();
-  useLayoutEffect(() => addEventListener("hashchange", () => setHash(location.hash)), []);
-  const current = tabs.find((tab) => hashOf(tab) === hash) ?? tabs[0];
+  const { tables, asOfMs, user, gaps = [], recentSeconds, failure } = useLive();
+  const address = useAddress();
+  const current = tabs.find((tab) => idOf(tab) === address.view) ?? tabs[0];
+  const hasGaps = gaps.length > 0;
   // Without changes, a view is rendered once a minute, for the days that certificates have left.
   const view = useMemo(
-    () => <current.View tables={tables} isCluster={user !== undefined} />,
-    [current, tables, user, Math.floor(Date.now() / 60_000)],
+    () => (
+      <current.View tables={tables} isCluster={user !== undefined} recentSeconds={recentSeconds} hasGaps={hasGaps} />
+    ),
+    [current, tables, user, recentSeconds, hasGaps, Math.floor(Date.now() / 60_000)],
+  );
+  const outage = failure && (
+    <p class="notice outage" role="alert">
+      <State tone="warning">
+        {asOfMs !== undefined && `Not live: this is how it was at ${timeOfDay(asOfMs)}. `}
+        {failure}
+      </State>
+    </p>
   );
   return (
-    <Ask.Provider value={ask}>
+    <div class={failure && "stale"}>
       <header>
         <h1>
           <svg viewBox="0 0 20 20" aria-hidden="true">
@@ -64,7 +72,7 @@ function App() {
           {tabs.map((tab) => {
             const alerts = tab.alerts?.(tables) ?? 0;
             return (
-              <a key={tab.name} href={hashOf(tab)} aria-current={tab === current && "page"}>
+              <a key={tab.name} href={`#${idOf(tab)}`} aria-current={tab === current && "page"}>
                 {tab.name} {alerts > 0 && <span class="badge">{formatNumber(alerts)}</span>}
               </a>
             );
@@ -73,24 +81,24 @@ function App() {
         {asOfMs !== undefined && (
           <p class="facts">
             <span>{user ?? "standalone"}</span>
-            <State tone={failure ? "waiting" : "ok"}>{failure ? "reconnecting" : "live"}</State>
+            <State tone={failure ? "warning" : "ok"}>{failure ? "not live" : "live"}</State>
             <span>as of {timeOfDay(asOfMs)}</span>
           </p>
         )}
       </header>
       <main>
-        {(failure ? [failure] : gaps).map((text) => (
-          <p key={text} class="notice" role="alert">
-            <State tone="warning">{text}</State>
-          </p>
-        ))}
+        {outage ||
+          gaps.map((text) => (
+            <p key={text} class="notice" role="alert">
+              <State tone="warning">{text}</State>
+            </p>
+          ))}
         {asOfMs === undefined ? !failure && <p class="empty">Loading…</p> : view}
-        {question && <ExplainDialog tables={tables} question={question} onClose={() => ask(undefined)} />}
+        {address.line && current.View !== ExplainView && <ExplainDialog tables={tables}>{outage}</ExplainDialog>}
       </main>
-    </Ask.Provider>
+    </div>
   );
 }
 
-takeKey();
-addEventListener("hashchange", takeKey);
+followAddress();
 render(<App />, document.body);

@@ -1,22 +1,26 @@
 import type { ComponentChildren } from "preact";
 import { useMemo, useRef, useState } from "preact/hooks";
+import { useParameter } from "./address.ts";
 import { Filter, Paged, State, Table } from "./controls.tsx";
 import { type Period, periods } from "./figures.tsx";
-import type { Tables } from "./live.ts";
+import type { ViewProps } from "./live.ts";
 import { columns, type Scene } from "./nodes.tsx";
 import { Overview } from "./overview.tsx";
-import { fold, foldFrom, inOrder, isFound, type Path, pathsOf, ruleId, textOf } from "./paths.ts";
+import { fold, foldFrom, inOrder, isPathFound, type Path, pathsOf, ruleId } from "./paths.ts";
 import { about, AskButton } from "./question.tsx";
+import { isFound, SearchBox } from "./search.tsx";
 import { count, distinct, sortedBy, titleOf } from "./words.ts";
 
-export function MapView({ tables }: { readonly tables: Tables }) {
-  const [namespace, setNamespace] = useState("");
-  const [search, setSearch] = useState("");
-  const [isTable, setTable] = useState(false);
+export function MapView(props: ViewProps) {
+  const { tables } = props;
+  const [namespace, setNamespace] = useParameter("namespace");
+  const [search, setSearch] = useParameter("search");
+  const [layout, setLayout] = useParameter("layout");
+  const [chosenPeriod, setPeriod] = useParameter("period");
   const [unfolded, setUnfolded] = useState<readonly string[]>([]);
-  const [chosenPeriod, setPeriod] = useState<Period>();
-  // Until the page has seen a request, it shows what happened before it was opened.
-  const period = chosenPeriod ?? (tables.traffic.values().some(({ recent }) => recent?.requests) ? "recent" : "all");
+  const isTable = layout === "table";
+  // Only the counts since the start include what happened before the page was opened.
+  const period: Period = chosenPeriod === "recent" ? "recent" : "all";
   const searchBox = useRef<HTMLInputElement>(null);
   const all = useMemo(() => pathsOf(tables), [tables.route, tables.listener]);
   const rules = useMemo(
@@ -28,15 +32,14 @@ export function MapView({ tables }: { readonly tables: Tables }) {
     [tables.problem],
   );
   const { paths, unserved, namespaces } = useMemo(() => {
-    const isChosen = (its: string, text: () => string) =>
-      (namespace === "" || its === namespace) && (search === "" || isFound(search, text()));
-    const chosen = all.filter((path) => isChosen(path.namespace, () => textOf(path)));
+    const isChosen = (its: string) => namespace === "" || its === namespace;
+    const chosen = all.filter((path) => isChosen(path.namespace) && (search === "" || isPathFound(search, path)));
     const shown = search === "" || chosen.length >= foldFrom ? fold(chosen, "redirect", unfolded) : chosen;
     const failing = [...tables.route.values()].filter(({ failure }) => failure !== undefined);
     return {
       paths: inOrder(namespace === "" && shown.length >= foldFrom ? fold(shown, "namespace") : shown),
       unserved: sortedBy(
-        failing.filter(({ object }) => isChosen(object.namespace, () => titleOf(object))),
+        failing.filter(({ object }) => isChosen(object.namespace) && isFound(search, titleOf(object))),
         ({ id }) => id,
       ),
       namespaces: distinct([...all, ...failing.map(({ object }) => object)].map((each) => each.namespace)),
@@ -64,11 +67,7 @@ export function MapView({ tables }: { readonly tables: Tables }) {
     <>
       <div class="toolbar">
         <h2>Traffic</h2>
-        <select
-          aria-label="Period"
-          value={period}
-          onChange={({ currentTarget }) => setPeriod(currentTarget.value === "all" ? "all" : "recent")}
-        >
+        <select aria-label="Period" value={period} onChange={({ currentTarget }) => setPeriod(currentTarget.value)}>
           {Object.entries(periods).map(([value, name]) => (
             <option key={value} value={value}>
               {name}
@@ -77,7 +76,7 @@ export function MapView({ tables }: { readonly tables: Tables }) {
         </select>
         <Filter label="Namespace" value={namespace} options={namespaces} onChange={setNamespace} />
       </div>
-      <Overview tables={tables} rules={rules} namespace={namespace} period={period} onChoose={choose} />
+      <Overview {...props} rules={rules} namespace={namespace} period={period} onChoose={choose} />
       <div class="toolbar second">
         <h2>
           Map{" "}
@@ -85,15 +84,8 @@ export function MapView({ tables }: { readonly tables: Tables }) {
             {count(tables.gateway.size, "Gateway")}, {count(tables.route.size, "route")}
           </small>
         </h2>
-        <input
-          ref={searchBox}
-          type="search"
-          aria-label="Search"
-          placeholder="Search"
-          value={search}
-          onInput={({ currentTarget }) => setSearch(currentTarget.value)}
-        />
-        <button type="button" aria-pressed={isTable} onClick={() => setTable(!isTable)}>
+        <SearchBox inputRef={searchBox} />
+        <button type="button" aria-pressed={isTable} onClick={() => setLayout(isTable ? "" : "table")}>
           Table
         </button>
       </div>

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import type { ProblemItem, RuleBackend, RuleItem } from "../src/inspect/dashboard/items.ts";
+import type { GatewayItem, ProblemItem, RuleBackend, RuleItem } from "../src/inspect/dashboard/items.ts";
 import { State } from "./controls.tsx";
 import { Figures, type Period, type Sum, sumOf } from "./figures.tsx";
 import { FilterChip } from "./filters.tsx";
@@ -57,16 +57,28 @@ function Node({ title, question, sum, onUnfold, children }: NodeProps) {
 function gatewayNode({ gateway: id }: Path, { tables, period }: Scene) {
   const gateway = tables.gateway.get(id);
   if (gateway === undefined) return <Node title={id === mesh ? "Mesh" : id || hidden} />;
-  const { object, addresses, failure } = gateway;
+  const { object, addresses } = gateway;
   const unrouted = sumOf([tables.traffic.get(id)], period).requests;
   return (
     <Node title={id} question={about(object)}>
-      <State tone={failure === undefined ? "ok" : failure === "Pending" ? "waiting" : "error"}>
-        {failure ?? "serving"}
-      </State>
+      {gatewayState(gateway, tables)}
       <span>{addresses.join(", ")}</span>
       {unrouted > 0 && <span>{count(unrouted, "request")} without a route</span>}
     </Node>
+  );
+}
+
+/** A Gateway's status stays `Programmed` while its Envoys hang, so they are asked as well. */
+function gatewayState({ id, failure }: GatewayItem, tables: Tables) {
+  if (failure !== undefined) return <State tone={failure === "Pending" ? "waiting" : "error"}>{failure}</State>;
+  const envoys = [...tables.envoy.values()].filter(({ object }) => keyOf(object) === id);
+  if (envoys.length === 0) return <State tone="waiting">asking Envoy</State>;
+  const answering = envoys.filter(({ state, isSilent }) => state !== "disconnected" && !isSilent).length;
+  if (answering === envoys.length) return <State tone="ok">serving</State>;
+  return (
+    <State tone="warning">
+      {answering === 0 ? "no Envoy answers" : `${answering} of ${envoys.length} Envoys answer`}
+    </State>
   );
 }
 
@@ -128,7 +140,7 @@ function ruleNode(path: Path, end: RuleEnd, { tables, problems, period }: Scene)
       </span>
       {rule.answers !== undefined && <span>answers {rule.answers}</span>}
       {rule.causes && (
-        <span title={rule.causes.join("\n")}>{rule.answers === undefined ? "some requests fail" : "fails closed"}</span>
+        <span title={rule.causes.join("\n")}>{rule.isClosed ? "fails closed" : "some requests fail"}</span>
       )}
       {filtersOf(end).map((filter, at) => (
         <FilterChip key={at} filter={filter} />
@@ -142,9 +154,14 @@ function ruleNode(path: Path, end: RuleEnd, { tables, problems, period }: Scene)
 /** A request that the rule is meant for. Its explanation shows whether the rule really gets it. */
 function requestFor({ gateway, host }: Path, { route, rule: { sample }, attachment }: RuleEnd): Question | undefined {
   if (sample === undefined || gateway === mesh || route.object.kind !== "HTTPRoute") return undefined;
-  const { path, ...request } = sample;
+  const { path, method = "", headers = [] } = sample;
   const name = host === "*" ? "any.example" : host.replace("*", "any");
-  return { ...request, gateway, line: `${attachment.protocol.toLowerCase()}://${name}:${attachment.port}${path}` };
+  return {
+    method,
+    headers: headers.join("\n"),
+    gateway,
+    line: `${attachment.protocol.toLowerCase()}://${name}:${attachment.port}${path}`,
+  };
 }
 
 function foldedNode(path: Path, { by, ends }: FoldedEnd, { tables, problems, period, unfold }: Scene) {

@@ -1,9 +1,9 @@
 // The top of the map: the totals, and the rules that fail most and answer slowest.
 import type { ComponentChildren } from "preact";
 import { quantileMs } from "../src/inspect/dashboard/counts.ts";
-import { State } from "./controls.tsx";
+import { Paged, State } from "./controls.tsx";
 import { ErrorShare, Latency, type Period, type Sum, sumOf } from "./figures.tsx";
-import type { Tables } from "./live.ts";
+import type { Tables, ViewProps } from "./live.ts";
 import { troubleOf } from "./nodes.tsx";
 import type { RuleEnd } from "./paths.ts";
 import { newestFirst, outcomeOf } from "./requests.tsx";
@@ -11,8 +11,7 @@ import { count, distinct, formatNumber, keyOf, percent } from "./words.ts";
 
 const maxRanked = 4;
 
-type OverviewProps = {
-  readonly tables: Tables;
+type OverviewProps = ViewProps & {
   /** By the id of its traffic. */
   readonly rules: ReadonlyMap<string, RuleEnd>;
   readonly namespace: string;
@@ -23,10 +22,12 @@ type OverviewProps = {
 
 type Ranked = { readonly id: string; readonly end: RuleEnd; readonly sum: Sum };
 
-export function Overview({ tables, rules, namespace, period, onChoose }: OverviewProps) {
+export function Overview({ tables, rules, namespace, period, recentSeconds, hasGaps, onChoose }: OverviewProps) {
+  if (recentSeconds === undefined) return <p class="totals facts">Reading Envoy's counters…</p>;
+  const seen = period === "all" ? "since Envoy started" : `in the last ${count(recentSeconds, "second")}`;
   const traffic = [...tables.traffic.values()].filter(({ object }) => ["", object.namespace].includes(namespace));
   const total = sumOf(traffic, period);
-  if (total.requests === 0) return <p class="totals facts">No requests in this period.</p>;
+  if (total.requests === 0) return <p class="totals facts">No requests were counted {seen}.</p>;
   const busy = traffic.flatMap((item): readonly Ranked[] => {
     const end = rules.get(item.id);
     const sum = sumOf([item], period);
@@ -51,6 +52,10 @@ export function Overview({ tables, rules, namespace, period, onChoose }: Overvie
   };
   return (
     <>
+      <p class="facts period">
+        Counted {seen}
+        {period === "recent" && ". Counting begins when the dashboard is opened"}.
+      </p>
       <dl class="totals">
         {Object.entries(totals).map(([name, value]) => (
           <div key={name}>
@@ -63,7 +68,13 @@ export function Overview({ tables, rules, namespace, period, onChoose }: Overvie
         <Ranking
           title="Failing"
           remark={failing.length > 0 && `${count(failing.length, "rule")}, most failures first`}
-          empty={<State tone="ok">No rule has had a 5xx or a cut response.</State>}
+          empty={
+            hasGaps ? (
+              <State tone="warning">Not known for the Envoys that do not answer.</State>
+            ) : (
+              <State tone="ok">No rule has had a 5xx or a cut response {seen}.</State>
+            )
+          }
           ranked={failing}
           note={(each) => causeOf(each, tables)}
           figure={({ sum }) => [
@@ -76,7 +87,7 @@ export function Overview({ tables, rules, namespace, period, onChoose }: Overvie
           title="Slowest"
           remark="by p95"
           empty="Envoy reports durations every five seconds."
-          ranked={slowest}
+          ranked={slowest.slice(0, maxRanked)}
           note={({ end }) => end.rule.backends.map(({ id }) => id).join(", ")}
           figure={({ sum }) => [<Latency ms={sum.p95Ms} />, count(sum.requests, "request")]}
           onChoose={onChoose}
@@ -110,24 +121,31 @@ const Ranking = ({ title, remark, empty, ranked, note, figure, onChoose }: Ranki
     <h3>
       {title} <small>{remark}</small>
     </h3>
-    {ranked.length === 0 && <p class="facts">{empty}</p>}
-    {ranked.slice(0, maxRanked).map((each) => {
-      const { route, rule } = each.end;
-      const [host = "", ...others] = distinct(route.attachments.flatMap(({ hosts }) => hosts));
-      const [value, basis] = figure(each);
-      return (
-        <button key={each.id} type="button" onClick={() => onChoose(each.id)}>
-          <span>
-            <b>{host === "*" ? "any host" : host}</b> {others.length > 0 && `and ${others.length} more `}
-            <code>{rule.matches.join(", ")}</code>
-          </span>{" "}
-          <b>{value}</b>{" "}
-          <span class="facts">
-            <span>{keyOf(route.object)}</span> <span>{note(each)}</span>
-          </span>{" "}
-          <span class="facts">{basis}</span>
-        </button>
-      );
-    })}
+    {ranked.length === 0 ? (
+      <p class="facts">{empty}</p>
+    ) : (
+      <Paged items={ranked} empty="" first={maxRanked}>
+        {(shown) =>
+          shown.map((each) => {
+            const { route, rule } = each.end;
+            const [host = "", ...others] = distinct(route.attachments.flatMap(({ hosts }) => hosts));
+            const [value, basis] = figure(each);
+            return (
+              <button key={each.id} type="button" onClick={() => onChoose(each.id)}>
+                <span>
+                  <b>{host === "*" ? "any host" : host}</b> {others.length > 0 && `and ${others.length} more `}
+                  <code>{rule.matches.join(", ")}</code>
+                </span>{" "}
+                <b>{value}</b>{" "}
+                <span class="facts">
+                  <span>{keyOf(route.object)}</span> <span>{note(each)}</span>
+                </span>{" "}
+                <span class="facts">{basis}</span>
+              </button>
+            );
+          })
+        }
+      </Paged>
+    )}
   </section>
 );

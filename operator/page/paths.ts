@@ -1,6 +1,7 @@
 // The map as a list of paths from a Gateway to a rule. The tree and the table show the same list.
 import type { FilterUse, RouteAttachment, RouteItem, RuleItem } from "../src/inspect/dashboard/items.ts";
 import type { Tables } from "./live.ts";
+import { isFound, mayServe } from "./search.tsx";
 import { count, keyOf, sortedBy, titleOf } from "./words.ts";
 
 export type Path = {
@@ -95,14 +96,15 @@ export const inOrder = (paths: readonly Path[]): readonly Path[] =>
     return `${gateway} ${branch.id} ${end.kind === "folded" ? `-${end.by === "redirect" ? 0 : 1}` : `${hostRank} ${host}`} ${id}`;
   });
 
-/** Whether the text contains each word of the search. */
-export const isFound = (search: string, text: string): boolean =>
-  search
-    .toLowerCase()
-    .split(" ")
-    .every((word) => text.toLowerCase().includes(word));
+export function isPathFound(search: string, path: Path): boolean {
+  const matches = path.end.kind === "rule" ? path.end.rule.matches : [];
+  return isFound(search, textOf(path), (target) => mayServe(path.host, matches.map(prefixOf), target));
+}
 
-export function textOf({ listener, host, end }: Path): string {
+/** The path in a match such as `GET = /api x-canary: true`. A regular expression may match any path. */
+const prefixOf = (match: string): string => /^(?:[A-Z]+ )?(?:= )?(\/\S*)/.exec(match)?.[1] ?? "/";
+
+function textOf({ listener, host, end }: Path): string {
   const own =
     end.kind === "rule"
       ? [

@@ -1,12 +1,13 @@
-import { useMemo, useState } from "preact/hooks";
+import { useMemo } from "preact/hooks";
+import { useParameter } from "./address.ts";
 import { Filter, State, Table } from "./controls.tsx";
 import type { Tables } from "./live.ts";
 import { about, AskButton } from "./question.tsx";
 import { count, distinct, sortedBy, titleOf } from "./words.ts";
 
 export function Problems({ tables }: { readonly tables: Tables }) {
-  const [kind, setKind] = useState("");
-  const [namespace, setNamespace] = useState("");
+  const [kind, setKind] = useParameter("kind");
+  const [namespace, setNamespace] = useParameter("namespace");
   const all = useMemo(
     () => sortedBy(tables.problem.values(), ({ severity, object, field }) => `${severity} ${titleOf(object)} ${field}`),
     [tables.problem],
@@ -35,7 +36,7 @@ export function Problems({ tables }: { readonly tables: Tables }) {
       <Table
         label="Problems"
         items={chosen}
-        empty="No problems."
+        empty={all.length === 0 ? "No problems." : `Nothing matches. The filters hide ${count(all.length, "problem")}.`}
         columns={{
           Severity: ({ severity }) => <State tone={severity}>{severity}</State>,
           Object: ({ object, field }) => (

@@ -1,30 +1,37 @@
-import { type ComponentChildren, createContext } from "preact";
-import { useContext } from "preact/hooks";
+import type { ComponentChildren } from "preact";
 import type { ObjectName } from "../src/inspect/dashboard/items.ts";
+import { changeAddress, useAddress } from "./address.ts";
 import { keyOf } from "./words.ts";
 
-export type Question = {
+const blank = {
   /** A URL, a curl command or an object, as for `gatewright explain`. */
-  readonly line: string;
-  readonly method?: string;
-  readonly headers?: readonly string[];
-  readonly gateway?: string;
+  line: "",
+  method: "",
+  /** One on each line. */
+  headers: "",
+  gateway: "",
+  /** The client's address. */
+  from: "",
   /** Shown with the answer. */
-  readonly remark?: string;
+  remark: "",
 };
+
+export type Question = Readonly<Partial<typeof blank>>;
 
 export const about = (object: ObjectName): Question => ({ line: `${object.kind.toLowerCase()}/${keyOf(object)}` });
 
-/** Opens the explanation of a question. */
-export const Ask = createContext<(question: Question) => void>(() => undefined);
+/** Opens the explanation of a question. An empty question closes it. */
+export const ask = (question: Question): void => changeAddress({ ...blank, ...question });
+
+export function useQuestion(): Required<Question> {
+  const { line = "", method = "", headers = "", gateway = "", from = "", remark = "" } = useAddress();
+  return { line, method, headers, gateway, from, remark };
+}
 
 type AskButtonProps = { readonly question: Question; readonly class?: string; readonly children: ComponentChildren };
 
-export function AskButton({ question, class: style = "link", children }: AskButtonProps) {
-  const ask = useContext(Ask);
-  return (
-    <button type="button" class={style} aria-haspopup="dialog" onClick={() => ask(question)}>
-      {children}
-    </button>
-  );
-}
+export const AskButton = ({ question, class: style = "link", children }: AskButtonProps) => (
+  <button type="button" class={style} aria-haspopup="dialog" onClick={() => ask(question)}>
+    {children}
+  </button>
+);

@@ -116,7 +116,7 @@ function describeDashboard(): void {
   /** What the page is sent, whether or not it shows it. Of the stream, that is the first line. */
   const fetchAs = (page: Page, url: string) =>
     page.evaluate<string>(`(async () => {
-      const { body } = await fetch(${JSON.stringify(url)}, { headers: { authorization: "Bearer " + sessionStorage.getItem("key") } });
+      const { body } = await fetch(${JSON.stringify(url)}, { headers: { authorization: "Bearer " + localStorage.getItem("key") } });
       let text = "";
       for await (const chunk of body.pipeThrough(new TextDecoderStream())) if ((text += chunk).includes("\\n")) break;
       return text;

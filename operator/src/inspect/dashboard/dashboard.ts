@@ -112,11 +112,12 @@ async function explainForViewer(
 
 /** Reads the question from a request. Programs send a `question` as JSON; the page sends the fields of its form. */
 function parseQuestionQuery(query: URLSearchParams): Question | InvalidInput {
-  const { question, line = "", method, gateway } = Object.fromEntries(query);
+  const { question, line = "", method, gateway, from } = Object.fromEntries(query);
   if (question !== undefined) return readQuestion(parseJson(question));
   return parseQuestion(line, {
     headers: query.getAll("header"),
     ...(method && { method }),
     ...(gateway && { gateway }),
+    ...(from && { from }),
   });
 }

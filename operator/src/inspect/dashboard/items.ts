@@ -85,6 +85,8 @@ export type RuleItem = {
   readonly answers?: number;
   /** Why its requests fail closed, on some hosts or for some backends. */
   readonly causes?: readonly string[];
+  /** Set if all of its requests do. */
+  readonly isClosed?: true;
   /** Where it redirects to, such as `https://{host}{path}`. The parts in braces are those of the request. */
   readonly redirect?: string;
   readonly filters?: readonly FilterUse[];
@@ -135,6 +137,8 @@ export type EnvoyItem = {
   readonly state: "current" | "behind" | "rejected" | "disconnected";
   /** Since when the Envoy is behind, and why. Set while the condition `EnvoysBehind` reports the Envoy. */
   readonly lag?: string;
+  /** Set if the Envoy is connected, but did not answer when it was last asked for its counters. */
+  readonly isSilent?: true;
   readonly rejected: readonly EnvoyRejection[];
 };
 
@@ -151,13 +155,19 @@ export type CertificateItem = {
   readonly id: string;
   /** The Gateway or ListenerSet that uses the certificate. */
   readonly object: ObjectName;
+  readonly content: ServedCertificate | { readonly kind: "unusable"; readonly message: string };
+  /** The listeners that use the certificate. Empty for the one that a Gateway presents to backends. */
+  readonly listeners: readonly string[];
+};
+
+export type ServedCertificate = {
+  readonly kind: "served";
   /** `namespace/name`; empty if the viewer may not see it. */
   readonly secret: string;
   readonly hostnames: readonly string[];
-  /** The earliest expiry among the certificates of its chain. */
+  /** The time in which all certificates of its chain are valid. */
+  readonly validFromMs: number;
   readonly expiresMs: number;
-  /** The listeners that use the certificate. Empty for the one that a Gateway presents to backends. */
-  readonly listeners: readonly string[];
 };
 
 /**
@@ -179,10 +189,7 @@ export type RequestCounts = {
 export type Traffic = RequestCounts & {
   /** Requests a second, averaged over the last ten seconds. */
   readonly perSecond: number;
-  /**
-   * The counts of the last minute. They cover less time if a page was opened only recently, since we sample only while
-   * a page is open.
-   */
+  /** The counts of the last `recentSeconds` of the update. */
   readonly recent?: RequestCounts;
 };
 
@@ -254,6 +261,11 @@ export type DashboardUpdate = {
   readonly user?: string;
   /** Messages that say which information is missing, such as that of a replica that did not respond. */
   readonly gaps: readonly string[];
+  /**
+   * How far the recent counts reach back: up to a minute, since we sample only while a page is open. Undefined until
+   * the Envoys have been asked.
+   */
+  readonly recentSeconds?: number;
   readonly put: readonly DashboardItem[];
   readonly remove: readonly Pick<DashboardItem, "type" | "id">[];
 };

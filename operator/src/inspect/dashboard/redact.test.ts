@@ -74,9 +74,13 @@ const items: Readonly<Record<string, DashboardItem>> = {
   "the Secret of a certificate": {
     ...own,
     type: "certificate",
-    secret: "foreign/hidden",
-    hostnames: [],
-    expiresMs: 0,
+    content: { kind: "served", secret: "foreign/hidden", hostnames: [], validFromMs: 0, expiresMs: 0 },
+    listeners: [],
+  },
+  "the Secret that a listener lacks": {
+    ...own,
+    type: "certificate",
+    content: { kind: "unusable", message: "Secret foreign/hidden does not exist" },
     listeners: [],
   },
   "a competing route": problem("duplicate of the match in GRPCRoute foreign/a.hidden spec.rules[0].matches[0], which"),

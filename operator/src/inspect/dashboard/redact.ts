@@ -1,6 +1,15 @@
 // Hides from a dashboard viewer what their RBAC rights do not let them read.
 import { storedKinds } from "../../core/store/index.ts";
-import type { DashboardItem, EnvoyItem, FilterUse, ListenerItem, ObjectName, RequestItem, RouteItem } from "./items.ts";
+import type {
+  CertificateItem,
+  DashboardItem,
+  EnvoyItem,
+  FilterUse,
+  ListenerItem,
+  ObjectName,
+  RequestItem,
+  RouteItem,
+} from "./items.ts";
 import { parseObjectName, toObjectName } from "./model/names.ts";
 import type { MayRead } from "./viewer.ts";
 import { parseBackendName } from "../../gatewayapi/index.ts";
@@ -19,7 +28,7 @@ export function redact(item: DashboardItem, mayRead: MayRead): DashboardItem | u
     case "route":
       return redactRoute(item, maySeeName);
     case "certificate":
-      return maySeeName(toObjectName("Secret", item.secret)) ? item : { ...item, secret: "" };
+      return redactCertificate(item, maySeeName);
     case "problem":
       return {
         ...item,
@@ -47,6 +56,15 @@ function redactListener(listener: ListenerItem, maySeeName: MaySeeName): Listene
   const isVisible = gateway === "" || maySeeName(toObjectName("Gateway", gateway));
   if (isVisible && (filters ?? []).every(maySeeName)) return listener;
   return { ...listener, gateway: isVisible ? gateway : "", ...(filters && { filters: filters.filter(maySeeName) }) };
+}
+
+function redactCertificate(certificate: CertificateItem, maySeeName: MaySeeName): CertificateItem {
+  const { content } = certificate;
+  if (content.kind === "unusable")
+    return { ...certificate, content: { ...content, message: redactText(content.message, maySeeName) } };
+  return maySeeName(toObjectName("Secret", content.secret))
+    ? certificate
+    : { ...certificate, content: { ...content, secret: "" } };
 }
 
 const maySeeFilter = ({ object }: FilterUse, maySeeName: MaySeeName): boolean =>

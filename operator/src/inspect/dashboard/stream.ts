@@ -27,7 +27,7 @@ export async function* streamUpdates(
   const sent: SentSection[] = [];
   let sentAtMs = Number.NEGATIVE_INFINITY;
   for (let viewer = await authenticateViewer(); viewer !== undefined; viewer = await authenticateViewer()) {
-    const { sections, gaps } = await model.snapshot();
+    const { sections, ...coverage } = await model.snapshot();
     const put: DashboardItem[] = [];
     const remove: DashboardUpdate["remove"][number][] = [];
     for (const [index, section] of sections.entries()) {
@@ -41,7 +41,7 @@ export async function* streamUpdates(
     }
     const isDue = put.length + remove.length > 0 || performance.now() - sentAtMs >= heartbeatMs;
     if (isDue) {
-      yield { asOfMs: Date.now(), ...(viewer.user !== undefined && { user: viewer.user }), gaps, put, remove };
+      yield { asOfMs: Date.now(), ...(viewer.user !== undefined && { user: viewer.user }), ...coverage, put, remove };
       sentAtMs = performance.now();
     }
     await setTimeout(isDue ? delayMs.sent : delayMs.idle, undefined, { ref: false });

@@ -40,7 +40,7 @@ export function fetchReplicaReports(
 }
 
 const isReport = (value: unknown): value is ReplicaReport =>
-  ["clients", "traffic", "failing"].every((name) => Array.isArray(fieldOf(value, name)));
+  ["clients", "traffic", "failing", "unread"].every((name) => Array.isArray(fieldOf(value, name)));
 
 /** One address of each other pod of the operator's Service. */
 function otherReplicaAddresses({ objects }: Store, namespace: string): readonly string[] {

@@ -1,15 +1,16 @@
 import { X509Certificate } from "node:crypto";
 import type { Translation } from "../../../gatewayapi/index.ts";
 import { parseResourceUseKey, type TlsCertificate } from "../../../core/ir/index.ts";
-import type { CertificateItem } from "../items.ts";
+import { fieldOf, listOf, textOf } from "../../../core/lib/index.ts";
+import type { CertificateItem, ServedCertificate } from "../items.ts";
 import { opaqueId, parseObjectName } from "./names.ts";
 
-type CertificateSummary = Pick<CertificateItem, "hostnames" | "expiresMs">;
+type CertificateSummary = Pick<ServedCertificate, "hostnames" | "validFromMs" | "expiresMs">;
 
 const summaryCache = new WeakMap<TlsCertificate, CertificateSummary>();
 
-/** The certificates that Envoys are sent, once for each Gateway or ListenerSet that uses them. */
-export function* certificateItems({ listenerGroups, ir }: Translation): Generator<CertificateItem> {
+/** The certificates that Envoys are sent or lack, once for each Gateway or ListenerSet that uses them. */
+export function* certificateItems({ listenerGroups, statuses, ir }: Translation): Generator<CertificateItem> {
   function* itemOf(parent: string, secret: string, listeners: readonly string[]): Generator<CertificateItem> {
     const certificate = ir.secrets.get(secret);
     if (certificate === undefined) return;
@@ -18,9 +19,8 @@ export function* certificateItems({ listenerGroups, ir }: Translation): Generato
       type: "certificate",
       id,
       object: parseObjectName(parent),
-      secret,
       listeners,
-      ...summarizeCertificate(certificate),
+      content: { kind: "served", secret, ...summarizeCertificate(certificate) },
     };
   }
   for (const parent of listenerGroups.keys()) {
@@ -29,10 +29,29 @@ export function* certificateItems({ listenerGroups, ir }: Translation): Generato
       const names = listeners.filter(({ certificates }) => certificates.includes(secret)).map(({ name }) => name);
       yield* itemOf(parent, secret, names);
     }
+    yield* unusableCertificates(parent, statuses.get(parent)?.status);
   }
   for (const use of ir.secretUses.keys()) {
     const { proxy, name } = parseResourceUseKey(use);
     if (ir.secretUses.get(use)?.has(proxy)) yield* itemOf(`Gateway ${proxy}`, name, []);
+  }
+}
+
+const unusableReasons = new Set(["InvalidCertificateRef", "InvalidClientCertificateRef", "RefNotPermitted"]);
+
+/** The status of a Gateway reports its client certificate, and that of each listener the listener's certificates. */
+function* unusableCertificates(parent: string, status: unknown): Generator<CertificateItem> {
+  for (const part of [status, ...listOf(fieldOf(status, "listeners"))]) {
+    const refs = listOf(fieldOf(part, "conditions")).find((each) => fieldOf(each, "type") === "ResolvedRefs");
+    if (!unusableReasons.has(textOf(fieldOf(refs, "reason")))) continue;
+    const listeners = part === status ? [] : [textOf(fieldOf(part, "name"))];
+    yield {
+      type: "certificate",
+      id: opaqueId(parent, "", ...listeners),
+      object: parseObjectName(parent),
+      listeners,
+      content: { kind: "unusable", message: textOf(fieldOf(refs, "message")) },
+    };
   }
 }
 
@@ -61,6 +80,7 @@ function readChain(pem: string): CertificateSummary {
   const names = chain[0]?.subjectAltName?.split(", ") ?? [];
   return {
     hostnames: names.filter((name) => name.startsWith("DNS:")).map((name) => name.slice("DNS:".length)),
+    validFromMs: Math.max(...chain.map(({ validFromDate }) => validFromDate.getTime())),
     expiresMs: Math.min(...chain.map(({ validToDate }) => validToDate.getTime())),
   };
 }

@@ -12,7 +12,11 @@ describe("envoyItems()", () => {
     const clients = ["well", "stale"].map((nodeId) => ({ proxy, nodeId, address: "", isCurrent: true, rejected: [] }));
     const behind = ["stale", "lost"].map((nodeId) => ({ proxy, nodeId, lag: `about ${nodeId}` }));
     const items = [
-      ...envoyItems(reconciler, [{ replica: "one", clients, traffic: [], failing: [], unread: 0 }], behind),
+      ...envoyItems(
+        reconciler,
+        [{ replica: "one", clients, traffic: [], failing: [], recentMs: 0, unread: [] }],
+        behind,
+      ),
     ];
     assert.deepEqual(
       items.map(({ name, state, lag }) => [name, state, lag]),

@@ -31,7 +31,7 @@ export function* envoyItems(
   });
   const withoutEnvoy = new Set(ir.proxies.keys());
   const unmatchedLags = new Map(behind.map((each) => [`${each.proxy} ${each.nodeId}`, each]));
-  for (const { replica, clients } of reports)
+  for (const { replica, clients, unread } of reports)
     for (const { proxy, nodeId, isCurrent, rejected: resources } of clients) {
       withoutEnvoy.delete(proxy);
       const object = parseConfigurationKey(proxy);
@@ -47,7 +47,17 @@ export function* envoyItems(
       const lag = unmatchedLags.get(id)?.lag;
       unmatchedLags.delete(id);
       const state = rejected.length > 0 ? "rejected" : isCurrent && lag === undefined ? "current" : "behind";
-      yield { type: "envoy", id, object, name: nodeId, replica, state, rejected, ...(lag !== undefined && { lag }) };
+      yield {
+        type: "envoy",
+        id,
+        object,
+        name: nodeId,
+        replica,
+        state,
+        rejected,
+        ...(lag !== undefined && { lag }),
+        ...(unread.includes(id) && { isSilent: true }),
+      };
     }
   for (const [id, { proxy, nodeId: name, lag }] of unmatchedLags) {
     withoutEnvoy.delete(proxy);

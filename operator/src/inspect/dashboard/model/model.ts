@@ -5,7 +5,7 @@ import { watchChanges } from "../../../core/store/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
 import { checkRunning, type ServedFiles } from "../../check/index.ts";
 import { createDanglingReferences } from "../../overview/index.ts";
-import type { DashboardItem, EnvoyItem, ProblemItem } from "../items.ts";
+import type { DashboardItem, DashboardUpdate, EnvoyItem, ProblemItem } from "../items.ts";
 import { certificateItems } from "./certificates.ts";
 import type { FailingClusters } from "./connections.ts";
 import { envoyItems, type EnvoyLag, trafficItems } from "./envoys.ts";
@@ -29,10 +29,11 @@ export type ModelOptions = {
   readonly logger: Logger;
 };
 
-type DashboardSnapshot = {
+type Coverage = Pick<DashboardUpdate, "gaps" | "recentSeconds">;
+
+type DashboardSnapshot = Coverage & {
   /** The items, in sections. A section stays the same array until it is computed again. */
   readonly sections: readonly (readonly DashboardItem[])[];
-  readonly gaps: readonly string[];
 };
 
 export type DashboardModel = {
@@ -67,11 +68,7 @@ export function createDashboardModel(options: ModelOptions): DashboardModel {
     backends.outdate();
     problems.outdate();
   });
-  let latestReports = {
-    items: [] as readonly DashboardItem[],
-    gaps: [] as readonly string[],
-    atMs: Number.NEGATIVE_INFINITY,
-  };
+  let latestReports = noReports;
   let delayMs = reportIntervalMs;
   let pendingRefresh: Promise<void> | undefined;
 
@@ -93,11 +90,12 @@ export function createDashboardModel(options: ModelOptions): DashboardModel {
       ...(reports.length < replies.length
         ? ["A replica of the operator does not answer: its Envoys are missing."]
         : []),
-      ...(reports.some(({ unread }) => unread > 0)
+      ...(reports.some(({ unread }) => unread.length > 0)
         ? ["Traffic is incomplete: the counters of some Envoys cannot be read."]
         : []),
     ];
-    latestReports = { items, gaps, atMs: performance.now() };
+    const recentSeconds = Math.round(Math.min(...reports.map(({ recentMs }) => recentMs)) / 1_000);
+    latestReports = { items, coverage: { gaps, recentSeconds }, atMs: performance.now() };
     // Reports on many busy routes are slow to collect, so wait four times as long as this took, within bounds.
     delayMs = Math.max(reportIntervalMs, Math.min(4 * (latestReports.atMs - startMs), maxDelayMs));
   }
@@ -110,14 +108,14 @@ export function createDashboardModel(options: ModelOptions): DashboardModel {
       // Not awaited: a slow Envoy must not delay the other items. A later snapshot has the result.
       if (ageMs >= delayMs)
         refreshReports().catch((error: unknown) => logger.error({ err: error }, "the dashboard failed to list Envoys"));
-      const { items, gaps } = ageMs > maxReportAgeMs ? { items: [], gaps: [] } : latestReports;
+      const { items, coverage } = ageMs > maxReportAgeMs ? noReports : latestReports;
       const sections = await reconciler.read(() => [
         topologySection.get(),
         backends.get(),
         problems.get(),
         requests?.items() ?? [],
       ]);
-      return { sections: [...sections, items], gaps };
+      return { sections: [...sections, items], ...coverage };
     },
     envoys: async () => {
       await refreshReports();
@@ -126,6 +124,12 @@ export function createDashboardModel(options: ModelOptions): DashboardModel {
     filesChanged: problems.outdate,
   };
 }
+
+const noReports: { readonly items: readonly DashboardItem[]; readonly coverage: Coverage; readonly atMs: number } = {
+  items: [],
+  coverage: { gaps: [] },
+  atMs: Number.NEGATIVE_INFINITY,
+};
 
 const maxDelayMs = 5_000;
 

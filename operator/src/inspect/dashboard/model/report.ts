@@ -18,8 +18,10 @@ export type ReplicaReport = {
   readonly traffic: readonly (readonly [id: string, traffic: Traffic])[];
   /** The clusters whose connections fail. */
   readonly failing: FailingClusters;
-  /** How many Envoys did not send their counters. */
-  readonly unread: number;
+  /** How far the recent counts of `traffic` reach back. */
+  readonly recentMs: number;
+  /** The Envoys that did not send their counters, each as `proxy nodeId`. */
+  readonly unread: readonly string[];
   /** In a cluster, the requests that the replica's Envoys have logged to it. */
   readonly requests?: readonly RequestItem[];
 };
@@ -43,21 +45,23 @@ export function createReplicaReporter({ replica, clients, scrape, cuts }: Report
   async function report(): Promise<ReplicaReport> {
     const tables = new Map<string, CountTable>([["", truncatedResponseCounts(cuts)]]);
     const connectionCounts = new Map<string, ReturnType<typeof parseConnectionCounts>>();
-    let unread = 0;
+    const unread: string[] = [];
     const clientsToScrape = clients().filter(({ proxy }) => configurationTraits(proxy).isInDashboard);
     await inParallel(clientsToScrape, async (client) => {
       const text = await scrape(client, countersPath);
       const envoy = `${client.proxy} ${client.nodeId}`;
-      if (text === undefined) unread++;
+      if (text === undefined) unread.push(envoy);
       else {
         tables.set(envoy, parseCounters(text, client.proxy));
         connectionCounts.set(envoy, parseConnectionCounts(text));
       }
     });
+    const { traffic, recentMs } = trafficMeter(tables, performance.now());
     return {
       replica,
       clients: clients(),
-      traffic: [...trafficMeter(tables, performance.now())],
+      traffic: [...traffic],
+      recentMs,
       failing: failureMeter(connectionCounts),
       unread,
     };

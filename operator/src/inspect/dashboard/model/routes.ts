@@ -16,10 +16,14 @@ import {
   type Translation,
 } from "../../../gatewayapi/index.ts";
 import {
+  filtersOfRoute,
   type Ir,
+  isSubstituteResponse,
+  keyOfOrigin,
   type RedirectAction,
   type RouteMatch,
   statsNameOf,
+  virtualHostKey,
   type WeightedBackend,
 } from "../../../core/ir/index.ts";
 import type { Reconciler } from "../../../serve/reconcile/index.ts";
@@ -96,7 +100,13 @@ export function* routeItems({ translation, store, xds, statuses }: Reconciler): 
       );
       const causes = failClosedCausesOf(translation, id, index);
       if (answers === undefined && causes.length === 0) return rule;
-      return { ...rule, ...(answers !== undefined && { answers }), ...(causes.length > 0 && { causes }) };
+      const isClosed = causes.length > 0 && isClosedOnAllHosts(translation.ir, parents, key, index);
+      return {
+        ...rule,
+        ...(answers !== undefined && { answers }),
+        ...(causes.length > 0 && { causes }),
+        ...(isClosed && { isClosed }),
+      };
     });
     yield { type: "route", id, object, attachments: attached, rules: rulesWithReplies, ...failure };
   }
@@ -120,6 +130,19 @@ function listenerEffects(
 function failClosedCausesOf({ closedRules }: Translation, route: string, index: number): readonly string[] {
   const ruleItems = closedRules.get(route)?.filter(({ rule }) => rule === `spec.rules[${index}]`) ?? [];
   return [...new Set(ruleItems.map(({ cause }) => cause.message))];
+}
+
+/** Only the virtual hosts can tell: a rule with sound backends is closed there, for example by `requireGuards`. */
+function isClosedOnAllHosts({ virtualHosts }: Ir, parents: AttachmentView["parents"], key: string, index: number) {
+  const served = parents
+    .flatMap(({ listeners }) => listeners)
+    .flatMap(({ routeTable, hosts }) => hosts.map((host) => virtualHosts.get(virtualHostKey(routeTable, host))))
+    .flatMap((host) => host?.routes ?? [])
+    .filter(({ origin }) => origin.field === `spec.rules[${index}]` && keyOfOrigin(origin) === key);
+  return (
+    served.length > 0 &&
+    served.every((route) => isSubstituteResponse(route.action) || filtersOfRoute(route).some(({ causes }) => causes))
+  );
 }
 
 const unattachedReason = (parents: AttachmentView["parents"]): string =>

@@ -21,7 +21,7 @@ describe("traffic rates", () => {
     it(title, () => {
       const meter = createTrafficMeter();
       meter(counted({ one: 100, two: 100 }), 0);
-      assert.equal(meter(counted(envoys), atMs).get("a/b.c/0")?.perSecond, perSecond);
+      assert.equal(meter(counted(envoys), atMs).traffic.get("a/b.c/0")?.perSecond, perSecond);
     });
 });
 
@@ -56,10 +56,18 @@ describe("traffic of a rule", () => {
     );
   });
 
+  it("says how far its recent counts reach back", () => {
+    const meter = createTrafficMeter();
+    assert.deepEqual(
+      [0, 20_000, 60_000, 70_000, 200_000].map((atMs) => meter(new Map(), atMs).recentMs),
+      [0, 20_000, 60_000, 50_000, 0],
+    );
+  });
+
   it("forgets errors after a minute", () => {
     const meter = createTrafficMeter();
     const read = (errors: number, atMs: number) =>
-      meter(new Map([["one", parseCounters(counter(500, "-", errors), "a/gw")]]), atMs).get("a/b/0")?.recent
+      meter(new Map([["one", parseCounters(counter(500, "-", errors), "a/gw")]]), atMs).traffic.get("a/b/0")?.recent
         ?.serverErrors;
     assert.deepEqual(
       [read(9, 0), read(12, 20_000), read(12, 50_000), read(13, 70_000), read(13, 135_000)],

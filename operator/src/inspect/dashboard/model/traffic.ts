@@ -89,12 +89,12 @@ type CounterSample = { readonly atMs: number; readonly seen: CountTable };
 
 /**
  * Returns a function that takes the counts of each Envoy, keyed by the Envoy's name, and sums them up. It compares them
- * with those of its earlier calls to get the current rate and the counts of the last minute.
+ * with those of its earlier calls to get the current rate and the recent counts, which reach `recentMs` back.
  */
 export function createTrafficMeter(): (
   envoys: ReadonlyMap<string, CountTable>,
   nowMs: number,
-) => ReadonlyMap<string, Traffic> {
+) => { readonly traffic: ReadonlyMap<string, Traffic>; readonly recentMs: number } {
   let last: ReadonlyMap<string, CountTable> = new Map();
   /** The samples of the last minute. Each has the counts that have accumulated since the meter started. */
   let samples: readonly CounterSample[] = [];
@@ -119,7 +119,7 @@ export function createTrafficMeter(): (
     const seconds = Math.max(1, (nowMs - rateFrom.atMs) / 1000);
     const countsSince = (sample: CounterSample, id: string) =>
       addCounts(accumulated.get(id) ?? noCounts, sample.seen.get(id) ?? noCounts, -1);
-    return new Map(
+    const traffic = new Map(
       Array.from(total, ([id, counts]) => [
         id,
         {
@@ -129,6 +129,7 @@ export function createTrafficMeter(): (
         },
       ]),
     );
+    return { traffic, recentMs: nowMs - oldest.atMs };
   };
 }
 
