@@ -48,15 +48,6 @@ export function Explain({ tables }: ExplainProps) {
           ask({ ...draft, remark: "" });
         }}
       >
-        <select
-          aria-label="Method"
-          value={method}
-          onChange={({ currentTarget }) => edit({ method: currentTarget.value })}
-        >
-          {[...new Set([...methods, method])].map((each) => (
-            <option key={each}>{each}</option>
-          ))}
-        </select>
         <input
           class="question"
           aria-label="URL, curl command or object"
@@ -67,6 +58,15 @@ export function Explain({ tables }: ExplainProps) {
           // Browsers turn the line breaks of a pasted curl command into spaces.
           onInput={({ currentTarget }) => edit({ line: currentTarget.value.replaceAll(/ \\ +/g, " ") })}
         />
+        <select
+          aria-label="Method"
+          value={method}
+          onChange={({ currentTarget }) => edit({ method: currentTarget.value })}
+        >
+          {[...new Set([...methods, method])].map((each) => (
+            <option key={each}>{each}</option>
+          ))}
+        </select>
         <input
           class="client"
           aria-label="Client's address"
@@ -139,22 +139,24 @@ function LiveAnswer({ query, tables }: ExplainProps & { readonly query: string }
 }
 
 /** An explanation knows only the configuration. That a backend in it takes no connections shows in Envoy's counters. */
-function connectionFailures({ steps }: Explanation, { backend }: Tables): readonly ExplanationStep[] {
+function connectionFailures({ steps }: Explanation, { backend }: Tables): readonly string[] {
   const words = new Set(steps.flatMap(({ text }) => text.split(/[ ,;]/)));
   return [...backend.values()].flatMap(({ id, failing }) => {
     const name = id.replace(/^\w+:/, "");
     if (failing === undefined || !words.has(name)) return [];
-    return { label: "last seen", text: `${failing} connections to ${name} fail`, isProblem: true };
+    return `When last tried, ${failing} connections to ${name} failed.`;
   });
 }
 
 function Answer({ explanation, tables }: ExplainProps & { readonly explanation: Explanation }) {
-  const { summary, place, certainty, on, notes } = explanation;
-  const steps = [...explanation.steps, ...connectionFailures(explanation, tables)];
+  const { summary, place, certainty, on, steps, notes } = explanation;
+  const failures = connectionFailures(explanation, tables);
   const [copied, setCopied] = useState("");
-  const text = [summary, ...steps.map((step) => `  ${step.label}: ${step.text} ${step.place ?? ""}`.trimEnd())].join(
-    "\n",
-  );
+  const text = [
+    summary,
+    ...failures,
+    ...steps.map((step) => `  ${step.label}: ${step.text} ${step.place ?? ""}`.trimEnd()),
+  ].join("\n");
   return (
     <article class="answer">
       <div class="toolbar">
@@ -170,6 +172,11 @@ function Answer({ explanation, tables }: ExplainProps & { readonly explanation: 
           {copied === text ? "Copied" : "Copy"}
         </button>
       </div>
+      {failures.map((failure) => (
+        <p key={failure} class="failure">
+          <State tone="error">{failure}</State>
+        </p>
+      ))}
       <Steps steps={steps} class="steps way" />
       {explanation.kind === "request" ? (
         <OtherRoutes lost={explanation.lost} omitted={explanation.moreLost} />

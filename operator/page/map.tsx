@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import { useMemo, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { useParameter } from "./address.ts";
 import { Filter, Paged, State, Table } from "./controls.tsx";
 import { type Period, periods } from "./figures.tsx";
@@ -18,6 +18,8 @@ export function MapView(props: ViewProps) {
   const [layout, setLayout] = useParameter("layout");
   const [chosenPeriod, setPeriod] = useParameter("period");
   const [unfolded, setUnfolded] = useState<readonly string[]>([]);
+  // An object, so that choosing the same rule again moves the focus again.
+  const [sought, setSought] = useState<{ readonly rule: string }>();
   const isTable = layout === "table";
   // Only the counts since the start include what happened before the page was opened.
   const period: Period = chosenPeriod === "recent" ? "recent" : "all";
@@ -55,8 +57,15 @@ export function MapView(props: ViewProps) {
 
   function choose(rule: string): void {
     setSearch(rule);
-    searchBox.current?.focus();
+    setSought({ rule });
   }
+
+  // The rule's node exists only once the search is rendered, and not at all if it is folded.
+  useLayoutEffect(() => {
+    if (sought === undefined) return;
+    const node = document.querySelector<HTMLElement>(`button:has([data-rule="${CSS.escape(sought.rule)}"])`);
+    (node ?? searchBox.current)?.focus();
+  }, [sought]);
 
   const scene: Scene = { tables, problems, period, unfold };
   const cells = Object.fromEntries(

@@ -128,7 +128,7 @@ function ruleNode(path: Path, end: RuleEnd, { tables, problems, period }: Scene)
     .get(titleOf(object))
     ?.filter(({ field }) => !field.startsWith("spec.rules[") || field.startsWith(`spec.rules[${index}]`));
   const title = (
-    <span class="rule">
+    <span class="rule" data-rule={ruleId(route, rule)}>
       <span title={keyOf(object)}>{keyOf(object)}</span> <code>{rule.matches.join(", ")}</code>
     </span>
   );

@@ -76,7 +76,7 @@ export function Overview({ tables, rules, namespace, period, recentSeconds, hasG
             )
           }
           ranked={failing}
-          note={(each) => causeOf(each, tables)}
+          note={(each) => <span class="why">{causeOf(each, tables)}</span>}
           figure={({ sum }) => [
             <ErrorShare sum={sum} />,
             `${formatNumber(sum.serverErrors)} of ${formatNumber(sum.requests)}`,
@@ -112,7 +112,7 @@ type RankingProps = Pick<OverviewProps, "onChoose"> & {
   readonly remark: ComponentChildren;
   readonly empty: ComponentChildren;
   readonly ranked: readonly Ranked[];
-  readonly note: (rule: Ranked) => string;
+  readonly note: (rule: Ranked) => ComponentChildren;
   readonly figure: (rule: Ranked) => readonly [value: ComponentChildren, basis: string];
 };
 

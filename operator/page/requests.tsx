@@ -40,7 +40,7 @@ function causeOf(request: RequestItem) {
   return (
     <details class="cause">
       <summary>
-        {withCode(reason.text)} <span class="facts">{withCode(reason.field ?? "")}</span>
+        {withCode(reason.text)} {reason.field && <span class="facts">see {withCode(reason.field)}</span>}
       </summary>
       {withCode(reason.cure)}
     </details>

@@ -62,8 +62,9 @@ describe("what the dashboard says in a browser", function () {
   });
 
   /** Loads the page anew, because a mere change of the hash reaches it some time after `goto` has returned. */
-  async function go(hash: string): Promise<void> {
+  async function go(hash: string, width = 1280): Promise<void> {
     await page.goto("about:blank");
+    await page.setViewportSize({ width, height: 720 });
     await page.goto(new URL(hash, shop.link).href);
   }
   const button = (name: string | RegExp) => page.getByRole("button", { name });
@@ -147,7 +148,47 @@ describe("what the dashboard says in a browser", function () {
       await answer(expected);
     }
     await explain("https://down.example.com/r0");
-    await answer("all connections to shop/down:80 fail");
+    await answer("all connections to shop/down:80 failed");
+  });
+
+  it("leads in a narrow window from a failing rule to its cause with Enter alone, and puts the cause first", async () => {
+    for (const layout of ["", "table"]) {
+      await go(`#map?layout=${layout}`, 400);
+      const ranked = failing().getByRole("button", { name: /\/r0 .*connections fail/ });
+      const colourOf = (selector: string) =>
+        page.evaluate<string>(`getComputedStyle(document.querySelector(".ranking ${selector}")).color`);
+      await ranked.waitFor();
+      assert.equal(await colourOf(".why"), await colourOf(".error"));
+      // The second time, the search does not change.
+      for (let round = 0; round < 2; round++) {
+        await ranked.press("Enter");
+        await button("rule r0").and(page.locator(":focus")).waitFor();
+      }
+      await page.keyboard.press("Enter");
+      await answer(/all connections to shop\/down:80 failed.*gateway.*Service shop\/down:80 at/);
+    }
+  });
+
+  it("shows the fields of a narrow question in the order of Tab", async () => {
+    await go("#explain", 400);
+    await page.getByRole("textbox", { name: "URL" }).waitFor();
+    const places = await page.evaluate<readonly { x: number; y: number }[]>(
+      `[...document.querySelector("form").elements].map((each) => each.getBoundingClientRect().toJSON())`,
+    );
+    assert.deepEqual(
+      places,
+      places.toSorted((left, right) => left.y - right.y || left.x - right.x),
+    );
+  });
+
+  it("shows no label without a value in a narrow request, and says what its field is for", async () => {
+    await shop.get("https://shop.example.com/plain");
+    await go("#requests?search=/plain", 400);
+    const reason = row(/\/plain/).locator('[data-column="Reason"]');
+    await reason.waitFor({ state: "attached" });
+    assert.equal(await reason.isVisible(), false);
+    await go("#requests?search=down.example.com/r7", 400);
+    await row(/\/r7/).getByText("see the Service's targetPort").waitFor();
   });
 
   it("changes an open explanation when its route is repaired", async () => {
