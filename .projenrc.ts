@@ -401,6 +401,8 @@ new JsonFile(project, "package.json", {
     workspaces: [...packages.map(({ dir }) => dir), "packaging"],
     scripts,
     devDependencies: pick(
+      "apache-md5",
+      "bcryptjs",
       "@biomejs/biome",
       "@types/luaparse",
       "@types/mocha",

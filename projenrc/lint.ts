@@ -57,7 +57,7 @@ export const lintSettings = {
       rules: { "unicorn/no-invalid-fetch-options": "off", "oxc/no-async-endpoint-handlers": "off" },
     },
     {
-      files: ["oxlint.config.ts", "test/support/reporter.ts", "examples/processor/*.ts"],
+      files: ["oxlint.config.ts", "test/support/reporter.ts", "examples/processor/*.ts", "examples/htpasswd.ts"],
       rules: { "import/no-default-export": "off" },
     },
     // A construct belongs to its scope from the moment it is made.

@@ -21,6 +21,8 @@ const versions = {
   "@types/ws": "8.18.2",
   "axe-core": "4.14.2", // accessibility tests of the dashboard
   ajv: "8.21.0", // tests of explain's JSON schema
+  "apache-md5": "1.1.8", // the example that verifies the hashes of htpasswd
+  bcryptjs: "3.0.3", // the same
   "fast-check": "4.11.0", // property tests; test/oracle draws its recorded inputs with the synchronous `sample`, which 5 lacks
   cdk8s: "2.70.152", // base of constructs and charts
   "cdk8s-plus-28": "2.5.6", // workloads and roles of charts
