@@ -26,14 +26,19 @@ export function formatImportReport(report: ImportReport, format: ReportFormat, i
   const unitsOf = ({ object = "", hosts }: ReportEntry) => (objects ? [object] : hosts);
   const rest = notes.filter((note) => !unitsOf(note).some((each) => known.has(each)));
   // An object has a note for each field, and its row already has its name.
-  const rowNotes = objects
+  const rowNotes: readonly ReportEntry[] = objects
     ? notes.flatMap(({ object = "", ...note }) =>
         isVerbose || note.verdict !== "same" || note.isWaiver ? { ...note, hosts: [object] } : [],
       )
     : notes;
+  const shared = [
+    ...Map.groupBy(rowNotes, ({ topic, verdict, message }) => `${topic} ${verdict} ${message}`).values(),
+  ].filter((same) => new Set(same.flatMap(({ hosts }) => hosts.filter((host) => known.has(host)))).size >= minSharing);
+  const numbers = new Map(shared.flatMap((same, index) => same.map((note) => [note, index + 1])));
   const sections: readonly ReportSection[] = [
     ...[
-      stateSection(unit, states, rowNotes),
+      stateSection(unit, states, rowNotes, numbers),
+      listSection(`Notes of several ${unit}s`, shared.map(describeShared)),
       listSection(
         "Not read",
         report.unreadable.map(({ file, line, message }) => `${file}:${line}: ${message}`),
@@ -57,9 +62,20 @@ const listSection = (title: string, items: readonly string[]): ReportSection => 
   rows: items.map((item) => [item]),
 });
 
-function describeEntry({ topic, verdict, message, object, file, line }: ReportEntry): string {
-  const location = [object, file && `${file}:${line}`].filter(Boolean).join(", ");
-  return `${topic}: ${verdict === "decide" ? "to decide" : verdict}, ${message}${location && ` (${location})`}`;
+const locationOf = ({ object, file, line }: ReportEntry): string =>
+  [object, file && `${file}:${line}`].filter(Boolean).join(", ");
+
+const describe = ({ topic, verdict, message }: ReportEntry, location: string): string =>
+  `${topic}: ${verdict === "decide" ? "to decide" : verdict}, ${message}${location && ` (${location})`}`;
+
+const describeEntry = (entry: ReportEntry): string => describe(entry, locationOf(entry));
+
+/** A note that this many rows have stands once, below the table. */
+const minSharing = 3;
+
+function describeShared(same: readonly ReportEntry[], index: number): string {
+  const locations = [...new Set(same.map(locationOf))].filter(Boolean).join("; ");
+  return same[0] ? `[${index + 1}] ${describe(same[0], locations)}` : "";
 }
 
 const openQuestion = ({ verdict, question }: ReportEntry): readonly string[] =>
@@ -67,7 +83,12 @@ const openQuestion = ({ verdict, question }: ReportEntry): readonly string[] =>
     ? []
     : [`${question.id}: ${Object.keys(question.choices).join(" | ")}`];
 
-function stateSection(unit: string, hosts: readonly HostRow[], notes: readonly ReportEntry[]): ReportSection {
+function stateSection(
+  unit: string,
+  hosts: readonly HostRow[],
+  notes: readonly ReportEntry[],
+  numbers: ReadonlyMap<ReportEntry, number>,
+): ReportSection {
   const count = (wanted: HostRow["state"]) => hosts.filter(({ state }) => state === wanted).length;
   const [ready, differing, open, blocked] = [count("ready"), count("differs"), count("decide"), count("blocked")];
   const byHost = Map.groupBy(
@@ -94,11 +115,15 @@ function stateSection(unit: string, hosts: readonly HostRow[], notes: readonly R
         ...(blocked > 0 ? [`${blocked} ${blocked === 1 ? "is" : "are"} blocked`] : []),
       ].join(", ") + rest,
     columns: [unit, "state", "notes"],
-    rows: hosts.flatMap(({ host, state }) =>
-      (byHost.get(host)?.map(({ note }) => describeEntry(note)) ?? [""]).map((text, index) =>
-        index === 0 ? [host, state, text] : ["", "", text],
-      ),
-    ),
+    rows: hosts.flatMap(({ host, state }) => {
+      const all = byHost.get(host)?.map(({ note }) => note) ?? [];
+      const seen = [...new Set(all.flatMap((note) => numbers.get(note) ?? []))].toSorted((a, b) => a - b);
+      const [first = "", ...others] = [
+        ...all.filter((note) => !numbers.has(note)).map(describeEntry),
+        ...(seen.length > 0 ? [`see ${seen.map((number) => `[${number}]`).join(" ")}`] : []),
+      ];
+      return [[host, state, first], ...others.map((text) => ["", "", text])];
+    }),
   };
 }
 
