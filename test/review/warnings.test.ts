@@ -314,6 +314,8 @@ const cors = (origin: string, allowCredentials = true) =>
 const corsFilter = (matcher: object) =>
   opaque("cors", "CorsPolicy", { allowOriginStringMatch: [matcher], allowCredentials: true });
 
+const gatewayLimit = onGateway("limit", { localRateLimit: { requests: 1, per: "1h" } });
+
 describeRule("refused-preflight", {
   "a Gateway's login": [gateway + onGateway("login", { jwt }) + cors("https://a.io")],
   "a listener's login before its allowlist": [
@@ -326,6 +328,11 @@ describeRule("refused-preflight", {
       onGateway("cors", corsFilter({ exact: "https://a.io" })) +
       cors("https://a.io"),
   ],
+  "a Gateway's limit": [gateway + gatewayLimit + cors("https://a.io"), /a 429 of .*edge\/limit, lacks the rule's CORS/],
+  "a Gateway's limit with a cors filter": [
+    gateway + gatewayLimit + onGateway("cors", corsFilter({ exact: "https://a.io" })) + cors("https://a.io"),
+  ],
+  "a Gateway's limit without CORS": [gateway + gatewayLimit + shop(rule("/"))],
   "a login that excepts OPTIONS": [excepting({ methods: ["OPTIONS"] }) + cors("https://a.io")],
 });
 
@@ -808,7 +815,7 @@ const trusting = (...additionalOrigins: readonly object[]) =>
   ) +
   shop(rule("/", "app", ["csrf"]));
 
-describeRule("no-effect", {
+describeRule("futile-setting", {
   "a trusted origin with a scheme": [
     trusting({ exact: "a.io" }, { exact: "https://a.io" }, { safeRegex: { regex: "^https?://.*" } }),
     /additionalOrigins\[1\] never matches.*\n.*additionalOrigins\[2\] never matches/,

@@ -41,7 +41,7 @@ describe("a list of credentials", function () {
   const sha = "{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=";
   const apr1 = "$apr1$salt$VEpBc9VHGUKwI9.yg13Iu0";
   const users = (name: string, ...lines: readonly string[]) =>
-    guarded(name, { basicAuth: { usersFrom: { name } } }, { ".htpasswd": lines.join("\n") });
+    guarded(name, { basicAuth: { usersFrom: { name } } }, { ".htpasswd": lines.join("\r") });
   users("mixed", `ann:${sha}`, `bob:${apr1}`, `eve:$2y$05$${"a".repeat(53)}`, `bob:${sha}`);
   users("unread", `bob:${apr1}`);
   const logIn = async (host: string, user: string) =>

@@ -71,7 +71,7 @@ export const warningRules = {
   "open-credential": "Unauthenticated clients can use a backend's credential, because the rule has no guard.",
   "refused-challenge": "A listener's guard refuses the ACME challenges by which certificates are issued.",
   "refused-preflight":
-    "A listener's authentication filter refuses preflights before the rule's CORS policy can answer them.",
+    "A listener's authentication filter or limit refuses requests before the rule's CORS policy applies.",
   "any-origin": "A CORS policy lets every site read responses with a user's credentials.",
   "literal-star": "A policy admits by a value with `*`, which is literal text there.",
   "rewritten-path": "A rule rewrites a path that a policy admits to one that it refuses.",
@@ -83,7 +83,7 @@ export const warningRules = {
     "A header modifier has an Envoy variable, or a header's value has `$1`. It is sent as literal text.",
   "fixed-header": "A script changes a header that it may not change, so its requests get 500.",
   "unused-settings": "Nothing refers to a MeshConfig in the operator's namespace, while the class refers to another.",
-  "futile-setting": "A setting for connections cannot take effect on its backend or Gateway.",
+  "futile-setting": "A setting cannot take effect on its backend, Gateway or filter.",
   "hindered-filter": "A setting in `clients` keeps a filter from working as usual.",
   "unknown-acknowledgement": "The annotation `gatewright.dev/acknowledge` names a warning that does not exist.",
   "unused-for-udp": "A ServicePolicy targets a port for UDP, on which it has no effect.",

@@ -15,7 +15,7 @@ export const csrf = envoyFilter({
     fromBinary(CsrfPolicySchema, value).additionalOrigins.flatMap(({ matchPattern: { value: pattern } }, index) => {
       const text = typeof pattern === "object" ? ("regex" in pattern ? pattern.regex : "") : (pattern ?? "");
       const message = `additionalOrigins[${index}] never matches: Envoy compares only an origin's host and port, so leave out the scheme`;
-      return /^\^?https?\??:\\?\/\\?\/[^|]*$/.test(text) ? { rule: "no-effect", message } : [];
+      return /^\^?https?\??:\\?\/\\?\/[^|]*$/.test(text) ? { rule: "futile-setting", message } : [];
     }),
   replay: (_, { method }) =>
     ["POST", "PUT", "DELETE", "PATCH"].includes(method)

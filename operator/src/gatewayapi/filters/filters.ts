@@ -105,6 +105,8 @@ function counterSecretOf(
   return { counterSecret: digest.slice(0, 24) };
 }
 
+const warningsOf = ({ warnings }: RecordingValueReader) => (warnings.length > 0 ? { warnings } : {});
+
 function acknowledgementsOf(metadata: HTTPFilter["metadata"]) {
   const acknowledged = acknowledgedBy({ metadata });
   return acknowledged.length > 0 ? { acknowledged } : {};
@@ -144,7 +146,7 @@ export function translateFilter(
     ...(isAlwaysAllowed && { typed: true as const }),
     ...(except.length > 0 && { except }),
     ...(acknowledged.length > 0 && { acknowledged }),
-    ...(values.warnings.length > 0 && { warnings: values.warnings }),
+    ...warningsOf(values),
   } as const;
   const secret = counterSecretOf(filter, metadata, values);
   if (form.typed && !knownFilters.has(filter))

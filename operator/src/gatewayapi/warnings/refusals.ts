@@ -20,6 +20,7 @@ import {
   guardContextOf,
   hasCorsPolicy,
   isForAcmeChallenges,
+  loginAfterPreflights,
   preflightObstacleOf,
   weakestEffect,
 } from "../../access/index.ts";
@@ -73,6 +74,20 @@ export function* refusedPreflightWarnings(host: VirtualHost): Generator<HostWarn
   const { login, addressGuard } = preflightObstacleOf(host) ?? {};
   if (login === undefined || addressGuard === undefined) return;
   const message = `the rule's CORS policy cannot answer preflights, which have no credentials: the listener's authentication filter, HTTPFilter ${keyOfOrigin(login.origin)}, refuses them first; list HTTPFilter ${keyOfOrigin(addressGuard.origin)} before that filter`;
+  for (const route of host.routes)
+    if (isUserWrittenRule(route) && hasCorsPolicy(route))
+      yield hostWarning(route.origin, warningOf("refused-preflight", message, route.origin.field));
+}
+
+/** A browser shows a response without CORS headers to no script, so an app cannot tell a 429 from a broken network. */
+export function* hiddenLimitWarnings(host: VirtualHost): Generator<HostWarning> {
+  const { filters = [] } = host;
+  const at = filters.findIndex((each) => traitsOf(each).limit !== undefined);
+  const limit = filters[at]?.origin;
+  if (limit === undefined || !host.routes.some(hasCorsPolicy)) return;
+  const login = loginAfterPreflights(host);
+  if (filters.slice(0, at).some((each) => each === login || traitsOf(each).isCors)) return;
+  const message = `a 429 of the listener's limit, HTTPFilter ${keyOfOrigin(limit)}, lacks the rule's CORS headers, so browsers hide it; give the listener a cors filter before that limit`;
   for (const route of host.routes)
     if (isUserWrittenRule(route) && hasCorsPolicy(route))
       yield hostWarning(route.origin, warningOf("refused-preflight", message, route.origin.field));

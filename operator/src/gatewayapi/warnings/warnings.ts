@@ -29,7 +29,12 @@ import { warningsOnHosts } from "./lost-matches.ts";
 import { pathCaseWarnings } from "./path-case.ts";
 import { createPruningWarnings } from "./pruned-guards.ts";
 import { redirectLoopWarnings } from "./redirect-loops.ts";
-import { ineffectiveExceptions, refusedAcmeWarnings, refusedPreflightWarnings } from "./refusals.ts";
+import {
+  hiddenLimitWarnings,
+  ineffectiveExceptions,
+  refusedAcmeWarnings,
+  refusedPreflightWarnings,
+} from "./refusals.ts";
 import { createRuleWarnings } from "./rule-mistakes.ts";
 import type { WarningSources } from "./sources.ts";
 
@@ -56,6 +61,7 @@ const hostChecks = [
   plaintextPasswordWarnings,
   refusedAcmeWarnings,
   refusedPreflightWarnings,
+  hiddenLimitWarnings,
   ineffectiveExceptions,
   unlistedHostWarnings,
   earlyHashWarnings,
