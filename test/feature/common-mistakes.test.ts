@@ -20,7 +20,6 @@ const mistakes = {
     "GRPCRoute",
     "rules: [{sessionPersistence: {cookieConfig: {}, cookie: {}}}]",
   ),
-  "run envsubst first": object("HTTPRoute", `hostnames: ["a.\${DOMAIN}"]`),
   "omit it to match all hosts": gateway('protocol: HTTP, hostname: "*"'),
   "protocol http is not supported; write HTTP": gateway("protocol: http"),
   "ConfigMaps have group": object("ReferenceGrant", "from: [{group: a, kind: A, namespace: a}], to: [{kind: Secret}]"),
@@ -47,6 +46,12 @@ describe("common mistakes in manifests", function () {
       assert.equal(await runCli(["check", "-", "-o", "json"], io), 1);
       assert.ok(io.written().includes(message), io.written());
     });
+
+  it("translate says: run envsubst first", async () => {
+    const io = captureIo(object("HTTPRoute", `hostnames: ["a.\${DOMAIN}"]`));
+    await runCli(["translate", "-"], io);
+    assert.match(io.complaints(), /run envsubst first/);
+  });
 
   it("an incomplete owner does not keep a Gateway in a file from being served, nor from being validated", async () => {
     const translate = (listener: string) => runCli(["translate", "-"], captureIo(gateway(listener, owned)));

@@ -1,12 +1,12 @@
 // Every example that the Gateway API ships: it is read without a complaint, its routes are accepted, and Envoy accepts the result.
 import assert from "node:assert/strict";
-import { readdir } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runWithGo } from "../../codegen/src/go/go.ts";
 import { translateObjects } from "../../operator/src/commands/cli/translation.ts";
 import { silentLogger } from "../../operator/src/core/lib/index.ts";
-import { loadFiles } from "../../operator/src/cluster/source/index.ts";
+import { loadText } from "../../operator/src/cluster/source/index.ts";
 import type { Change, StoredKind, StoredKinds } from "../../operator/src/core/store/index.ts";
 import { staticConfig } from "../../operator/src/xds/index.ts";
 import { changesOf } from "../e2e/support/control-plane.ts";
@@ -160,7 +160,7 @@ describe("the Gateway API's examples", function () {
   it("are read without a complaint, and their routes are accepted", async () => {
     const failures: string[] = [];
     for (const file of files) {
-      const { changes: read, problems } = await loadFiles([join(root, file)]);
+      const { changes: read, problems } = loadText(file, await readFile(join(root, file)));
       const changes = read.map(withParent);
       for (const { severity, message } of problems)
         if (severity === "error" && message !== outdated[file]) failures.push(`${file}: ${message}`);

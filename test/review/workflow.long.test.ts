@@ -18,7 +18,7 @@ describe("the workflow of the guide to GitOps", function () {
   it("passes a new image tag", () => assert.match(review(site("2") + login), /^0 ### No request changes/));
 
   it("fails for a deleted login, with both reports", () =>
-    assert.match(review(site("1")), /^1 ### .*lost guard: 1[^]*admin\.late-domain[^]*Not allowed: 1/));
+    assert.match(review(site("1")), /^1 ### .*lost guard: 1[^]*admin\.\$\{DOMAIN\}[^]*Not allowed: 1/));
 
   it("fails if an open route moves to another Gateway", () => {
     const at = (name: string) =>

@@ -91,7 +91,7 @@ describe("gatewright check", () => {
         "chart/Chart.yaml": "apiVersion: v2\nname: app\n",
         "chart/templates/route.yaml": `${gatewayApi}kind: HTTPRoute\nmetadata: {name: "{{ .Release.Name }}"}\n`,
         "prod/app.yaml": good,
-        "prod/kustomization.yaml": "patches: [{path: route.yaml}]\n",
+        "prod/kustomization.yaml": "resources: [https://example.com/app]\npatches: [{path: route.yaml}]\n",
         "prod/namespace.yaml": "apiVersion: v1\nkind: Namespace\nmetadata: {name: _}\n",
         "prod/route.yaml": `${gatewayApi}kind: HTTPRoute\nmetadata: {name: app}\n`,
       });

@@ -20,6 +20,7 @@ import {
   readStream,
 } from "../../cluster/source/index.ts";
 import type { Change } from "../../core/store/index.ts";
+import { classifyFiles, collectInputs, sortAndDeduplicate, withRenderedText } from "../../inspect/check/index.ts";
 import type { Io } from "./io.ts";
 
 export type LoadedManifests =
@@ -45,8 +46,21 @@ export async function loadManifests(
   const message = pathsProblem(paths);
   if (message !== undefined) return { kind: "unreadable", message };
   const parts: LoadedFiles[] = [];
+  const renderedTexts = new Map<string, Uint8Array>();
   const texts: { readonly name: string; readonly bytes: Uint8Array }[] = [];
-  if (files.length > 0) parts.push(await loadFiles(files));
+  if (files.length > 0) {
+    const read = await collectInputs(files, io.readStdin);
+    if (read.kind === "unreadable") return read;
+    const { manifests, warnings } = classifyFiles(read.inputs);
+    const inputs = manifests.filter(({ rendered, unrendered }) => rendered ?? !unrendered).map(withRenderedText);
+    const loaded = loadFiles(inputs.flatMap((input) => ("values" in input ? [] : input)));
+    // What is not rendered may hold a guard, so the result must not look complete.
+    const unseen = sortAndDeduplicate(warnings).map(
+      (each) => ({ severity: "error", file: each.file, message: each.message }) as const,
+    );
+    parts.push({ ...loaded, problems: [...unseen, ...loaded.problems] });
+    for (const input of inputs) if (input.rendered && "bytes" in input) renderedTexts.set(input.name, input.bytes);
+  }
   for (const path of streams) {
     const bytes = await readStream(path).catch((error: unknown) => error);
     if (!Buffer.isBuffer(bytes)) return { kind: "unreadable", message: `${path} cannot be read: ${String(bytes)}` };
@@ -69,7 +83,7 @@ export async function loadManifests(
     problems: parts.flatMap(({ problems }) => problemsOfFiles(problems)),
     locate: createFieldLocator(
       (kind, key) => parts.map((part) => part.place(kind, key)).findLast(Boolean),
-      new Map(texts.map(({ name, bytes }) => [name, bytes])),
+      new Map([...renderedTexts, ...texts.map(({ name, bytes }) => [name, bytes] as const)]),
     ),
     place: (kind, key) => parts.map((part) => createFileLocator(part)(kind, key)).find((place) => place !== undefined),
   };

@@ -1,7 +1,7 @@
 // Reads the YAML files that options name.
 import { decode, parseDocument, splitDocuments } from "../../cluster/source/index.ts";
 import { isFields } from "../../core/lib/index.ts";
-import { collectInputs, type PlaceholderValues } from "../../inspect/check/index.ts";
+import { readPaths, type PlaceholderValues } from "../../inspect/check/index.ts";
 import type { Io } from "./io.ts";
 
 /** The message is for the user. */
@@ -11,7 +11,7 @@ export class OptionFileError extends Error {
 
 /** The documents of a file, without the empty ones. */
 export async function readDocuments(path: string, io: Io): Promise<readonly unknown[]> {
-  const read = await collectInputs([path], io.readStdin);
+  const read = await readPaths([path], io.readStdin);
   if (read.kind === "unreadable") throw new OptionFileError(read.message);
   const [input] = read.inputs;
   if (input !== undefined && "message" in input) throw new OptionFileError(`${input.name}: ${input.message}`);
@@ -22,6 +22,9 @@ export async function readDocuments(path: string, io: Io): Promise<readonly unkn
     const parsed = parseDocument(document);
     if (parsed.kind !== "value")
       throw new OptionFileError(`${path}:${document.linesBefore + parsed.line}: ${parsed.message}`);
+    // Such a line is read as one text, and the message about the file's form would not say why.
+    if (typeof parsed.value === "string" && /[:-]\u00A0/.test(parsed.value))
+      throw new OptionFileError(`${path}: it has a no-break space, U+00A0, instead of a space`);
     return parsed.value === null || parsed.value === undefined ? [] : [parsed.value];
   });
 }

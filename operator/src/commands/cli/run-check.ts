@@ -15,6 +15,7 @@ import {
 } from "../../inspect/check/index.ts";
 import { type ApiServer, ApiUnreachableError, checkApiServer, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { printable, printableLines } from "../../core/lib/index.ts";
+import { checkWithSamples } from "./check-with-samples.ts";
 import { connectForCommand } from "./connect-command.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { OptionFileError, readPlaceholderValues } from "./option-files.ts";
@@ -100,7 +101,9 @@ async function checkPaths(
     nowMs: Date.now(),
     values: await readPlaceholderValues(options.values, io),
   };
-  const checked = options.envoy ? await checkWithLocalEnvoy(read.inputs, settings, io) : check(read.inputs, settings);
+  const checked = await checkWithSamples(read.inputs, settings, (each) =>
+    options.envoy ? checkWithLocalEnvoy(read.inputs, each, io) : check(read.inputs, each),
+  );
   if (checked === undefined) return exitCodes.failed;
   if (checked.objects.length === 0 && checked.findings.length === 0) {
     io.err(

@@ -1,5 +1,5 @@
 // Runs `gatewright import`, which converts from ingress-nginx or Envoy Gateway, and prints its report.
-import { collectInputs } from "../../inspect/check/index.ts";
+import { collectInputs, withRenderedText } from "../../inspect/check/index.ts";
 import {
   formatImportReport,
   hasIngress,
@@ -61,7 +61,7 @@ async function run(paths: readonly string[], flags: ImportCommandOptions, io: Io
   // Stop if a file cannot be read: otherwise hosts would lack rules and guards, and the output folder would lose files.
   const unreadable = read.inputs.flatMap((input) => ("message" in input ? `${input.name}: ${input.message}` : []));
   if (unreadable.length > 0) throw new ImportError([...unreadable, "nothing is imported"].join("\n"));
-  return runImport(parseInputs(read.inputs), options);
+  return runImport(parseInputs(read.inputs.map(withRenderedText)), options);
 }
 
 async function readClusterInput(options: ImportCommandOptions, io: Io): Promise<ImportInput> {

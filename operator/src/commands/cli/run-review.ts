@@ -1,5 +1,6 @@
 // Runs the two review commands: `gatewright diff`, which compares how two versions of manifests treat requests, and
 // `gatewright exposure`, which lists what is served and what protects it.
+import { filled, lookupIn } from "@gatewright/crd-types/internal";
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { printable, printableJson } from "../../core/lib/index.ts";
 import { collectInputs, type Input } from "../../inspect/check/index.ts";
@@ -26,6 +27,7 @@ import {
   sourceFromInputs,
   translateVersion,
   translateVersions,
+  withPlaceholders,
 } from "../../inspect/review/index.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { OptionFileError, readAcceptedInputs, readDocuments, readPlaceholderValues } from "./option-files.ts";
@@ -71,7 +73,7 @@ export const runDiff = (paths: readonly string[], options: DiffOptions, io: Io):
     const sides = await readBothSources(paths, options, settings, io);
     const result = diff(translateVersions(sides, settings), options.maxClasses);
     const format = { text: diffAsText, markdown: diffAsMarkdown, json: printableJson }[options.output];
-    io.out(format(withGapAdvice(result), options.all));
+    io.out(format(withPlaceholders(withGapAdvice(result), sides[1].samples), options.all));
     const { failOn = ["any"] } = options;
     const fails = Object.keys(result.counts).some((kind) => failOn.includes(kind) || failOn.includes("any"));
     if (!fails && "cannot-say" in result.counts && !failOn.includes("none"))
@@ -116,10 +118,11 @@ export const runExposure = (paths: readonly string[], options: ExposureOptions, 
     const source = hasClusterOption(options)
       ? sourceFromCluster(await readCluster(options, io))
       : readSource(await readInputs(paths, io), settings);
-    const result = computeExposure(translateVersion(source, settings), options.maxClasses, allowed, options.strict);
+    const entries = allowed && filled(allowed, lookupIn(source.samples ?? {}));
+    const result = computeExposure(translateVersion(source, settings), options.maxClasses, entries, options.strict);
     io.out(
       { text: exposureAsText, markdown: exposureAsMarkdown, json: printableJson }[options.output](
-        withGapAdvice(result),
+        withPlaceholders(withGapAdvice(result), source.samples),
       ),
     );
     return result.notAllowed !== undefined && result.notAllowed.length + result.gaps.length > 0;

@@ -1,7 +1,7 @@
 // Runs `gatewright import`, which migrates from ingress-nginx or Envoy Gateway: reads the user's decisions, converts,
 // writes the manifests, tests them in a real Envoy (`--prove`), and returns the report.
 import { join } from "node:path";
-import { collectInputs, type Input } from "../../inspect/check/index.ts";
+import { readPaths, type Input } from "../../inspect/check/index.ts";
 import { resolveSupportedEnvoy } from "../../serve/envoy/index.ts";
 import { defaultGatewayNamespace } from "./convert/gateway.ts";
 import { hasEnvoyGateway, importEnvoyGateway } from "./envoy-gateway/import.ts";
@@ -205,7 +205,7 @@ export async function replaySavedProbes(folder: string, options: ImportRunOption
 }
 
 async function readFolder(folder: string): Promise<readonly Input[]> {
-  const read = await collectInputs([folder], async () => new Uint8Array());
+  const read = await readPaths([folder], async () => new Uint8Array());
   if (read.kind === "unreadable") throw new ImportError(read.message);
   return read.inputs;
 }

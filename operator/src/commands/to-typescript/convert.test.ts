@@ -261,15 +261,16 @@ describe("convert()", () => {
       assert.match(findings.join("\n"), finding);
     });
 
-  it("names the files of a folder that it skips, and skips no broken manifest", () => {
+  it("names the files of a folder that it skips, and gives no app without a broken guard", () => {
     const inFolder = (text: string) =>
       convertToTypescript(
         [gateway, text].map((each, index) => ({ name: `${index}.yaml`, bytes: Buffer.from(each), isFound: true })),
         0,
       );
     assert.deepEqual(inFolder("replicas: 2\n").notes, ["1.yaml was skipped: it contains no complete object"]);
-    const { text, result } = inFolder("apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: a\n");
-    assert.equal(text, undefined);
+    const { text, result, notes } = inFolder("apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: a\n");
+    assert.match(`${notes.join()} ${text}`, /the app lacks the objects that cannot be parsed.*Gateway/s);
+    assert.equal(inFolder("apiVersion: config.aether.io/v1\nkind: HTTPFilter\nmetadata: {name: a\n").text, undefined);
     assert.partialDeepStrictEqual(result.findings, [{ file: "1.yaml", severity: "error", rule: "yaml" }]);
   });
 

@@ -8,13 +8,21 @@
 import { unquotedNumberMessage, unquotedNumbersIn } from "@gatewright/constructs/internal";
 import { formatPath, type Path } from "@gatewright/crd-types/schema";
 import { decodeLeniently } from "@gatewright/crd-types/text";
-import { fieldsOf } from "../../core/lib/index.ts";
-import { check, type CheckResult, type Finding, type Input, sortAndDeduplicate } from "../../inspect/check/index.ts";
+import { fieldsOf, more } from "../../core/lib/index.ts";
+import {
+  check,
+  type CheckResult,
+  classifyFiles,
+  type Finding,
+  type Input,
+  mentionsOwnGroup,
+  sortAndDeduplicate,
+} from "../../inspect/check/index.ts";
 import { writeApp } from "./app.ts";
 import { findUnsafeIntegerPath, prepareManifest } from "./manifest.ts";
 
 export type TypescriptConversion = {
-  /** The app. Undefined if it would lack a part of the input. */
+  /** The app. Undefined if it would lack a named file, or an object of the Gateway API or ours. */
   readonly text: string | undefined;
   /** What `check` has read, with the findings that concern the conversion. */
   readonly result: CheckResult;
@@ -41,7 +49,10 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
   } as const;
   const checked = check(inputs, settings);
   const parsedFiles = new Set(checked.objects.map(({ document }) => document.file));
-  const skipped = inputs.filter(({ name, isFound }) => isFound && !parsedFiles.has(name));
+  const { templates } = classifyFiles(inputs);
+  const skipped = inputs.filter(
+    ({ name, isFound, rendered }) => isFound && !rendered && !parsedFiles.has(name) && !templates.has(name),
+  );
   // In a folder, `check` skips a broken file unless it has a kind that Gatewright serves. The app needs all kinds.
   const skippedFileFindings = check(skipped.flatMap(asManifest), settings).findings.filter(
     ({ rule }) => rule === "yaml",
@@ -78,7 +89,16 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
         ),
       ),
   ];
-  if (objects.length === 0 || readFindings.some(isError)) return failWith(readFindings);
+  // An app that lacked a route or a guard would be dangerous. Other broken files of a repository need not stop it.
+  const dispensable = new Set(
+    inputs.flatMap((input) =>
+      input.isFound && "bytes" in input && !mentionsOwnGroup(decodeLeniently(input.bytes)) ? input.name : [],
+    ),
+  );
+  const { unparsed = [], fatal = [] } = Object.groupBy(readFindings.filter(isError), ({ rule, file }) =>
+    rule === "yaml" && dispensable.has(file) ? "unparsed" : "fatal",
+  );
+  if (objects.length === 0 || fatal.length > 0) return failWith(readFindings);
 
   const sources = objects.map((object) => ({
     object,
@@ -87,7 +107,7 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
   }));
   const errors = [
     ...checked.findings.filter((finding) => isError(finding) && finding.rule !== "duplicate-object"),
-    ...duplicateFindings(objects),
+    ...duplicateFindings(objects, checked.findings),
   ];
   const { text, failed } = writeApp(sources, { hasErrors: errors.length > 0 });
   if (failed.length > 0)
@@ -138,6 +158,7 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
       Object.keys({ ...fieldsOf(value["data"]), ...fieldsOf(value["stringData"]) }).length > 0,
   );
   const notes = [
+    ...(unparsed.length > 0 ? ["the app lacks the objects that cannot be parsed"] : []),
     ...(errors.length > 0
       ? ["the manifests have errors, so the app acknowledges them; otherwise its synthesis would fail"]
       : []),
@@ -145,7 +166,13 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
       ? ["the app leaves out what the cluster sets, such as status and uid"]
       : []),
     ...(hasSecrets ? ["the app contains the values of Secrets; remove them before you commit it"] : []),
-    ...skipped.map(({ name }) => `${name} was skipped: it contains no complete object`),
+    ...skipped
+      .slice(0, 1)
+      .map(({ name }) =>
+        skipped.length === 1
+          ? `${name} was skipped: it contains no complete object`
+          : `${name} and ${more(skipped.length - 1, "file")} were skipped: they contain no complete object`,
+      ),
   ];
   return {
     text,
@@ -162,7 +189,14 @@ function asManifest(input: Input): readonly Input[] {
 }
 
 /** `check` tolerates duplicates in folders that are applied separately. Within one app, every duplicate is an error. */
-const duplicateFindings = (objects: readonly CheckedObject[]): readonly Finding[] =>
+function duplicateFindings(objects: readonly CheckedObject[], findings: readonly Finding[]): readonly Finding[] {
+  const ofInstallations = findings.find(({ rule, severity }) => rule === "duplicate-object" && severity === "warning");
+  if (ofInstallations === undefined) return eachDuplicate(objects);
+  const message = "the folder seems to hold several installations, and the app has the objects of all";
+  return [{ ...ofInstallations, severity: "error", message }];
+}
+
+const eachDuplicate = (objects: readonly CheckedObject[]): readonly Finding[] =>
   [
     ...Map.groupBy(objects, ({ group, kind, namespace, name }) =>
       JSON.stringify([group, kind, namespace, name]),

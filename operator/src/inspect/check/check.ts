@@ -17,6 +17,8 @@ import type { WrittenObject } from "./documents.ts";
 import { reportAndStubReferences } from "./missing-references.ts";
 import { reportDanglingReferences } from "./dangling-references.ts";
 import { checkForeignPolicies } from "./foreign-policies.ts";
+import { withEachCauseOnce } from "./causes.ts";
+import { secretGeneratedBy } from "./generated-secrets.ts";
 import { type Input, readInputs } from "./read.ts";
 import { createFindingReporter } from "./reporter.ts";
 import { createFindingCollector } from "./collector.ts";
@@ -42,6 +44,8 @@ export type CheckOptions = {
   readonly existing?: ReadonlySet<string>;
   /** The values of placeholders. With them, defaults are filled in too. */
   readonly values?: PlaceholderValues["values"];
+  /** Made-up values for the other placeholders. */
+  readonly samples?: PlaceholderValues["samples"];
 };
 
 export type CheckResult = {
@@ -105,10 +109,13 @@ function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModul
     objects.map((each) => [`${each.document.file} ${formatIdentity(each)}`, each.value]),
   );
   const result = (): CheckResult => ({
-    findings: sortAndDeduplicate(
-      collector
-        .findings()
-        .filter((each) => isUnacknowledged(each, objectsByIdentity.get(`${each.file} ${formatIdentity(each)}`))),
+    findings: withEachCauseOnce(
+      sortAndDeduplicate(
+        collector
+          .findings()
+          .filter((each) => isUnacknowledged(each, objectsByIdentity.get(`${each.file} ${formatIdentity(each)}`))),
+      ),
+      { inputs, objects, isComplete },
     ),
     objects,
     files: inputs.length - skipped,
@@ -128,7 +135,7 @@ function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModul
     written,
     isComplete,
     mayAllowMore: mayHaveMeshConfig,
-    existing: options.existing,
+    existing: new Set([...(options.existing ?? []), ...objects.flatMap((each) => secretGeneratedBy(each) ?? [])]),
   });
   for (const [name, { kind, value }] of written)
     for (const problem of unknownAcknowledgements(value))
@@ -138,7 +145,7 @@ function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModul
   const assumedClass = written.has(`GatewayClass ${gatewayClass}`)
     ? []
     : [createGatewayClass(gatewayClass, controllerName)];
-  const presentObjects = [...assumedClass, ...changes];
+  const presentObjects = [...assumedClass, ...changes.map((change) => withoutForeignParameters(change, isWritten))];
   const assumed = assumeMissingParents(presentObjects, {
     controllerName,
     className: gatewayClass,
@@ -167,6 +174,15 @@ function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModul
   for (const finding of checkForeignPolicies({ foreign, objects }, translated, assumed.names)) collector.add(finding);
   reportDanglingReferences(presentObjects, { reporter, controllerName, isComplete });
   return { result, written, rendered: translationRun };
+}
+
+/** A Gateway of an unknown class whose parameters are no MeshConfig belongs to another controller, which reads them. */
+function withoutForeignParameters(change: Change, isWritten: (kind: string, key: string) => boolean): Change {
+  const { key, object } = change;
+  if (object?.kind !== "Gateway" || isWritten("GatewayClass", object.spec.gatewayClassName)) return change;
+  const { infrastructure, ...spec } = object.spec;
+  const isForeign = (infrastructure?.parametersRef?.kind ?? "MeshConfig") !== "MeshConfig";
+  return isForeign ? { kind: object.kind, key, object: { ...object, spec } } : change;
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Path } from "@gatewright/crd-types/schema";
 import { createLocator } from "../../cluster/source/index.ts";
+import type { AppliedFolder } from "./input.ts";
 
 /** A document of a file, with the positions of its fields. */
 export type ManifestDocument = {
@@ -42,6 +43,10 @@ export type WrittenObject = {
   /** The path in the document; the object may be an item of a List. */
   readonly path: Path;
   readonly value: Readonly<Record<string, unknown>>;
+  /** Set if kustomize has made `value`. */
+  readonly installation?: AppliedFolder;
+  /** Set if the cluster may get it in another form, or not at all. It is validated, but not translated. */
+  readonly isUnrendered?: true;
   /** The object with its placeholders, if `value` has samples for them. */
   readonly unsampled?: Readonly<Record<string, unknown>>;
   /** The names of the placeholders in the spec as it is written, with or without values. */

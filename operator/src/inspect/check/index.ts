@@ -3,7 +3,10 @@ export { check, checkWithEnvoy, type CheckOptions, type CheckResult, translateIn
 export { closedBypassesOf } from "./closed-bypasses.ts";
 export { type Finding, sortAndDeduplicate } from "./finding.ts";
 export { formatCheckSummary, formatFindings, type OutputFormat, outputFormats } from "./formats/index.ts";
-export { collectInputs } from "./inputs.ts";
+export { collectInputs, readPaths } from "./inputs.ts";
+export { classifyFiles, mentionsOwnGroup } from "./folder.ts";
+export { withRenderedText } from "./rendered.ts";
+export { secretGeneratedBy } from "./generated-secrets.ts";
 export { checkRunning, type ServedFiles } from "./running.ts";
 export { createDocument } from "./documents.ts";
 export { type Input, objectsInDocument } from "./read.ts";

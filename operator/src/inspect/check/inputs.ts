@@ -18,8 +18,19 @@ export type CollectedInputs =
   /** Nothing can be checked: there is no such file. */
   | { readonly kind: "unreadable"; readonly message: string };
 
-/** Reads files, folders (recursively), standard input for `-`, and process substitutions such as `<(command)`. */
+/** Reads the paths of a command, and builds the kustomizations in its folders. */
 export async function collectInputs(
+  paths: readonly string[],
+  readStdin: () => Promise<Uint8Array>,
+): Promise<CollectedInputs> {
+  const collected = await readPaths(paths, readStdin);
+  if (collected.kind === "unreadable" || !collected.inputs.some(({ isFound }) => isFound)) return collected;
+  const { withKustomizations } = await import("./kustomize/index.ts");
+  return { kind: "inputs", inputs: await withKustomizations(collected.inputs, readFound) };
+}
+
+/** Reads files, folders (recursively), standard input for `-`, and process substitutions such as `<(command)`. */
+export async function readPaths(
   paths: readonly string[],
   readStdin: () => Promise<Uint8Array>,
 ): Promise<CollectedInputs> {
@@ -44,9 +55,14 @@ async function readPath(path: string): Promise<readonly Input[]> {
   if (statSync(path).isFile()) return [await readInput(path, readFileWithinLimit)];
   const { files, failures } = await listFolder(path);
   const inputs: Input[] = failures.map(({ path: name, message }) => ({ name, message }));
-  for (const file of files) inputs.push({ ...(await readInput(file, readFileWithinLimit)), isFound: true });
+  for (const file of files) inputs.push(await readFound(file));
   return inputs;
 }
+
+const readFound = async (file: string): Promise<Input> => ({
+  ...(await readInput(file, readFileWithinLimit)),
+  isFound: true,
+});
 
 async function readInput(name: string, read: (path: string) => Promise<Uint8Array | undefined>): Promise<Input> {
   try {

@@ -34,7 +34,8 @@ import {
 } from "./documents.ts";
 import { type Finding, noObject, type ObjectIdentity } from "./finding.ts";
 import { type ClassifiedFiles, classifyFiles } from "./folder.ts";
-import type { Input } from "./input.ts";
+import type { Input, RenderedObject } from "./input.ts";
+import { withSourceDocuments } from "./rendered.ts";
 import { replacementHint, withWellFormedHash } from "./istio.ts";
 import type { RuleId } from "../../core/ir/index.ts";
 import type { ClusterKinds, KnownKind } from "./cluster-kinds.ts";
@@ -88,6 +89,9 @@ function createReader(
   const firstByIdentity = new Map<string, IdentifiedObject>();
   const foreign: ReadObjects["foreign"][number][] = [];
   const filesFromFolders = new Set(manifests.flatMap(({ name, isFound }) => (isFound ? name : [])));
+  const unrenderedFiles = new Set(
+    manifests.flatMap(({ name, rendered, unrendered }) => (unrendered && !rendered ? name : [])),
+  );
   let passedOver = 0;
 
   function readFile(input: Input): void {
@@ -103,7 +107,13 @@ function createReader(
     const parts = splitDocuments(text);
     const countError = objectCountProblem(parts.length);
     if (countError !== undefined) return reportFileError("file", countError);
+    if (input.rendered) return readRendered(file, parts, input.rendered);
     for (const part of parts) readDocument(file, part);
+  }
+
+  function readRendered(file: string, parts: readonly DocumentText[], rendered: readonly RenderedObject[]): void {
+    for (const { value, installation, part } of withSourceDocuments(rendered, parts))
+      readObject(createDocument(file, part.text, part.linesBefore), value, [], { installation });
   }
 
   function readValues(file: string, values: readonly unknown[]): void {
@@ -131,14 +141,21 @@ function createReader(
     for (const { value, path } of objectsInDocument(parsed.value)) readObject(document, value, path);
   }
 
-  function readObject(document: ManifestDocument, value: unknown, path: Path): void {
+  function readObject(document: ManifestDocument, value: unknown, path: Path, more = {}): void {
     if (!isFields(value) || textOf(value["apiVersion"]) === "" || textOf(value["kind"]) === "") {
       // Report why the value is not an object.
       for (const problem of readObjects(value, path).problems) reportAt(document, noObject, [], problem);
       return;
     }
     const applied = asApplied(value, placeholders);
-    const object: IdentifiedObject = { document, path, ...applied, ...identityOfObject(applied.value) };
+    const object: IdentifiedObject = {
+      document,
+      path,
+      ...applied,
+      ...identityOfObject(applied.value),
+      ...more,
+      ...(unrenderedFiles.has(document.file) && { isUnrendered: true }),
+    };
     objects.push(object);
     const definition = parseCrd(value);
     if (definition?.kind === "definition") crdsByKind.set(`${definition.group}/${definition.of}`, definition);
@@ -207,7 +224,7 @@ function createReader(
     }
     const key = object.namespace === "" ? object.name : `${object.namespace}/${object.name}`;
     const name = `${object.kind} ${key}`;
-    if (written.has(name)) return;
+    if (written.has(name) || object.isUnrendered) return;
     written.set(name, object);
     // The object exists, and a stub supplies its data.
     if (object.unknownData !== undefined) return;
@@ -233,18 +250,18 @@ function createReader(
     const { document, path } = object;
     const isFound = filesFromFolders.has(document.file);
     const stored = storedKindOf(textOf(object.value["apiVersion"]), object.kind);
-    if (object.name === "" || (isFound && stored === undefined)) return;
+    if (object.name === "" || object.isUnrendered || (isFound && stored === undefined)) return;
     const name = [object.group, object.kind, object.namespace, object.name].join(" ");
     const first = firstByIdentity.get(name);
     if (first === undefined) return void firstByIdentity.set(name, object);
     const at = first.document.locate(first.path);
     const message = `duplicate of the object in ${first.document.file}:${at.line}`;
-    const files = [first.document.file, document.file];
-    const getsNamespace = object.group === "" && !fieldsOf(object.value["metadata"])["namespace"];
-    const mayDiffer = isFound && new Set(files.map(dirname)).size > 1 && (getsNamespace || files.some(isKustomized));
-    const problem = { severity: mayDiffer ? "warning" : "error", rule: "duplicate-object", message } as const;
-    const advice = mayDiffer ? "only the first is translated; check each installation by itself" : undefined;
-    reportAt(document, object, path, { ...problem, path: [] }, advice);
+    const isApart = first.installation?.file !== object.installation?.file || first.document.file !== document.file;
+    const [one, other] = [first, object].map((each) => each.installation?.folder ?? dirname(each.document.file));
+    const severity = isFound && isApart ? "warning" : "error";
+    const example = one === other ? document.file : other;
+    const advice = severity === "warning" ? `check each installation by itself, such as ${example}` : undefined;
+    reportAt(document, object, path, { severity, rule: "duplicate-object", message, path: [] }, advice);
   }
 
   /** Whether a Namespace has a placeholder without letters or digits as its name, which a kustomization replaces. */

@@ -1,6 +1,7 @@
 // Finds gaps: the parts of the input whose effect `diff` and `exposure` cannot see, such as invalid files or detached
 // routes. If these were not reported, an empty report would be read as "no change".
 import { hash } from "node:crypto";
+import { dirname } from "node:path";
 import { deepEqual, fieldAt, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../../core/lib/index.ts";
 import { isStoredKind, storeKeyOf } from "../../core/store/index.ts";
 import { disallowedFilterProblems } from "../../gatewayapi/index.ts";
@@ -21,7 +22,10 @@ const refOf = ({ kind, namespace, name }: Pick<Finding, "kind" | "namespace" | "
 const contentHashOf = (input: Input): string | undefined =>
   "bytes" in input ? hash("sha256", input.bytes) : undefined;
 
-/** The findings that leave an object or a file out. A second copy of an object counts only if it differs. */
+/**
+ * The findings that leave an object or a file out. A second copy of an object counts only if it differs, or if it is a
+ * route of another installation, which may have other guards.
+ */
 function findSkippedInputFindings({ manifests }: ReviewVersion): readonly Finding[] {
   const found = (manifests?.findings ?? []).filter(
     ({ severity, rule, kind }) =>
@@ -31,7 +35,12 @@ function findSkippedInputFindings({ manifests }: ReviewVersion): readonly Findin
   const copies = Map.groupBy((found.length > 0 && manifests?.objects) || [], (object) => kindAndKey(refOf(object)));
   return found.filter((finding) => {
     if (finding.rule !== "duplicate-object") return true;
-    const [first, ...others] = (copies.get(kindAndKey(refOf(finding))) ?? []).map(({ value, unknownData }) => [
+    const all = copies.get(kindAndKey(refOf(finding))) ?? [];
+    const installations = new Set(
+      all.map(({ installation, document }) => installation?.file ?? dirname(document.file)),
+    );
+    if (finding.kind.endsWith("Route") && installations.size > 1) return true;
+    const [first, ...others] = all.map(({ value, unknownData }) => [
       omit(value, "metadata status"),
       Object.entries(fieldsOf(fieldOf(value["metadata"], "labels"))).filter(([key]) => !key.includes(".fluxcd.")),
       unknownData,
@@ -312,6 +321,7 @@ export function assumptionNotes(version: ReviewVersion, other?: ReviewVersion): 
       names.filter(hasUnknownData),
       (list) => `Encrypted, filled in later or invalid, and assumed to have valid data: ${list}.`,
     ),
+    ...note(version.foreignParameters, (list) => `The parameters of another controller are ignored: ${list}.`),
     ...(manifests?.foreignPolicies || other?.manifests?.foreignPolicies
       ? [
           "Policies of other implementations have no effect in Gatewright, so this report ignores them; gatewright check lists them.",

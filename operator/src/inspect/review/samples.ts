@@ -2,6 +2,7 @@
 import {
   chooseForms,
   filled,
+  formatPlaceholder,
   type Forms,
   lookupIn,
   sampleOf,
@@ -57,8 +58,23 @@ function createSourceReader(
   );
   const samples = options.samples ?? chooseSampleValues([...sourcesWithoutSamples.values()], options);
   return (inputs) =>
-    (Object.keys(samples).length === 0 && sourcesWithoutSamples.get(inputs)) ||
-    sourceFromInputs(inputs, { values, samples });
+    (Object.keys(samples).length === 0 && sourcesWithoutSamples.get(inputs)) || {
+      ...sourceFromInputs(inputs, { values, samples }),
+      samples,
+    };
+}
+
+/** Puts the placeholders back into a report. A sample such as a port stays, since it may also stand for itself. */
+export function withPlaceholders<Report>(report: Report, samples: Values = {}): Report {
+  const names = new Map(Object.entries(samples).map(([name, sample]) => [String(sample), formatPlaceholder(name)]));
+  const texts = [...names.keys()].filter((text) => text.includes("late-")).toSorted((a, b) => b.length - a.length);
+  if (texts.length === 0) return report;
+  // `late-1` is also a part of names such as `template-1`.
+  const patternOf = (text: string) => (/^late-\d+$/.test(text) ? `(?<![a-z])${text}(?!\\d)` : RegExp.escape(text));
+  const pattern = new RegExp(texts.map(patternOf).join("|"), "g");
+  return JSON.parse(JSON.stringify(report), (_, value: unknown) =>
+    typeof value === "string" ? value.replaceAll(pattern, (text) => names.get(text) ?? text) : value,
+  );
 }
 
 export const readSource = (inputs: readonly Input[], options: ReviewOptions): ReviewSource =>

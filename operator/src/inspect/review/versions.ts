@@ -8,6 +8,7 @@ import { type Input, type Manifests, type PlaceholderValues, readManifests, tran
 import { type ObjectFieldRef, withDefaultClass } from "../overview/index.ts";
 import type { Configuration } from "../request-classes/index.ts";
 import { kindAndKey, stubMissingObjects } from "./assumptions.ts";
+import { withoutForeignParameters } from "./foreign-parameters.ts";
 
 /** The input cannot be reviewed; the message is for the user. */
 export class ReviewError extends Error {
@@ -49,6 +50,8 @@ export type ReviewSource = {
   readonly changes: readonly Change[];
   readonly manifests?: Manifests;
   readonly cluster?: ClusterObjects;
+  /** The made-up values of its placeholders. */
+  readonly samples?: PlaceholderValues["samples"];
 };
 
 export type ReviewVersion = ReviewSource & {
@@ -61,6 +64,8 @@ export type ReviewVersion = ReviewSource & {
   /** Whether no object can be missing from the input. */
   readonly isComplete: boolean;
   readonly accepted: readonly string[];
+  /** Another controller's parameters, which are ignored, each as `kind name`. */
+  readonly foreignParameters: readonly string[];
 };
 
 export function sourceFromInputs(inputs: readonly Input[], placeholderValues?: PlaceholderValues): ReviewSource {
@@ -118,7 +123,8 @@ function createTranslator(sources: readonly ReviewSource[], options: ReviewOptio
     const stubsForSource = stubs.filter(
       (each) => !withUnknownData.has(kindAndKey(each)) || source.manifests?.written.get(kindAndKey(each))?.unknownData,
     );
-    const translated = translateOnce([...defaultClass, ...stubsForSource, ...source.changes], {
+    const own = withoutForeignParameters(source.changes, controllerName);
+    const translated = translateOnce([...defaultClass, ...stubsForSource, ...own.changes], {
       controllerName,
       rootNamespace,
       nowMs: Date.now(),
@@ -137,6 +143,7 @@ function createTranslator(sources: readonly ReviewSource[], options: ReviewOptio
       assumed,
       isComplete: options.isComplete || cluster !== undefined,
       accepted: options.accepted ?? [],
+      foreignParameters: own.ignored,
     };
   };
 }
@@ -157,7 +164,7 @@ export function requireGateways(versions: readonly ReviewVersion[]): void {
   );
   if (error !== undefined) {
     const hint = error.message.includes("${") ? "; give the variable a value" : "";
-    throw new ReviewError(`${error.file}:${error.line}: ${error.message}${hint}`);
+    throw new ReviewError(`${error.file}:${error.line}: ${error.field && `${error.field}: `}${error.message}${hint}`);
   }
   const kinds = new Set(versions.flatMap(({ changes }) => changes.map(({ kind }) => kind)));
   if (!kinds.has("Gateway") && [...kinds].some((kind) => kind.endsWith("Route")))

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { execFileSync } from "node:child_process";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { chmod, link, mkdir, rename, rm, symlink, writeFile } from "node:fs/promises";
@@ -10,6 +11,7 @@ import { temporaryFolder } from "../../../../../test/support/temporary-folder.ts
 import { type Clock, silentLogger, systemClock } from "../../../core/lib/index.ts";
 import type { Change } from "../../../core/store/index.ts";
 import { createFileSource, type FileSource } from "./file-source.ts";
+import { listFolder } from "./list-files.ts";
 import { loadFiles } from "./load-files.ts";
 import type { SourceProblem } from "./problem.ts";
 
@@ -577,7 +579,8 @@ describe("createFileSource()", function () {
           await opened.reload();
         }
         await opened.close();
-        const fresh = await loadFiles([folder]);
+        const { files } = await listFolder(folder);
+        const fresh = loadFiles(files.map((file) => ({ name: file, bytes: readFileSync(file) })));
         const plain = (object: NonNullable<Change["object"]>) => ({
           ...object,
           metadata: { ...object.metadata, generation: undefined },

@@ -1,8 +1,6 @@
-import { silentLogger } from "../../../core/lib/index.ts";
 import type { Change } from "../../../core/store/index.ts";
 import { createFileCatalog } from "./catalog.ts";
-import { type FileContent, type FilePosition, readFileContent } from "./file-content.ts";
-import { createFileSource } from "./file-source.ts";
+import { type FileContent, type FilePosition, readFileContent, unreadableContent } from "./file-content.ts";
 import type { SourceProblem } from "./problem.ts";
 
 export type LoadedFiles = {
@@ -12,28 +10,19 @@ export type LoadedFiles = {
   readonly place: (kind: string, key: string) => FilePosition | undefined;
 };
 
-/** Reads files and folders once. */
-export async function loadFiles(paths: readonly string[]): Promise<LoadedFiles> {
-  const changes: Change[] = [];
-  const source = createFileSource({
-    paths,
-    logger: silentLogger,
-    watch: false,
-    onChanges: (some) => changes.push(...some),
-    onProblems: () => undefined,
-  });
-  await source.start();
-  await source.close();
-  return { changes, problems: source.problems(), place: source.place };
-}
+/** A file's bytes, or why it cannot be read. */
+type ReadFile = { readonly name: string } & ({ readonly bytes: Uint8Array } | { readonly message: string });
 
-/** Reads text that is not in a file, such as standard input; problems show `name` as the file. */
-export function loadText(name: string, bytes: Uint8Array): LoadedFiles {
+export function loadFiles(files: readonly ReadFile[]): LoadedFiles {
   const catalog = createFileCatalog();
-  catalog.put(name, readFileContent(name, bytes));
+  for (const { name, ...file } of files)
+    catalog.put(name, "bytes" in file ? readFileContent(name, file.bytes) : unreadableContent(name, file.message));
   const changes = catalog.take();
   return { changes, problems: catalog.problems(), place: catalog.place };
 }
+
+/** Reads text that is not in a file, such as standard input; problems show `name` as the file. */
+export const loadText = (name: string, bytes: Uint8Array): LoadedFiles => loadFiles([{ name, bytes }]);
 
 /** A version of a text. `accept` puts it into effect, and returns the changes since the last accepted version. */
 type TextVersion = { readonly problems: readonly SourceProblem[]; readonly accept: () => readonly Change[] };

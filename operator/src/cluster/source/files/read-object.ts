@@ -175,10 +175,13 @@ function unsupportedKindProblems(
 ): readonly ObjectProblem[] {
   const group = groupOf(apiVersion);
   const policy = readForeignPolicy(value);
+  const at = { object: displayName(kind, value), path: [...path, "kind"] };
+  if (group === "networking.x-k8s.io" && /^(Gateway(Class)?|\w+Route)$/.test(kind)) {
+    const message = `${group} is the Gateway API's former group; rewrite the object for gateway.networking.k8s.io/v1`;
+    return [{ ...at, severity: "error", rule: "unknown-kind", message }];
+  }
   // Istio's group is reported even without a target, because a WasmPlugin applies without one.
   if (!ownGroups.has(group) && group !== storedKinds.TrafficExtension.group && policy === undefined) return [];
-  const object = displayName(kind, value);
-  const at = { object, path: [...path, "kind"] };
   return ownGroups.has(group) && findKindInGroup(group, kind) === undefined
     ? [{ ...at, severity: "error", rule: "unknown-kind", message: `${group} has no kind ${kind}` }]
     : [

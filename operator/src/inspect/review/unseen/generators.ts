@@ -106,8 +106,11 @@ export function generatorsIn(version: ReviewVersion): ReturnType<typeof indexGen
   return known;
 }
 
+/** All kustomizations have the same title. */
+const identityOf = (each: InputObject): string => (each.name === "" ? each.document.file : objectTitle(each));
+
 export const unrenderedGeneratorGaps = (version: ReviewVersion): readonly ReviewGap[] =>
-  [...new Map(generatorsIn(version).unrendered.map((each) => [objectTitle(each), each])).values()].map((each) =>
+  [...new Map(generatorsIn(version).unrendered.map((each) => [identityOf(each), each])).values()].map((each) =>
     gapForObject(each, "it may generate routes or guards, and its output is not in the input"),
   );
 

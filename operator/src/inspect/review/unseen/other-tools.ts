@@ -2,7 +2,8 @@
 import { hash } from "node:crypto";
 import { basename, dirname, sep } from "node:path";
 import { readForeignPolicy } from "../../../cluster/source/index.ts";
-import { fieldOf, textOf } from "../../../core/lib/index.ts";
+import { textOf } from "../../../core/lib/index.ts";
+import { secretGeneratedBy } from "../../check/index.ts";
 import { findReferences } from "../../overview/index.ts";
 import { mapPair, type Pair } from "../../request-classes/index.ts";
 import { kindAndKey } from "../assumptions.ts";
@@ -12,17 +13,9 @@ import { dataRefsOfInvalidFilters } from "../unusable-data.ts";
 import type { ReviewVersion } from "../versions.ts";
 import { differingObjects, gapForObject, type InputObject, inputObjects, isTranslated, objectTitle } from "./entry.ts";
 
-/** The kinds from which operators make a Secret: of Sealed Secrets, External Secrets, Vault, 1Password and cert-manager. */
-const secretGeneratorKinds = /^((Sealed|External|Vault(Static|Dynamic|PKI))Secret|OnePasswordItem|Certificate)$/;
-
 /** The objects from which an operator generates a Secret that a version refers to, but that the files lack. */
 const secretGenerators = ({ manifests, assumed }: ReviewVersion): readonly InputObject[] =>
-  (manifests?.objects ?? []).filter(({ kind, namespace, name, value: { spec } }) => {
-    if (!secretGeneratorKinds.test(kind)) return false;
-    const target = fieldOf(spec, "target") ?? fieldOf(spec, "destination");
-    const secretName = textOf(fieldOf(target, "name") ?? fieldOf(spec, "secretName")) || name;
-    return assumed.has(`Secret ${namespace || "default"}/${secretName}`);
-  });
+  (manifests?.objects ?? []).filter((each) => assumed.has(secretGeneratedBy(each) ?? ""));
 
 const foreignPolicies = ({ manifests }: ReviewVersion): readonly InputObject[] =>
   (manifests?.foreignPolicies ? manifests.objects : []).filter(
@@ -67,7 +60,9 @@ function templateFilesByHash({ manifests }: ReviewVersion): ReadonlyMap<string, 
     !read.has(name) && roots.some((root) => root === `.${sep}` || name.startsWith(root));
   return new Map(
     inputs.flatMap((input) =>
-      "bytes" in input && isSource(input.name) ? [[hash("sha256", input.bytes), input.name] as const] : [],
+      "bytes" in input && !input.rendered && isSource(input.name)
+        ? [[hash("sha256", input.bytes), input.name] as const]
+        : [],
     ),
   );
 }
@@ -91,6 +86,10 @@ export function otherToolEditGaps(versions: Pair<ReviewVersion>, known: readonly
     ...toGaps(
       differingObjects(versions, secretGenerators),
       "it differs, so the Secret that is generated from it may differ too",
+    ),
+    ...toGaps(
+      differingObjects(versions, (version) => inputObjects(version).filter(({ isUnrendered }) => isUnrendered)),
+      "it differs, and is not rendered: compare the rendered manifests",
     ),
     ...toGaps(policies, "it differs, and belongs to another implementation"),
     ...files.flatMap((file) =>
