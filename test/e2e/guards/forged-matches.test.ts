@@ -28,6 +28,7 @@ describe("a match on a header that a filter sets at only one listener", function
   };
   route("both", "X-User");
   route("named", "x-user", { parentRefs: ["staff", "www"].map((sectionName) => ({ name: "gw", sectionName })) });
+  route("only", "x-user", { parentRefs: [{ name: "gw", sectionName: "staff" }] });
   route("meant", "x-user", {}, { "gatewright.dev/acknowledge": "open-at-listener" });
   route("canary", "x-canary");
 
@@ -50,6 +51,11 @@ describe("a match on a header that a filter sets at only one listener", function
   it("says so in the route's status", async () => {
     const advice = /matches on x-user, which a filter sets at listener staff.* name both listeners/;
     assert.match(JSON.stringify(await cases.status("HTTPRoute", "both")), advice);
+  });
+
+  it("is not at the other listener if the route follows that advice", async () => {
+    const login = { authorization: `Basic ${btoa("ann:secret")}` };
+    assert.deepEqual([await answerAt("www", "/only", forged), await answerAt("staff", "/only", login)], [404, "other"]);
   });
 
   it("is served if the route names the listener, or acknowledges it", async () => {

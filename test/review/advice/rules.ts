@@ -61,9 +61,6 @@ const verifying = gatewayWith([listener("HTTP", 80), listener("HTTPS", 443)], {
   tls: { frontend: { default: { validation } } },
 });
 const twoPorts = gatewayWith([listener("HTTPS", 443), listener("HTTPS", 8443)]);
-const naming = { basicAuth: { ...basicAuth.basicAuth, forwardUserHeader: "x-user" } };
-const namingAtOne = twoPorts + onGateway("one", naming, "https-443") + onGateway("two", basicAuth, "https-8443");
-const ofAnn = [rule({ headers: [{ name: "x-user", value: "ann" }] })];
 
 const excepting = (entry: object, spec: object = basicAuth) =>
   gateway + onGateway("login", { ...spec, except: [entry] });
@@ -187,10 +184,6 @@ export const ruleCases = {
   },
   "open-at-listener": {
     "a guard at one port": atTwoListeners(twoPorts),
-    "a header that one listener sets": {
-      warned: namingAtOne + shopAt([], ofAnn),
-      followed: { [onlyAt("https-443")]: namingAtOne + shopAt(["https-443"], ofAnn) },
-    },
   },
   "open-exception": {
     "a route without a guard": {
