@@ -192,7 +192,7 @@ export function examine(
       (each) => isError(each) && /^(schema|cel|metadata|unknown-field|unserved-version)$/.test(each.rule),
     );
 
-  const unchecked = (): readonly Note[] => [
+  const unchecked = once((): readonly Note[] => [
     ...listed(
       "late-value",
       sampled.late,
@@ -210,7 +210,7 @@ export function examine(
       namesOf(invalid().filter((each) => !isOwn(each) && each.name !== "")),
       (list) => `these have invalid objects, which are left out: ${list}`,
     ),
-  ];
+  ]);
   const assumed = () =>
     listed(
       "surroundings",

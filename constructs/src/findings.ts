@@ -16,6 +16,7 @@ import { render } from "./rendered.ts";
 import type { Problem } from "./resolve.ts";
 import { type Cluster, clusterNameOf } from "./settings.ts";
 import { asWritten, unwrittenObjects } from "./written.ts";
+import { whileUnchanged } from "./unchanged.ts";
 
 const acknowledged = new WeakMap<IConstruct, Set<string>>();
 
@@ -40,7 +41,9 @@ const isUnannotated = ({ construct, severity, rule }: ConstructProblem): boolean
  * The problems of one cluster that are not acknowledged. The examination is undefined if the cluster's objects cannot
  * be read.
  */
-export function problemsIn(cluster: Cluster): {
+export const problemsIn = (cluster: Cluster) => whileUnchanged(() => findProblems(cluster));
+
+function findProblems(cluster: Cluster): {
   readonly problems: readonly ConstructProblem[];
   readonly examination?: Examination;
 } {
@@ -134,7 +137,9 @@ export type Report = {
 const hasStrictSetting = ({ settings: { strict } }: Cluster): boolean => strict === true || strict === "all";
 
 /** Checks each of these clusters of an app. What several clusters have in common is reported once. */
-export function reportOn(clusters: readonly Cluster[]): Report {
+export const reportOn = (clusters: readonly Cluster[]): Report => whileUnchanged(() => buildReport(clusters));
+
+function buildReport(clusters: readonly Cluster[]): Report {
   const results = clusters.map((cluster) => ({ cluster, ...problemsIn(cluster) }));
   const found = results.flatMap(({ cluster, problems }) => problems.map((problem) => ({ cluster, problem })));
   const alike = Map.groupBy(found, ({ problem }) => `${problem.construct.node.path} ${describeProblem(problem)}`);

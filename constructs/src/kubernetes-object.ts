@@ -11,6 +11,7 @@ import { type Resolution, resolve } from "./resolve.ts";
 import { settingsKey } from "./settings.ts";
 import type { Referable, Struct } from "./shapes.ts";
 import { validateOnce } from "./synthesis.ts";
+import { onceWhileUnchanged, whileUnchanged } from "./unchanged.ts";
 
 /** The fields that an author sets: all but those that the construct or the cluster fills in. */
 export type ObjectProps<Manifest> = Omit<Manifest, "apiVersion" | "kind" | "metadata" | "status"> & {
@@ -31,8 +32,9 @@ export function watchObjects(watcher: (object: ApiObject) => void): void {
 }
 
 /** The spec that an object has now, with its references and their problems. */
-export const resolutionOf = (object: object): Resolution =>
-  resolvers.get(object)?.() ?? { value: undefined, problems: [], uses: [] };
+export const resolutionOf = onceWhileUnchanged(
+  (object: object): Resolution => resolvers.get(object)?.() ?? { value: undefined, problems: [], uses: [] },
+);
 
 /** The spec that was passed to an object, with its constructs and late values unresolved. */
 export const givenSpecOf = (object: object): unknown => givenSpecs.get(object);
@@ -89,7 +91,7 @@ export abstract class KubernetesObject<
           takesAnyKind: this.node.tryGetContext(settingsKey) === false,
           isPortable: isPortable(apiVersion),
         }));
-    const resolved = resolveSpec && { spec: Lazy.any({ produce: () => resolveSpec().value }) };
+    const resolved = resolveSpec && { spec: Lazy.any({ produce: () => resolutionOf(this).value }) };
     super(scope, id, { ...props, ...resolved, ...namedBySigner(scope, id, kind, props), apiVersion, kind });
     this.#props = props;
     givenSpecs.set(this, spec);
@@ -108,6 +110,10 @@ export abstract class KubernetesObject<
   }
 
   override toJson(): ReturnType<ApiObject["toJson"]> {
+    return whileUnchanged(() => this.#write());
+  }
+
+  #write(): ReturnType<ApiObject["toJson"]> {
     const failure = (problems: readonly string[], cause?: unknown) =>
       new TypeError(problems.map((problem) => `[${this.node.path}] ${problem}`).join("\n"), { cause });
     const errors = errorsOf(this);
@@ -115,7 +121,7 @@ export abstract class KubernetesObject<
     try {
       const manifest = super.toJson();
       dropOwnPorts(manifest);
-      restoreNulls(manifest, () => resolvers.get(this)?.().value ?? givenSpecOf(this));
+      restoreNulls(manifest, () => resolutionOf(this).value ?? givenSpecOf(this));
       return manifest;
     } catch (error) {
       // cdk8s does not name the field when it meets a value that it cannot write.

@@ -1,6 +1,6 @@
 // Checks an app whose objects have late values: placeholders such as `${DOMAIN}`, which Flux or Helm fills in later. It
 // substitutes sample values, and keeps only the findings that do not depend on the samples.
-import { checkObjects, type Finding } from "@gatewright/check";
+import type { Finding } from "@gatewright/check";
 import {
   chooseForms,
   filled,
@@ -18,6 +18,7 @@ import {
   type Values,
 } from "@gatewright/crd-types/internal";
 import { entriesIn, textAt } from "./json.ts";
+import { checkOnce } from "./last-check.ts";
 import { contentOf, idOf, type Input, namespaceOf, placeOf } from "./rendered.ts";
 
 const fillInput = ({ rendered, options }: Input, lookup: Lookup): Input => ({
@@ -57,7 +58,7 @@ export function withSamples(given: Input, order: readonly string[] = []): Sample
       sampleOf(forms, name, 1 + names.indexOf(name) + (varied.includes(name) ? names.length : 0));
   const check = (forms: Forms, varied?: readonly string[]) => {
     const { rendered, options } = fillInput(input, samples(forms, varied));
-    return checkObjects(rendered, options);
+    return checkOnce(rendered, options);
   };
   const { chosen, found } = chooseForms(uses, check);
   const result = fillInput(input, samples(chosen));

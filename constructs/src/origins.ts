@@ -5,6 +5,7 @@ import { ApiObject } from "cdk8s";
 import { Construct } from "constructs";
 import { rejectField } from "./options.ts";
 import type { NamedObject } from "./shapes.ts";
+import { manifestOf } from "./unchanged.ts";
 
 export type Origin = {
   readonly group: string;
@@ -71,7 +72,7 @@ export function productOf({ apiVersion, kind, metadata, spec }: Manifest): Origi
 export function originOf(source: NamedObject): Origin {
   const { apiGroup, kind, name } = source;
   const [group, object] = [apiGroup === "core" ? "" : apiGroup, apiObjectOf(source)];
-  const product = object && `${group}/${kind}` in products ? productOf(object.toJson()) : undefined;
+  const product = object && `${group}/${kind}` in products ? productOf(manifestOf(object)) : undefined;
   if (product !== undefined) return { ...product, source, isProduct: true };
   // cdk8s gives a chart's namespace to all its objects.
   const isGlobal = findKindInGroup(group, kind)?.scope === "Cluster";

@@ -2,6 +2,7 @@
 import type { Protocol } from "@gatewright/crd-types/core/v1";
 import { Lazy } from "cdk8s";
 import type { Origin } from "./origins.ts";
+import { manifestOf } from "./unchanged.ts";
 
 export type Port = { readonly port: number; readonly name?: string; readonly protocol?: Protocol };
 
@@ -9,7 +10,7 @@ export type Port = { readonly port: number; readonly name?: string; readonly pro
 export function portsOf({ source, object }: Origin): readonly Port[] {
   const ported: { readonly name: string; readonly ports?: readonly Port[] } | undefined = source;
   if (ported?.ports !== undefined) return ported.ports;
-  const { ports = [], port } = object?.toJson().spec ?? {};
+  const { ports = [], port } = (object && manifestOf(object).spec) ?? {};
   return port === undefined ? ports : [{ port: port.number }];
 }
 

@@ -3,6 +3,7 @@ import type { CheckOptions, Finding } from "@gatewright/check";
 import { findKind } from "@gatewright/crd-types";
 import type { ApiObject } from "cdk8s";
 import type { Manifest } from "./origins.ts";
+import { manifestOf } from "./unchanged.ts";
 
 /** The name of an app's object is the path of its construct. */
 export type Rendered = { readonly name: string; readonly object: Manifest };
@@ -10,7 +11,7 @@ export type Rendered = { readonly name: string; readonly object: Manifest };
 /** All that the checks get of one cluster. */
 export type Input = { readonly rendered: readonly Rendered[]; readonly options: CheckOptions };
 
-export const render = (object: ApiObject): Rendered => ({ name: object.node.path, object: object.toJson() });
+export const render = (object: ApiObject): Rendered => ({ name: object.node.path, object: manifestOf(object) });
 
 export const namespaceOf = ({ object }: Rendered): string => object.metadata.namespace ?? "default";
 

@@ -4,12 +4,13 @@ import { listAt, textAt, valueAt } from "./json.ts";
 import { resolutionOf } from "./kubernetes-object.ts";
 import type { Problem } from "./resolve.ts";
 import { undefinedConditions } from "./undefined-conditions.ts";
+import { manifestOf } from "./unchanged.ts";
 
 export function slipsIn(object: ApiObject): readonly Problem[] {
   const { kind } = object;
   if (kind === "TrafficExtension") return emptyTargets(resolutionOf(object).value);
   if (!/Route$|^(HTTPFilter|Gateway|ListenerSet|ReferenceGrant)$/.test(kind)) return [];
-  const manifest: unknown = object.toJson();
+  const manifest: unknown = manifestOf(object);
   return [
     ...undefinedConditions(kind, resolutionOf(object).value),
     ...missingWeights(manifest),

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { Lazy, Testing } from "cdk8s";
 import * as gw from "./index.ts";
+import { checkOnce } from "./last-check.ts";
 import { chartIn } from "./testing/apps.ts";
 
 /** How often a synthesis of so many charts reads the spec of one route. */
@@ -22,5 +23,15 @@ function readsWith(charts: number, settings: gw.ClusterSettings | false): number
 describe("synthesis", () => {
   it("reads each spec equally often, however many charts the app has", () => {
     for (const settings of [false, {}] as const) assert.equal(readsWith(12, settings), readsWith(2, settings));
+  });
+
+  it("reads each spec once for all checks", () => assert.equal(readsWith(2, {}), readsWith(2, false) + 1));
+
+  it("checks the same objects once, and changed ones again", () => {
+    const named = (name: string) => [{ name: "a", object: { apiVersion: "v1", kind: "Secret", metadata: { name } } }];
+    const first = checkOnce(named("Wrong"));
+    assert.equal(checkOnce(named("Wrong")), first);
+    assert.deepEqual([first.length, checkOnce(named("right")).length], [1, 0]);
+    assert.notEqual(checkOnce(named("Wrong"), { isComplete: true }), first);
   });
 });

@@ -3,10 +3,11 @@ import type { ApiObject } from "cdk8s";
 import { listAt, valueAt } from "./json.ts";
 import { resolutionOf } from "./kubernetes-object.ts";
 import type { Problem } from "./resolve.ts";
+import { manifestOf } from "./unchanged.ts";
 
 /** The ports that a Gateway or ListenerSet serves with TLS. A port that is not a number may turn out to be any port. */
 function tlsPortsOf(owner: ApiObject): readonly unknown[] {
-  const { spec } = owner.toJson();
+  const { spec } = manifestOf(owner);
   const secure = listAt(spec, "listeners").filter((listener) => valueAt(listener, "tls") !== undefined);
   return [...secure.map((listener) => valueAt(listener, "port")), ...(spec?.allowedListeners ? ["any"] : [])];
 }
@@ -22,7 +23,7 @@ export function unservedRedirectsAmong(objects: readonly ApiObject[]): (route: A
       .map(({ origin }) => origin?.object);
     if (parents.length === 0 || parents.some((each) => each?.kind !== "Gateway" || !tlsPorts.has(each))) return [];
     const own = parents.flatMap((parent) => tlsPorts.get(parent) ?? []);
-    const problems = listAt(route.toJson(), "spec.rules").flatMap((rule, index) =>
+    const problems = listAt(manifestOf(route), "spec.rules").flatMap((rule, index) =>
       listAt(rule, "filters")
         .flatMap((filter) => faultOf(filter, own.length > 0 ? own : [...tlsPorts.values()].flat()) ?? [])
         .map(

@@ -2,6 +2,7 @@
 import { ApiObject } from "cdk8s";
 import type { IConstruct } from "constructs";
 import type { Problem } from "./resolve.ts";
+import { manifestOf } from "./unchanged.ts";
 
 type Purpose = { readonly from: IConstruct; readonly kind: string; readonly name: string };
 
@@ -21,7 +22,7 @@ export function unusedGrant(grant: ApiObject): readonly Problem[] {
     .findAll()
     .filter((each) => ApiObject.isApiObject(each))
     .filter((each) => each.kind !== "ReferenceGrant")
-    .some((each) => JSON.stringify({ ...each.toJson(), metadata: undefined }).includes(JSON.stringify(name)));
+    .some((each) => JSON.stringify({ ...manifestOf(each), metadata: undefined }).includes(JSON.stringify(name)));
   const message = `it opens the ${kind} ${name} to ${from.node.path}, where nothing refers to it`;
   return isUsed ? [] : [{ severity: "warning", field: "spec.from", rule: "no-effect", message }];
 }
