@@ -242,6 +242,19 @@ describe("a repository", function () {
     assert.match(await checkOf(generator.replace("users", "others")), /Secret default\/users does not exist/);
   });
 
+  it("needs no Secret that cert-manager issues for a listener's hostname", async () => {
+    const checkOf = async (annotations: string, hostname: string) => {
+      const text = gateway
+        .replace("namespace: edge", `$&, annotations: {${annotations}}`)
+        .replace("protocol: HTTP,", `protocol: HTTPS, ${hostname} tls: {certificateRefs: [{name: tls}]},`);
+      return (await run("check", repository({ "a.yaml": text }))).all;
+    };
+    const issuer = "cert-manager.io/cluster-issuer: acme";
+    assert.match(await checkOf(issuer, "hostname: a.io,"), /^no problems/);
+    for (const found of [await checkOf("", "hostname: a.io,"), await checkOf(issuer, "")])
+      assert.match(found, /Secret edge\/tls does not exist/);
+  });
+
   it("gets one finding for each cause", async () => {
     const [, only = ""] = route().split("---\n");
     const to = (name: string, backend: string) =>

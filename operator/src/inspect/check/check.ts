@@ -18,7 +18,7 @@ import { reportAndStubReferences } from "./missing-references.ts";
 import { reportDanglingReferences } from "./dangling-references.ts";
 import { checkForeignPolicies } from "./foreign-policies.ts";
 import { withEachCauseOnce } from "./causes.ts";
-import { secretGeneratedBy } from "./generated-secrets.ts";
+import { secretGeneratedBy, secretsIssuedFor } from "./generated-secrets.ts";
 import { type Input, readInputs } from "./read.ts";
 import { createFindingReporter } from "./reporter.ts";
 import { createFindingCollector } from "./collector.ts";
@@ -135,7 +135,10 @@ function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModul
     written,
     isComplete,
     mayAllowMore: mayHaveMeshConfig,
-    existing: new Set([...(options.existing ?? []), ...objects.flatMap((each) => secretGeneratedBy(each) ?? [])]),
+    existing: new Set([
+      ...(options.existing ?? []),
+      ...objects.flatMap((each) => secretGeneratedBy(each) ?? secretsIssuedFor(each)),
+    ]),
   });
   for (const [name, { kind, value }] of written)
     for (const problem of unknownAcknowledgements(value))
