@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { until } from "../support/wait.ts";
 import { freePort } from "../support/free-port.ts";
 import { type Application, type Check, withoutLogin } from "./application.ts";
+import { openWay } from "./machine.ts";
 import { condaProgram, python, script, shell } from "./programs.ts";
 
 const keys = { accessKey: "tester", secretKey: "only-for-this-test" };
@@ -65,6 +66,8 @@ export const s3: Application = {
     );
     // The port for S3 opens before the master knows of any storage.
     await until(async () => (await fetch(`http://127.0.0.1:${master}/dir/assign`)).ok, 120_000);
+    // SeaweedFS 4.18 fails some of its first uploads if they come at once, also without a gateway.
+    await boto3("parts")(await openWay({ folder, port, serve }, `http://127.0.0.1:${port}`));
   },
   cure: {
     text: "its own login; `paths.repeatedSlashes: KeepUnchanged` for keys with `//`; `clients.expectContinue: Backend` if the server refuses uploads without reading them, as MinIO does",
