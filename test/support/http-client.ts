@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { Agent, request as httpRequest } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { createSecureContext, type SecureContext } from "node:tls";
@@ -114,14 +115,24 @@ export type Load = {
 };
 
 /** Requests over a few kept-alive connections, as fast as they are answered but for `pauseMs`, until stopped. */
-export function startLoad(target: Target, path: string, { connections = 4, pauseMs = 2, headers = {} } = {}): Load {
+export function startLoad(
+  target: Target | readonly Target[],
+  path: string,
+  { connections = 4, pauseMs = 2, headers = {} } = {},
+): Load {
   const counts = new Map<string, number>();
   const stopped = new AbortController();
   let answers = 0;
+  // Several targets take turns.
+  const targets = [target].flat();
+  let sent = 0;
   const worker = async () => {
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     while (!stopped.signal.aborted) {
-      const outcome = await send(target, path, { agent, headers }).then(
+      const outcome = await send(targets[sent++ % targets.length] ?? assert.fail("no target"), path, {
+        agent,
+        headers,
+      }).then(
         ({ status }) => String(status),
         (error: NodeJS.ErrnoException) => error.code ?? error.message,
       );

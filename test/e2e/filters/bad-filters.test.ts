@@ -64,8 +64,13 @@ describe("200 bad HTTPFilters amid 200 good routes", function () {
     for (const { host } of bad)
       await eventually({ port, host }, "/", ({ status }) => status === 200, { withinMs: 60_000 });
 
-    const loads = bad.map(({ host }) => startLoad({ port, host }, "/", { connections: 1, pauseMs: 100 }));
-    const stop = () => Promise.all(loads.map((load) => load.stop()));
+    // Node accepts one connection in each turn of its event loop. With a client for each host, the turns got so long on
+    // a busy machine that Envoy's connections to the backend waited for over ten seconds.
+    const { stop, answers } = startLoad(
+      bad.map(({ host }) => ({ port, host })),
+      "/",
+      { connections: 16, pauseMs: 0 },
+    );
     try {
       // Each bad route shares its virtual host with a good one.
       const objects = bad.flatMap(({ name, host, spec }) => [
@@ -85,6 +90,7 @@ describe("200 bad HTTPFilters amid 200 good routes", function () {
     } finally {
       await stop();
     }
-    assert.deepEqual(new Set((await stop()).flatMap((counts) => [...counts.keys()])), new Set(["200"]));
+    assert.deepEqual([...(await stop()).keys()], ["200"]);
+    assert.ok(answers() > 2 * bad.length, `${answers()} requests`);
   });
 });
