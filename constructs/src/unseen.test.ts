@@ -55,7 +55,8 @@ describe("a strict app and its assertions", () => {
   });
 
   it("fail if a step of the checks crashes", () => {
-    const { app } = createShop("a.shop.io");
+    // No other test has checked these objects.
+    const { app } = createShop("crash.shop.io");
     // Translation hashes each resource for Envoy.
     const hash = mock.method(crypto, "hash", () => assert.fail("broken"));
     syncBuiltinESMExports();
@@ -66,6 +67,7 @@ describe("a strict app and its assertions", () => {
       hash.mock.restore();
       syncBuiltinESMExports();
     }
+    assert.deepEqual(Findings.of(app), []);
   });
 });
 
