@@ -66,8 +66,16 @@ export const s3: Application = {
     );
     // The port for S3 opens before the master knows of any storage.
     await until(async () => (await fetch(`http://127.0.0.1:${master}/dir/assign`)).ok, 120_000);
-    // SeaweedFS 4.18 fails some of its first uploads if they come at once, also without a gateway.
-    await boto3("parts")(await openWay({ folder, port, serve }, `http://127.0.0.1:${port}`));
+    // SeaweedFS 4.18 may fail its first upload in parts, also without a gateway.
+    const upload = async () => boto3("parts")(await openWay({ folder, port, serve }, `http://127.0.0.1:${port}`));
+    await until(
+      () =>
+        upload().then(
+          () => true,
+          () => false,
+        ),
+      120_000,
+    );
   },
   cure: {
     text: "its own login; `paths.repeatedSlashes: KeepUnchanged` for keys with `//`; `clients.expectContinue: Backend` if the server refuses uploads without reading them, as MinIO does",
