@@ -53,7 +53,7 @@ describe("a match on a header that a filter sets at only one listener", function
     assert.match(JSON.stringify(await cases.status("HTTPRoute", "both")), advice);
   });
 
-  it("is not at the other listener if the route follows that advice", async () => {
+  it("serves only the listener with the login if the route names just that one", async () => {
     const login = { authorization: `Basic ${btoa("ann:secret")}` };
     assert.deepEqual([await answerAt("www", "/only", forged), await answerAt("staff", "/only", login)], [404, "other"]);
   });
