@@ -1,4 +1,4 @@
-// Objects of Envoy Gateway in (`envoy-gateway/*.in.yaml`), and what `import` makes of them; and its table of fields.
+// Objects of Envoy Gateway in (`envoy-gateway/*.in.yaml`), and what `import` makes of them; and its lists of fields.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import {
@@ -14,6 +14,34 @@ import { checkGolden, checkOrphans, goldenCases } from "../support/golden.ts";
 import { bareManifest } from "../support/manifest.ts";
 
 const folder = "envoy-gateway";
+
+const maxLineLength = 160;
+const verdictLabels = ["Refused", "Left out", "Differs, asks", "Differs", "Same", "No effect"];
+
+/** A Markdown list for each verdict, in which the fields with the same message share an item. */
+function listsByVerdict(rulings: readonly CatalogRow[]): string {
+  const byVerdict = Map.groupBy(rulings, ({ verdict, isRisky }) => `${verdict}${isRisky ? ", asks" : ""}`);
+  const lists = verdictLabels.flatMap((label) => {
+    const byMessage = Map.groupBy(byVerdict.get(label.toLowerCase()) ?? [], ({ message }) => message);
+    const items = [...byMessage].map(([message, rows]) => listItem(`${rows.flatMap(namesOf).join(", ")}: ${message}`));
+    return items.length === 0 ? [] : `**${label}**\n\n${items.join("")}`;
+  });
+  assert.equal(lists.length, byVerdict.size, "a verdict has no label");
+  return lists.join("\n");
+}
+
+/** The fields of a row as code. A pattern that is too long for a line is written out. */
+const namesOf = (ruling: CatalogRow): readonly string[] =>
+  ruling.fields
+    .split(" ")
+    .flatMap((fields) => (`- \`${fields}\`:`.length > maxLineLength ? fieldsOfRow({ ...ruling, fields }) : fields))
+    .map((name) => `\`${name}\``);
+
+function listItem(text: string): string {
+  const lines = text.match(new RegExp(String.raw`\S.{0,${maxLineLength - 3}}(?= |$)`, "g")) ?? [];
+  assert.equal(lines.join(" "), text);
+  return `- ${lines.join("\n  ")}\n`;
+}
 
 describe("import from Envoy Gateway", function () {
   this.timeout(60_000);
@@ -66,7 +94,6 @@ describe("import from Envoy Gateway", function () {
 
   it("has every field that is not converted exactly, and every general difference, in its reference", () => {
     const page = new URL("../../docs/reference/commands/import-envoy-gateway.md", import.meta.url);
-    const cell = (text: string) => text.replaceAll("|", String.raw`\|`);
     const topicsOf = (ruling: CatalogRow) => fieldsOfRow(ruling).map((field) => field.split("=")[0]);
     const isExact = ({ verdict }: CatalogRow) => verdict === "same" || verdict === "no effect";
     // A row for some values of a field stays, if the row for its other values does.
@@ -74,22 +101,16 @@ describe("import from Envoy Gateway", function () {
       all.some((other) => !isExact(other) && topicsOf(other).some((topic) => topicsOf(ruling).includes(topic)));
     const ofKinds = [...fieldCatalogsByKind].map(([kind, { rulings }]) => [kind, rulings.filter(needsRow)] as const);
     const isShared = (ruling: CatalogRow) => ofKinds.filter(([, rulings]) => rulings.includes(ruling)).length > 1;
-    const tables = [
+    const sections = [
       ["Several kinds", [...new Set(ofKinds.flatMap(([, rulings]) => rulings.filter(isShared)))]] as const,
       ...ofKinds.map(([kind, rulings]) => [kind, rulings.filter((ruling) => !isShared(ruling))] as const),
-    ].map(([kind, rulings]) => {
-      const rows = rulings.map(({ fields, verdict, message, isRisky }) => {
-        const names = fields.split(" ").map((each) => `\`${each}\``);
-        return `| ${cell(names.join(", "))} | ${verdict}${isRisky ? ", asks" : ""} | ${message} |\n`;
-      });
-      return `### ${kind}\n\n| fields | verdict | becomes, or why not |\n|---|---|---|\n${rows.join("")}`;
-    });
+    ].map(([kind, rulings]) => `### ${kind}\n\n${listsByVerdict(rulings)}`);
     const general = Object.values(generalDifferences).map(
       (text) => `- ${text.replace(/^[a-z]/, (first) => first.toUpperCase()).replaceAll("*", String.raw`\*`)}.\n`,
     );
     const mark = "<!-- npm run golden writes the rest of this page. -->\n";
     const present = readFileSync(page, "utf8");
-    const text = `${present.split(mark)[0]}${mark}\n${tables.join("\n")}\n## Differences for all Gateways\n\n${general.join("")}`;
+    const text = `${present.split(mark)[0]}${mark}\n${sections.join("\n")}\n## Differences for all Gateways\n\n${general.join("")}`;
     if (process.env["UPDATE_GOLDEN"] === "1") writeFileSync(page, text);
     else assert.equal(present, text);
   });
