@@ -38,7 +38,18 @@ export type BackendTlsPolicyOptions = CommonOptions & {
   readonly subjectAltNames?: NonNullable<BackendTLSPolicySpec["validation"]["subjectAltNames"]>;
 };
 
-/** Makes Envoy connect to the target Services with TLS, and verify their certificates against the given CAs. */
+/**
+ * Makes Envoy connect to the target Services with TLS, and verify their certificates against the given CAs.
+ *
+ * @example
+ * ```ts
+ * new gw.BackendTlsPolicy(chart, "cart-tls", {
+ *   targets: [service],
+ *   hostname: "cart.shop.svc",
+ *   trust: [gw.Trust.clusterTrustBundle("internal-ca")],
+ * });
+ * ```
+ */
 export class BackendTlsPolicy extends api.BackendTlsPolicy {
   readonly #spec: Mutable<inputs.BackendTLSPolicySpec>;
 

@@ -29,7 +29,15 @@ const specOf = ({
   ...(settings !== undefined && { parametersRef: settings }),
 });
 
-/** A class of Gateways with common settings. Pass it to a Gateway as `className`. */
+/**
+ * A class of Gateways with common settings. Pass it to a Gateway as `className`.
+ *
+ * @example
+ * ```ts
+ * const internal = new gw.GatewayClass(chart, "internal", { description: "Gateways for the office network" });
+ * new gw.Gateway(chart, "tools", { className: internal, listeners: { http: gw.Listener.http() } });
+ * ```
+ */
 export class GatewayClass extends api.GatewayClass {
   constructor(scope: Construct, id: string, props: GatewayClassOptions | api.GatewayClassInput = {}) {
     requireKnown<GatewayClassOptions>(pathOf(scope, id), props, ["controllerName", "settings", "description"]);

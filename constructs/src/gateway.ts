@@ -24,7 +24,19 @@ export type GatewayOptions = CommonOptions &
     readonly listeners?: Readonly<Record<string, ListenerInput>>;
   };
 
-/** An entry point for traffic: Envoys with an address and listeners. */
+/**
+ * An entry point for traffic: Envoys with an address and listeners.
+ *
+ * @example
+ * ```ts
+ * new gw.Gateway(chart, "web", {
+ *   listeners: {
+ *     http: gw.Listener.http(),
+ *     https: gw.Listener.https({ certificates: [gw.Secret.fromName("shop-tls")] }),
+ *   },
+ * });
+ * ```
+ */
 export class Gateway extends api.Gateway {
   /** A Gateway that the cluster has but the app does not define, or one listener of it, as the parent of routes. */
   static fromGatewayName(

@@ -28,7 +28,18 @@ export type GrpcRouteOptions = RouteOptions & {
   readonly rules?: readonly GrpcRule[];
 };
 
-/** Sends gRPC calls to backends: by host, service, method and headers. */
+/**
+ * Sends gRPC calls to backends: by host, service, method and headers.
+ *
+ * @example
+ * ```ts
+ * new gw.GrpcRoute(chart, "cart-api", {
+ *   parents: [gateway],
+ *   hostnames: ["api.example.com"],
+ *   rules: [{ matches: [gw.GrpcMatch.service("shop.v1.Cart")], backends: [service] }],
+ * });
+ * ```
+ */
 export class GrpcRoute extends api.GrpcRoute {
   readonly #spec: Mutable<api.GrpcRouteInput["spec"]>;
 

@@ -35,7 +35,18 @@ export type HttpFilterOptions = CommonOptions &
 
 const known = ["filter", "targets", ...placementFields.filter((field) => field !== "targetRefs")] as const;
 
-/** Applies an Envoy HTTP filter to the requests of rules, Gateways or Services. */
+/**
+ * Applies an Envoy HTTP filter to the requests of rules, Gateways or Services.
+ *
+ * @example
+ * ```ts
+ * new gw.HttpFilter(chart, "login", {
+ *   targets: [gateway],
+ *   except: [gw.Match.exact("/healthz", { method: "GET" })],
+ *   filter: gw.FilterConfig.basicAuth({ usersFrom: gw.Secret.fromName("users") }),
+ * });
+ * ```
+ */
 export class HttpFilter extends api.HttpFilter {
   readonly #spec: Mutable<inputs.HTTPFilterSpec>;
 

@@ -28,7 +28,18 @@ export type HttpRouteOptions = RouteOptions & {
   readonly rules?: readonly HttpRule[];
 };
 
-/** Sends HTTP requests to backends: by host, path, headers, query and method. */
+/**
+ * Sends HTTP requests to backends: by host, path, headers, query and method.
+ *
+ * @example
+ * ```ts
+ * new gw.HttpRoute(chart, "site", {
+ *   parents: [gateway],
+ *   hostnames: ["shop.example.com"],
+ *   rules: [{ matches: [gw.Match.prefix("/cart")], backends: [service] }],
+ * });
+ * ```
+ */
 export class HttpRoute extends api.HttpRoute {
   readonly #spec: Mutable<api.HttpRouteInput["spec"]>;
 

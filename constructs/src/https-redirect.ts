@@ -18,6 +18,12 @@ export type HttpsRedirectOptions = Omit<HttpRouteOptions, "rules"> & {
 /**
  * A route that redirects all requests to HTTPS. Its `parents` must be HTTP listeners: on an HTTPS listener it would
  * loop.
+ *
+ * @example
+ * ```ts
+ * const http = gateway.addListener("http", gw.Listener.http());
+ * new gw.HttpsRedirect(chart, "to-https", { parents: [http] });
+ * ```
  */
 export class HttpsRedirect extends HttpRoute {
   constructor(scope: Construct, id: string, { port, statusCode = 301, ...route }: HttpsRedirectOptions) {

@@ -47,7 +47,16 @@ const errorsOf = (object: object): string[] =>
     severity === "error" ? `${field}: ${message}` : [],
   );
 
-/** The base class of the generated constructs. */
+/**
+ * The base class of the generated constructs.
+ *
+ * @example
+ * ```ts
+ * // Each kind inherits `fromName`, which refers to an object that the app does not define.
+ * const certificate = gw.Secret.fromName("shop-tls");
+ * gateway.addListener("https", gw.Listener.https({ certificates: [certificate] }));
+ * ```
+ */
 export abstract class KubernetesObject<
   Props extends { readonly metadata?: ApiObjectMetadata },
   Kind extends string = string,

@@ -19,7 +19,18 @@ export type ListenerSetOptions = CommonOptions & {
   readonly listeners?: Readonly<Record<string, ListenerInput>>;
 };
 
-/** Adds a team's listeners and certificates to a shared Gateway. */
+/**
+ * Adds a team's listeners and certificates to a shared Gateway.
+ *
+ * @example
+ * ```ts
+ * const certificates = [gw.Secret.fromName("shop-tls")];
+ * new gw.ListenerSet(chart, "listeners", {
+ *   gateway,
+ *   listeners: { https: gw.Listener.https({ hostname: "shop.example.com", certificates }) },
+ * });
+ * ```
+ */
 export class ListenerSet extends api.ListenerSet {
   readonly #spec: Mutable<api.ListenerSetInput["spec"]>;
 

@@ -21,6 +21,11 @@ export type LocalEndpointOptions = CommonOptions & {
 /**
  * Sends the requests for a Service to a port of this machine, in `gatewright standalone`. It is an EndpointSlice that a
  * cluster would reject, so put it into a chart that you do not apply to a cluster.
+ *
+ * @example
+ * ```ts
+ * new gw.LocalEndpoint(chart, "local-cart", { service, port: 3000 });
+ * ```
  */
 export class LocalEndpoint extends EndpointSlice {
   constructor(scope: Construct, id: string, options: LocalEndpointOptions) {

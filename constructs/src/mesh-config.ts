@@ -7,7 +7,18 @@ import { validateAtSynth } from "./validation.ts";
 
 export type MeshConfigOptions = CommonOptions & inputs.MeshConfigSpec;
 
-/** The settings that only an administrator may choose, for all Gateways of a class. */
+/**
+ * The settings that only an administrator may choose, for all Gateways of a class.
+ *
+ * @example
+ * ```ts
+ * const settings = new gw.MeshConfig(chart, "settings", {
+ *   metadata: { namespace: "gatewright-system" },
+ *   hostOwners: [{ hostname: "shop.example.com", namespaces: ["shop"] }],
+ * });
+ * new gw.GatewayClass(chart, "public", { settings });
+ * ```
+ */
 export class MeshConfig extends api.MeshConfig {
   constructor(scope: Construct, id: string, props: MeshConfigOptions | api.MeshConfigInput = {}) {
     const { metadata, spec, ...options } = props;

@@ -75,7 +75,19 @@ export type MiddlewareFilterOptions = HandlerFilterOptions &
 const known = ["middleware", "image", ...podOptionNames, ...filterOptionNames] as const;
 const { port } = middlewareDefaults;
 
-/** An HttpFilter that runs a handler of `@gatewright/middleware` in an image of yours, with the pods that serve it. */
+/**
+ * An HttpFilter that runs a handler of `@gatewright/middleware` in an image of yours, with the pods that serve it.
+ *
+ * @example
+ * ```ts
+ * new gw.MiddlewareFilter(chart, "signature", {
+ *   image: "registry.example.com/signature:1.0",
+ *   middleware: { requestBody: true },
+ *   allowFrom: [gateway],
+ *   targets: [gateway],
+ * });
+ * ```
+ */
 export class MiddlewareFilter extends HttpFilter {
   readonly deployment: Deployment;
   readonly service: Service;

@@ -60,6 +60,18 @@ const mountPath = "/code";
 /**
  * Bundles handlers of `@gatewright/middleware` into ConfigMaps, and serves them from one Deployment of a plain Node
  * image. New code gets new ConfigMaps, and so a rollout.
+ *
+ * @example
+ * ```ts
+ * const { filters } = new gw.MiddlewareServer(chart, "filters", {
+ *   allowFrom: [gateway],
+ *   handlers: { signature: { entry: "handlers/signature.ts", requestBody: true } },
+ * });
+ * new gw.HttpRoute(chart, "webhooks", {
+ *   parents: [gateway],
+ *   rules: [{ filters: [filters.signature], backends: [service] }],
+ * });
+ * ```
  */
 export class MiddlewareServer<Name extends string = string> extends Construct {
   /** The HttpFilter of each handler. */

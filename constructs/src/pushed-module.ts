@@ -17,7 +17,14 @@ export type PushedModuleOptions = Omit<TrafficExtensionOptions, Form | "lua"> & 
   readonly file: string;
 } & { readonly [One in Form]?: Partial<Omit<NonNullable<inputs.TrafficExtensionSpec[One]>, "url" | "sha256">> };
 
-/** The TrafficExtension that `gatewright module push` has written, with the URL and the hash of the pushed code. */
+/**
+ * The TrafficExtension that `gatewright module push` has written, with the URL and the hash of the pushed code.
+ *
+ * @example
+ * ```ts
+ * new gw.PushedModule(chart, "hello", { file: "hello.yaml", dynamicModule: { filterConfig: { owner: "shop" } } });
+ * ```
+ */
 export class PushedModule extends TrafficExtension {
   constructor(scope: Construct, id: string, { file, ...options }: PushedModuleOptions) {
     super(scope, id, merged(readPushed(pathOf(scope, id), file), copyOf(options)));

@@ -18,7 +18,17 @@ export type ReferenceGrantOptions = CommonOptions & {
   readonly to: inputs.ReferenceGrantSpec["to"];
 };
 
-/** Allows references from other namespaces. Create it in the namespace of the targets. */
+/**
+ * Allows references from other namespaces. Create it in the namespace of the targets.
+ *
+ * @example
+ * ```ts
+ * new gw.ReferenceGrant(chart, "from-edge", {
+ *   from: [{ group: "gateway.networking.k8s.io", kind: "HTTPRoute", namespace: "edge" }],
+ *   to: [service],
+ * });
+ * ```
+ */
 export class ReferenceGrant extends api.ReferenceGrant {
   constructor(scope: Construct, id: string, props: ReferenceGrantOptions | api.ReferenceGrantInput) {
     requireKnown<ReferenceGrantOptions>(pathOf(scope, id), props, ["from", "to"]);

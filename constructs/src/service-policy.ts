@@ -18,7 +18,18 @@ function specOf(options: ServicePolicyOptions): inputs.ServicePolicySpec {
   return { targetRefs: listOf("targets", targets), ...settings };
 }
 
-/** Load balancing, health checks, outlier detection, circuit breakers, load shedding, failover and mTLS of Services. */
+/**
+ * Load balancing, health checks, outlier detection, circuit breakers, load shedding, failover and mTLS of Services.
+ *
+ * @example
+ * ```ts
+ * new gw.ServicePolicy(chart, "cart-health", {
+ *   targets: [service],
+ *   healthCheck: { http: { path: "/healthz" }, interval: "2s" },
+ *   circuitBreaker: { maxRequests: 200 },
+ * });
+ * ```
+ */
 export class ServicePolicy extends api.ServicePolicy {
   readonly #spec: Mutable<inputs.ServicePolicySpec>;
 

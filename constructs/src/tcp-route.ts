@@ -11,7 +11,15 @@ export type TcpRouteOptions = RouteOptions & {
   readonly backends: Backends<inputs.TCPRouteRule>;
 };
 
-/** Sends all connections of a port to backends. */
+/**
+ * Sends all connections of a port to backends.
+ *
+ * @example
+ * ```ts
+ * const postgres = gateway.addListener("postgres", gw.Listener.tcp({ port: 5432 }));
+ * new gw.TcpRoute(chart, "database", { parents: [postgres], backends: [service] });
+ * ```
+ */
 export class TcpRoute extends api.TcpRoute {
   constructor(scope: Construct, id: string, props: TcpRouteOptions | api.TcpRouteInput) {
     requireKnown<TcpRouteOptions>(pathOf(scope, id), props, [...routeOptions, "backends"]);

@@ -14,7 +14,15 @@ export type TlsRouteOptions = RouteOptions & {
   readonly backends: Backends<inputs.TLSRouteRule>;
 };
 
-/** Routes TLS connections to backends by SNI. The listener decides between passthrough and terminate. */
+/**
+ * Routes TLS connections to backends by SNI. The listener decides between passthrough and terminate.
+ *
+ * @example
+ * ```ts
+ * const tls = gateway.addListener("tls", gw.Listener.tlsPassthrough({ port: 8443 }));
+ * new gw.TlsRoute(chart, "vault", { parents: [tls], hostnames: ["vault.example.com"], backends: [service] });
+ * ```
+ */
 export class TlsRoute extends api.TlsRoute {
   constructor(scope: Construct, id: string, props: TlsRouteOptions | api.TlsRouteInput) {
     requireKnown<TlsRouteOptions>(pathOf(scope, id), props, [...routeOptions, "hostnames", "backends"]);

@@ -23,7 +23,18 @@ export type TrafficExtensionOptions = CommonOptions &
     readonly targets?: Targets<inputs.TrafficExtensionSpec>;
   };
 
-/** Runs Lua, WebAssembly or a native module in Envoy. */
+/**
+ * Runs Lua, WebAssembly or a native module in Envoy.
+ *
+ * @example
+ * ```ts
+ * const inlineCode = `
+ *   function envoy_on_response(handle)
+ *     handle:headers():remove("x-powered-by")
+ *   end`;
+ * new gw.TrafficExtension(chart, "hide-framework", { targets: [gateway], lua: { inlineCode } });
+ * ```
+ */
 export class TrafficExtension extends api.TrafficExtension {
   constructor(scope: Construct, id: string, props: TrafficExtensionOptions | api.TrafficExtensionInput) {
     if ("targets" in props) rejectField(pathOf(scope, id), props, "targetRefs", "targets");

@@ -17,7 +17,17 @@ const specOf = ({ targets, ...settings }: XBackendTrafficPolicyOptions): inputs.
   ...settings,
 });
 
-/** A retry budget for backends. */
+/**
+ * A retry budget for backends.
+ *
+ * @example
+ * ```ts
+ * new gw.XBackendTrafficPolicy(chart, "retry-budget", {
+ *   targets: [service],
+ *   retryConstraint: { budget: { percent: 20 } },
+ * });
+ * ```
+ */
 export class XBackendTrafficPolicy extends api.XBackendTrafficPolicy {
   constructor(scope: Construct, id: string, props: XBackendTrafficPolicyOptions | api.XBackendTrafficPolicyInput) {
     const known = ["targets", "retryConstraint", "sessionPersistence"] as const;

@@ -22,7 +22,15 @@ const specOf = ({ hostname, podLabels, port, ...settings }: XBackendOptions): in
   ...settings,
 });
 
-/** Pods or an external host as a backend, with its protocol, TLS and sessions. */
+/**
+ * Pods or an external host as a backend, with its protocol, TLS and sessions.
+ *
+ * @example
+ * ```ts
+ * const cart = new gw.XBackend(chart, "cart-pods", { podLabels: { app: "cart" }, port: 8080 });
+ * new gw.HttpRoute(chart, "site", { parents: [gateway], rules: [{ backends: [gw.Backend.fromXBackend(cart)] }] });
+ * ```
+ */
 export class XBackend extends api.XBackend {
   readonly port: number;
 

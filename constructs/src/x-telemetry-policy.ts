@@ -17,7 +17,21 @@ const specOf = ({ targets, ...settings }: XTelemetryPolicyOptions): inputs.Telem
   ...settings,
 });
 
-/** Tracing for Gateways. */
+/**
+ * Tracing for Gateways.
+ *
+ * @example
+ * ```ts
+ * new gw.XTelemetryPolicy(chart, "traces", {
+ *   targets: [gateway],
+ *   tracing: {
+ *     mode: "Enabled",
+ *     provider: { backendRef: { name: "otel-collector", port: 4317 } },
+ *     samplingRate: { numerator: 5 },
+ *   },
+ * });
+ * ```
+ */
 export class XTelemetryPolicy extends api.XTelemetryPolicy {
   constructor(scope: Construct, id: string, props: XTelemetryPolicyOptions | api.XTelemetryPolicyInput) {
     requireKnown<XTelemetryPolicyOptions>(pathOf(scope, id), props, ["targets", "tracing"]);

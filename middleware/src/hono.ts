@@ -11,6 +11,17 @@ type WithNext = { Bindings: Bindings };
 /**
  * Runs a Hono app in front of the backend, which gets each request that no route of the app answers. Add the app's
  * middleware and routes first. The handler's context is `c.env.context`, and its `waitUntil` is also in `c.executionCtx`.
+ *
+ * @example
+ * ```ts
+ * import { serve } from "@gatewright/middleware";
+ * import { fromHono } from "@gatewright/middleware/hono";
+ * import { Hono } from "hono";
+ * import { secureHeaders } from "hono/secure-headers";
+ *
+ * const app = new Hono().use(secureHeaders());
+ * await serve({ handle: fromHono(app) });
+ * ```
  */
 export function fromHono<E extends Env, S extends Schema, Base extends string>(app: Hono<E, S, Base>): Handler {
   // `getPath` has the app's option `strict`. Hono keeps an `onError` of the app for the app's own handlers.

@@ -56,6 +56,17 @@ const unlimited = { streamResetBurst: 1e9, streamResetRate: 1e9, maxSessionMemor
 /**
  * Serves a middleware as Envoy's external processor, with gRPC's health check on the same port. After SIGTERM, it
  * finishes the requests in progress, and ends the process. A promise that fails unawaited is logged, and ends nothing.
+ *
+ * @example
+ * ```ts
+ * import { serve } from "@gatewright/middleware";
+ *
+ * await serve({
+ *   handle(request, next) {
+ *     return request.headers.has("x-tenant") ? next() : new Response("Which tenant?", { status: 400 });
+ *   },
+ * });
+ * ```
  */
 export const serve = (middleware: Middleware, options: ServeOptions = {}): Promise<MiddlewareServer> =>
   startServer(middleware, options, "handler");

@@ -32,6 +32,19 @@ type Sent = NonNullable<MessageInitShape<typeof ProcessingRequestSchema>["reques
  * Sends a request through a middleware without Envoy or a network, by the same rules as `serve`. Bodies must end.
  * It also waits for the work that the handler has passed to `waitUntil`.
  * @param backend - Default: an empty response with the status 200.
+ *
+ * @example
+ * ```ts
+ * import assert from "node:assert/strict";
+ * import type { Handler } from "@gatewright/middleware";
+ * import { testRequest } from "@gatewright/middleware/testing";
+ *
+ * const handle: Handler = (request, next) =>
+ *   request.headers.has("x-tenant") ? next() : new Response("Which tenant?", { status: 400 });
+ * const { response, forwarded } = await testRequest({ handle }, new Request("https://shop.example.com/"));
+ * assert.equal(response.status, 400);
+ * assert.equal(forwarded, undefined);
+ * ```
  */
 export async function testRequest(
   middleware: Middleware,

@@ -19,7 +19,16 @@ function entryForRoute(route: Route, rendered: readonly Rendered[]): Allowed {
   return { route: `${origin.kind} ${keyOf(origin, rendered)}` };
 }
 
-/** Every host, path and port that an app serves, with its backends and guards, as `gatewright exposure` lists them. */
+/**
+ * Every host, path and port that an app serves, with its backends and guards, as `gatewright exposure` lists them.
+ *
+ * @example
+ * ```ts
+ * import { Exposure } from "@gatewright/constructs/assertions";
+ *
+ * Exposure.of(app).expectOnlyOpen([route]);
+ * ```
+ */
 export class Exposure {
   /**
    * The exposure of the whole cluster that `scope` is deployed to, in the app's current state. Throws if the app has

@@ -37,6 +37,15 @@ const maxListedRules = 3;
 /**
  * What happens to a request. Objects of the app appear as the app's own constructs, and other objects as the results of
  * `fromName`.
+ *
+ * @example
+ * ```ts
+ * import { Routing } from "@gatewright/constructs/assertions";
+ *
+ * const request = Routing.of(app).request("https://shop.example.com/cart/1");
+ * request.expect({ route, backends: [service], path: "/cart/1" });
+ * console.log(request.explanation);
+ * ```
  */
 export class RoutedRequest {
   /** The route that takes the request, if one does. */

@@ -22,7 +22,17 @@ const knownKinds: readonly ChangeKind[] = [
 
 const isManifests = (version: IConstruct | readonly object[]): version is readonly object[] => Array.isArray(version);
 
-/** The requests that two versions of an app handle differently, as `gatewright diff` reports them. */
+/**
+ * The requests that two versions of an app handle differently, as `gatewright diff` reports them.
+ *
+ * @example
+ * ```ts
+ * import { Yaml } from "cdk8s";
+ * import { RoutingDiff } from "@gatewright/constructs/assertions";
+ *
+ * RoutingDiff.between(Yaml.load("deployed/shop.k8s.yaml"), app).expectNone("backends", "removed");
+ * ```
+ */
 export class RoutingDiff {
   /**
    * Compares two apps. To compare two clusters of one app, pass a construct of each. `before` can also be manifests,

@@ -22,6 +22,15 @@ export type RequestOptions = Omit<Request, "url" | "gateway"> & {
 /**
  * Says what Envoy would do with requests, using the engine of `gatewright explain`. It assumes that backends have
  * endpoints, and that the objects outside of the app exist.
+ *
+ * @example
+ * ```ts
+ * import { Routing } from "@gatewright/constructs/assertions";
+ *
+ * const routing = Routing.of(app);
+ * routing.request("https://shop.example.com/cart").expect({ backends: [service] });
+ * routing.request("https://shop.example.com/admin").expect({ status: 401 });
+ * ```
  */
 export class Routing {
   /**
