@@ -8,10 +8,10 @@ const versions = {
   "@grpc/grpc-js": "1.14.7", // the agent's xDS client
   "@kubernetes/client-node": "2.0.3", // kubeconfigs, their credentials and TLS settings
   "@noble/ciphers": "2.5.0", // opens cosign's encrypted keys, whose cipher Node lacks
-  "@peculiar/x509": "3.1.1", // issues certificates, which Node cannot
+  "@peculiar/x509": "3.2.0", // issues certificates, which Node cannot
   "@sigstore/bundle": "5.0.1", // reads and writes signatures of modules
   "@sigstore/core": "4.0.2", // checks signatures by a key
-  "@sigstore/protobuf-specs": "0.5.2", // reads trust roots
+  "@sigstore/protobuf-specs": "0.5.3", // reads trust roots
   "@sigstore/tuf": "5.0.2", // only its copy of the public trust root
   "@sigstore/verify": "4.1.5", // checks keyless signatures
   "@grafana/grafana-foundation-sdk": "0.0.21", // dashboards of charts
@@ -24,13 +24,13 @@ const versions = {
   "apache-md5": "1.1.8", // the example that verifies the hashes of htpasswd
   bcryptjs: "3.0.3", // the same
   "fast-check": "4.11.0", // property tests; test/oracle draws its recorded inputs with the synchronous `sample`, which 5 lacks
-  cdk8s: "2.70.152", // base of constructs and charts
+  cdk8s: "2.70.154", // base of constructs and charts
   "cdk8s-plus-28": "2.5.6", // workloads and roles of charts
   "cdk8s-plus-33": "2.5.63", // tests of constructs with a recent cdk8s-plus
   commander: "15.1.0", // command line
   constructs: "10.8.1", // peer of cdk8s
   esbuild: "0.28.2", // bundles the operator, the dashboard and the handlers of apps
-  hono: "5.0.9", // optional peer of the package middleware
+  hono: "5.0.10", // optional peer of the package middleware
   "js-yaml": "5.7.1", // reads manifests fast
   knip: "6.63.0", // finds unused files and exports
   luaparse: "0.3.1", // finds syntax errors before Envoy does
@@ -39,13 +39,13 @@ const versions = {
   oxlint: "1.101.0", // linter
   "oxlint-tsgolint": "7.1.2003", // its type-aware rules
   pino: "10.4.0", // logs
-  "oidc-provider": "9.17.0", // tests of logins
+  "oidc-provider": "9.18.0", // tests of logins
   "@types/oidc-provider": "9.16.1",
   "playwright-core": "1.66.1", // browser tests
-  preact: "11.3.0", // the dashboard's page
+  preact: "11.3.1", // the dashboard's page
   "prom-client": "15.1.3", // metrics
   projen: "0.105.31", // writes package.json files and settings
-  re2js: "2.11.0", // matches as Envoy's RE2 and the API server do; 2.12 refuses 250 nested groups, which they accept
+  re2js: "2.11.0", // matches as Envoy's RE2 and the API server do; 2.12 to 2.14 refuse over 250 nested groups, which they accept
   "reflect-metadata": "0.2.2", // required by @peculiar/x509
   "ts-morph": "29.1.1", // writes and verifies generated code
   typescript: "7.1.2", // compiler

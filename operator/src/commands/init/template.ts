@@ -5,7 +5,7 @@ export const vendorFolder = "vendor";
 
 const libraries = {
   "@types/node": "^26.6.13",
-  cdk8s: "^2.70.152",
+  cdk8s: "^2.70.154",
   "cdk8s-plus-33": "^2.5.63",
   constructs: "^10.8.1",
   typescript: "^7.1.2",
