@@ -304,7 +304,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     libraries: ["@gatewright/crd-types", "js-yaml", "re2js"],
   },
   "to-typescript": {
-    folders: ["check", "lib"],
+    folders: ["check", "review", "lib"],
     libraries: ["@gatewright/crd-types", "@gatewright/constructs", "cdk8s", "yaml"],
   },
   module: {

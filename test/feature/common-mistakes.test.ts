@@ -1,5 +1,6 @@
 // Mistakes that published manifests have.
 import assert from "node:assert/strict";
+import { loadText } from "../../operator/src/cluster/source/index.ts";
 import { runCli } from "../../operator/src/commands/cli/index.ts";
 import { captureIo } from "../support/capture-io.ts";
 
@@ -47,10 +48,9 @@ describe("common mistakes in manifests", function () {
       assert.ok(io.written().includes(message), io.written());
     });
 
-  it("translate says: run envsubst first", async () => {
-    const io = captureIo(object("HTTPRoute", `hostnames: ["a.\${DOMAIN}"]`));
-    await runCli(["translate", "-"], io);
-    assert.match(io.complaints(), /run envsubst first/);
+  it("files that are served as they are get the hint: run envsubst first", () => {
+    const { problems } = loadText("a.yaml", Buffer.from(object("HTTPRoute", `hostnames: ["a.\${DOMAIN}"]`)));
+    assert.match(problems[0]?.message ?? "", /run envsubst first/);
   });
 
   it("an incomplete owner does not keep a Gateway in a file from being served, nor from being validated", async () => {

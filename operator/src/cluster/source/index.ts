@@ -20,7 +20,6 @@ export {
   type KindSchemas,
   type LineMessage,
   listFolder,
-  type LoadedFiles,
   loadFiles,
   loadText,
   maxFileBytes,

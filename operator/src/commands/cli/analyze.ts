@@ -1,5 +1,6 @@
 import { Command, Option } from "commander";
 import type { Io, SetExitCode } from "./io.ts";
+import { valuesOption } from "./options.ts";
 import type { AnalyzeOptions } from "./run-analyze.ts";
 
 export function analyzeCommand(io: Io, finish: SetExitCode): Command {
@@ -14,6 +15,7 @@ export function analyzeCommand(io: Io, finish: SetExitCode): Command {
       ).choices(["amd64", "arm64"]),
     )
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json"]).default("text"))
+    .addOption(valuesOption())
     .addHelpText("after", examples)
     .action(async (paths: string[], options: AnalyzeOptions) => {
       const { runAnalyze } = await import("./run-analyze.ts");

@@ -1,6 +1,13 @@
 import { Command, Option } from "commander";
 import type { Io, SetExitCode } from "./io.ts";
-import { classOption, collectRepeated, controllerOption, parseNamespacedName, rootNamespace } from "./options.ts";
+import {
+  classOption,
+  collectRepeated,
+  controllerOption,
+  parseNamespacedName,
+  rootNamespace,
+  valuesOption,
+} from "./options.ts";
 import type { ExplainCommandOptions } from "./run-explain.ts";
 
 export function explainCommand(io: Io, finish: SetExitCode): Command {
@@ -64,6 +71,7 @@ export function explainCommand(io: Io, finish: SetExitCode): Command {
     .option("-n, --namespace <namespace>", "the namespace of the object")
     .option("--all", "list all routes that do not get the request", false)
     .addOption(new Option("-o, --output <format>", "output format").choices(["text", "json"]).default("text"))
+    .addOption(valuesOption().conflicts(["context", "kubeconfig", "live"]))
     .addOption(classOption())
     .addOption(controllerOption())
     .addHelpText("after", examples)

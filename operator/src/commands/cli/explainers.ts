@@ -15,6 +15,7 @@ import {
 import { formatDisplayedProblem, invalidObjects } from "../../inspect/overview/index.ts";
 import { assumedModule, type ModuleStore, type WantedModule } from "../../modules/index.ts";
 import type { Io } from "./io.ts";
+import { askWithSamples } from "./explain-samples.ts";
 import { loadManifests, type ManifestOptions } from "./manifests.ts";
 import { translateObjects } from "./translation.ts";
 
@@ -49,7 +50,9 @@ export async function createFileExplainer(
 ): Promise<Explainer> {
   const manifests = await loadManifests(paths, options, io);
   if (manifests.kind === "unreadable") throw new ExplainError(manifests.message);
-  const errors = manifests.problems.filter(({ isWarning }) => !isWarning).map(formatDisplayedProblem);
+  const { sampled } = manifests;
+  const problems = sampled?.restore(manifests.problems) ?? manifests.problems;
+  const errors = problems.filter(({ isWarning }) => !isWarning).map(formatDisplayedProblem);
   // The default GatewayClass is always added, so with fewer than two objects the files contained none.
   if (manifests.changes.length < 2) throw new ExplainError(errors[0] ?? `no objects in ${paths.join(", ")}`);
   const explainer = await translateToExplainer(
@@ -63,7 +66,9 @@ export async function createFileExplainer(
     ...errors.slice(0, maxListedItems).map((error) => `Left out as invalid: ${error}`),
     ...(errors.length > maxListedItems ? [`gatewright check lists all ${errors.length} errors.`] : []),
   ];
-  return { ...explainer, notes };
+  if (sampled === undefined) return { ...explainer, notes };
+  const note = `${sampled.note.replace(/^a/, "A")}.`;
+  return { ...explainer, notes: [...notes, note], ask: askWithSamples(explainer.ask, sampled) };
 }
 
 /**

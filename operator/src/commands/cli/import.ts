@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Io, SetExitCode } from "./io.ts";
-import { controllerOption, rootNamespace } from "./options.ts";
+import { controllerOption, rootNamespace, valuesOption } from "./options.ts";
 import type { ImportCommandOptions } from "./run-import.ts";
 
 type ImportFlags = Omit<ImportCommandOptions, "rootNamespace"> & { readonly operatorNamespace: string };
@@ -39,6 +39,7 @@ export function importCommand(io: Io, finish: SetExitCode): Command {
       false,
     )
     .option("--decisions <file>", "the answers to the report's questions (default: <dir>/decisions.txt)")
+    .addOption(valuesOption().conflicts("context"))
     .option("--check", "write nothing, and fail if the folder is out of date", false)
     .option(
       "--prove",

@@ -1,4 +1,6 @@
-// Loads the manifests that a command's arguments name, and adds a default GatewayClass.
+// Loads the manifests that a command's arguments name, fills their placeholders, and adds a default GatewayClass.
+import { filled, formatPlaceholder, lookupIn, placeholdersIn } from "@gatewright/crd-types/internal";
+import { decodeLeniently } from "@gatewright/crd-types/text";
 import {
   createFileLocator,
   type DisplayedProblem,
@@ -11,29 +13,57 @@ import {
   isBlank,
   isStdin,
   isStream,
-  type LoadedFiles,
   loadFiles,
-  loadText,
   maxFileBytes,
   memoryProblem,
   pathsProblem,
   readStream,
 } from "../../cluster/source/index.ts";
 import type { Change } from "../../core/store/index.ts";
-import { classifyFiles, collectInputs, sortAndDeduplicate, withRenderedText } from "../../inspect/check/index.ts";
+import {
+  classifyFiles,
+  collectInputs,
+  type Input,
+  type PlaceholderValues,
+  sortAndDeduplicate,
+  withRenderedText,
+  withValues,
+} from "../../inspect/check/index.ts";
+import type { ChosenSamples } from "../../inspect/review/index.ts";
 import type { Io } from "./io.ts";
+import { OptionFileError, readPlaceholderValues } from "./option-files.ts";
+import { rootNamespace } from "./options.ts";
+
+type Unreadable = { readonly kind: "unreadable"; readonly message: string };
+
+export type Samples = ChosenSamples & {
+  /** Puts the placeholders back into what is printed. */
+  readonly restore: <Report>(report: Report) => Report;
+  /** Tells the user what was made up. */
+  readonly note: string;
+};
 
 export type LoadedManifests =
-  | { readonly kind: "unreadable"; readonly message: string }
+  | Unreadable
   | {
       readonly kind: "read";
       readonly changes: readonly Change[];
       readonly problems: readonly DisplayedProblem[];
       readonly place: RowContext["place"];
       readonly locate: ReturnType<typeof createFieldLocator>;
+      /** Set if placeholders without values got samples. */
+      readonly sampled?: Samples;
     };
 
-export type ManifestOptions = { readonly gatewayClass: string; readonly controllerName: string };
+export type ManifestOptions = {
+  readonly gatewayClass: string;
+  readonly controllerName: string;
+  /** The file with the values of placeholders. */
+  readonly values?: string | undefined;
+};
+
+type Text = { readonly name: string; readonly bytes: Uint8Array };
+type ReadSources = { readonly kind: "read"; readonly files: readonly Input[]; readonly texts: readonly Text[] };
 
 /** Reads files, folders, standard input for `-`, and process substitutions such as `<(command)`. */
 export async function loadManifests(
@@ -41,27 +71,41 @@ export async function loadManifests(
   options: ManifestOptions,
   io: Io,
 ): Promise<LoadedManifests> {
-  const streams = paths.filter((path) => isStream(path) && !isStdin(path));
-  const files = paths.filter((path) => !isStream(path));
+  const sources = await readSources(paths, io);
+  if (sources.kind === "unreadable") return sources;
+  let values: PlaceholderValues["values"];
+  try {
+    values = await readPlaceholderValues(options.values, io);
+  } catch (error) {
+    if (!(error instanceof OptionFileError)) throw error;
+    return { kind: "unreadable", message: error.message };
+  }
+  const asWritten = load(sources, options, { values });
+  if (asWritten.kind === "unreadable" || asWritten.problems.every(({ isWarning }) => isWarning)) return asWritten;
+  const inputs = [...sources.files, ...sources.texts];
+  if (!inputs.some((input) => "bytes" in input && placeholdersIn(decodeLeniently(input.bytes)).length > 0))
+    return asWritten;
+  const { chooseSamples, withPlaceholders } = await import("../../inspect/review/index.ts");
+  const { gatewayClass, controllerName } = options;
+  const chosen = chooseSamples(inputs, { gatewayClass, controllerName, rootNamespace, isComplete: false, values });
+  const loaded = load(sources, options, chosen);
+  const restore: Samples["restore"] = (report) => withPlaceholders(report, chosen.samples);
+  const names = Object.entries(chosen.samples).map(([name, sample]) =>
+    restore(sample) === sample ? `${formatPlaceholder(name)} (${sample})` : formatPlaceholder(name),
+  );
+  if (loaded.kind === "unreadable" || names.length === 0) return loaded;
+  const note = `a sample stands in place of ${names.join(", ")}; give the real values with --values`;
+  return { ...loaded, sampled: { ...chosen, restore, note } };
+}
+
+async function readSources(paths: readonly string[], io: Io): Promise<ReadSources | Unreadable> {
   const message = pathsProblem(paths);
   if (message !== undefined) return { kind: "unreadable", message };
-  const parts: LoadedFiles[] = [];
-  const renderedTexts = new Map<string, Uint8Array>();
-  const texts: { readonly name: string; readonly bytes: Uint8Array }[] = [];
-  if (files.length > 0) {
-    const read = await collectInputs(files, io.readStdin);
-    if (read.kind === "unreadable") return read;
-    const { manifests, warnings } = classifyFiles(read.inputs);
-    const inputs = manifests.filter(({ rendered, unrendered }) => rendered ?? !unrendered).map(withRenderedText);
-    const loaded = loadFiles(inputs.flatMap((input) => ("values" in input ? [] : input)));
-    // What is not rendered may hold a guard, so the result must not look complete.
-    const unseen = sortAndDeduplicate(warnings).map(
-      (each) => ({ severity: "error", file: each.file, message: each.message }) as const,
-    );
-    parts.push({ ...loaded, problems: [...unseen, ...loaded.problems] });
-    for (const input of inputs) if (input.rendered && "bytes" in input) renderedTexts.set(input.name, input.bytes);
-  }
-  for (const path of streams) {
+  const files = paths.filter((path) => !isStream(path));
+  const read = files.length > 0 ? await collectInputs(files, io.readStdin) : undefined;
+  if (read?.kind === "unreadable") return read;
+  const texts: Text[] = [];
+  for (const path of paths.filter((each) => isStream(each) && !isStdin(each))) {
     const bytes = await readStream(path).catch((error: unknown) => error);
     if (!Buffer.isBuffer(bytes)) return { kind: "unreadable", message: `${path} cannot be read: ${String(bytes)}` };
     texts.push({ name: path, bytes });
@@ -72,18 +116,39 @@ export async function loadManifests(
     return { kind: "unreadable", message: `${oversized.name}: the file is larger than ${maxFileBytes / 2 ** 20} MiB` };
   const empty = texts.find(({ bytes }) => isBlank(bytes));
   if (empty !== undefined) return { kind: "unreadable", message: `no input from ${empty.name}` };
-  parts.push(...texts.map(({ name, bytes }) => loadText(name, bytes)));
+  return { kind: "read", files: read?.inputs ?? [], texts };
+}
+
+function load(
+  { files, texts }: ReadSources,
+  options: ManifestOptions,
+  { values, samples }: PlaceholderValues,
+): LoadedManifests {
+  const fill = (document: unknown) => {
+    const known = withValues(document, values);
+    return samples ? filled(known, lookupIn(samples)) : known;
+  };
+  const { manifests, warnings } = classifyFiles(files);
+  const inputs = manifests.filter(({ rendered, unrendered }) => rendered ?? !unrendered).map(withRenderedText);
+  const parts = [inputs.flatMap((input) => ("values" in input ? [] : input)), ...texts.map((text) => [text])].map(
+    (part) => loadFiles(part, fill),
+  );
+  // What is not rendered may hold a guard, so the result must not look complete.
+  const unseen = sortAndDeduplicate(warnings).map(
+    ({ file, message }) => ({ severity: "error", file, message }) as const,
+  );
   const loadedChanges = parts.flatMap(({ changes }) => changes);
   const limitExceeded = memoryProblem(loadedChanges);
   if (limitExceeded !== undefined) return { kind: "unreadable", message: limitExceeded };
   const fallback = withDefaultClass(options.gatewayClass, options.controllerName);
+  const rendered = inputs.flatMap((input) => (input.rendered && "bytes" in input ? input : []));
   return {
     kind: "read",
     changes: [fallback.initial, ...loadedChanges],
-    problems: parts.flatMap(({ problems }) => problemsOfFiles(problems)),
+    problems: problemsOfFiles([...unseen, ...parts.flatMap(({ problems }) => problems)]),
     locate: createFieldLocator(
       (kind, key) => parts.map((part) => part.place(kind, key)).findLast(Boolean),
-      new Map([...renderedTexts, ...texts.map(({ name, bytes }) => [name, bytes] as const)]),
+      new Map([...rendered, ...texts].map(({ name, bytes }) => [name, bytes])),
     ),
     place: (kind, key) => parts.map((part) => createFileLocator(part)(kind, key)).find((place) => place !== undefined),
   };

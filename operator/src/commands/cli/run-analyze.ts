@@ -17,6 +17,7 @@ import { defaultClass, defaultController as controllerName, rootNamespace } from
 export type AnalyzeOptions = {
   readonly envoyVersion: string;
   readonly architecture?: string;
+  readonly values?: string;
   readonly output: "text" | "json";
 };
 
@@ -36,9 +37,10 @@ export async function runAnalyze(paths: readonly string[], options: AnalyzeOptio
   if (version === undefined)
     return fail(`--envoy-version must be a version such as 1.41, not "${options.envoyVersion}"`);
   const envoyVersion = formatEnvoyVersion(version);
-  const manifests = await loadManifests(paths, { gatewayClass: defaultClass, controllerName }, io);
+  const manifests = await loadManifests(paths, { ...options, gatewayClass: defaultClass, controllerName }, io);
   if (manifests.kind === "unreadable") return fail(manifests.message);
-  const problems = manifests.problems.filter(({ isWarning }) => !isWarning);
+  const { sampled } = manifests;
+  const problems = (sampled?.restore(manifests.problems) ?? manifests.problems).filter(({ isWarning }) => !isWarning);
   for (const problem of problems) io.err(`${printable(formatDisplayedProblem(problem))}\n`);
 
   const store = createStore(createGraph());
@@ -46,6 +48,9 @@ export async function runAnalyze(paths: readonly string[], options: AnalyzeOptio
   // Their errors have been printed already.
   store.apply(manifests.changes.filter(({ object }) => object === undefined || !("unread" in object)));
   const modules = declaredModules({ store, settings: { controllerName, rootNamespace } });
+  // A module whose address is made up must not be fetched.
+  const sources = manifests.changes.filter(({ kind }) => kind === "TrafficExtension" || kind === "MeshConfig");
+  if (sampled && JSON.stringify(sampled.restore(sources)) !== JSON.stringify(sources)) return fail(sampled.note);
   if (modules.length > 0) io.err(`fetching modules to check them against Envoy ${envoyVersion}\n`);
   const probe = createModuleProbe({ ...userStoreOptions(io.env), ...options });
   const results = await Promise.all(modules.map((module) => analyze(module, envoyVersion, probe)));

@@ -1,5 +1,6 @@
 // Runs `gatewright explain` for one request or object, for a line of the access log, or for a file of test cases.
 import { readFile, stat } from "node:fs/promises";
+import { placeholdersIn } from "@gatewright/crd-types/internal";
 import { decodeLeniently } from "@gatewright/crd-types/text";
 import {
   agreesWithLog,
@@ -131,7 +132,11 @@ function parseClaims(pairs: readonly string[]): Readonly<Record<string, unknown>
 
 function parseQuestionArgument(text: string, options: ExplainCommandOptions): Question {
   const question = parseQuestion(text, questionOptionsOf(options));
-  if (question.kind === "invalid") throw new ExplainError(question.message);
+  if (question.kind === "invalid") {
+    // `exposure` prints such URLs.
+    const hint = placeholdersIn(text).length > 0 ? "; ask with the placeholder's real value, and give --values" : "";
+    throw new ExplainError(question.message + hint);
+  }
   const requestOnlyOptions = [
     "method",
     "header",

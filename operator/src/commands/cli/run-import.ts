@@ -14,15 +14,18 @@ import {
   replaySavedProbes,
   type ReportFormat,
   runImport,
+  unfilledPlaceholders,
 } from "../import/index.ts";
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { fieldOf, messageOf, printable, printableLines } from "../../core/lib/index.ts";
 import { connectForCommand } from "./connect-command.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
+import { OptionFileError, readPlaceholderValues } from "./option-files.ts";
 
 export type ImportCommandOptions = Omit<ImportRunOptions, "env" | "tell" | "print"> & {
   readonly context?: string;
   readonly kubeconfig?: string;
+  readonly values?: string;
   readonly output: ReportFormat;
   readonly verbose: boolean;
 };
@@ -40,7 +43,7 @@ export async function runImportCommand(
     return needsAttention(report) ? exitCodes.problems : exitCodes.ok;
   } catch (error) {
     const isExpected =
-      [ImportError, ClusterError, ApiUnreachableError].some((kind) => error instanceof kind) ||
+      [ImportError, OptionFileError, ClusterError, ApiUnreachableError].some((kind) => error instanceof kind) ||
       fieldOf(error, "syscall") !== undefined;
     if (!isExpected) throw error;
     io.err(`error: ${printableLines(messageOf(error))}\n`);
@@ -61,7 +64,9 @@ async function run(paths: readonly string[], flags: ImportCommandOptions, io: Io
   // Stop if a file cannot be read: otherwise hosts would lack rules and guards, and the output folder would lose files.
   const unreadable = read.inputs.flatMap((input) => ("message" in input ? `${input.name}: ${input.message}` : []));
   if (unreadable.length > 0) throw new ImportError([...unreadable, "nothing is imported"].join("\n"));
-  return runImport(parseInputs(read.inputs.map(withRenderedText)), options);
+  const input = parseInputs(read.inputs.map(withRenderedText), await readPlaceholderValues(flags.values, io));
+  for (const warning of unfilledPlaceholders(input)) options.tell(`warning: ${warning}`);
+  return runImport(input, options);
 }
 
 async function readClusterInput(options: ImportCommandOptions, io: Io): Promise<ImportInput> {

@@ -29,6 +29,7 @@ export type TranslateCommandOptions = {
   readonly showSecrets: boolean;
   readonly gatewayClass: string;
   readonly controllerName: string;
+  readonly values?: string;
 };
 
 export async function runTranslate(
@@ -53,18 +54,20 @@ export async function runTranslate(
   try {
     const dangling = createDanglingReferences(options.controllerName, manifests.place);
     dangling.apply(manifests.changes);
-    const problems = [
+    const { note, restore = <Report>(report: Report) => report } = manifests.sampled ?? {};
+    if (note !== undefined) io.err(`warning: ${printable(note)}\n`);
+    const problems = restore([
       ...manifests.problems,
       ...collectProblems(translation, manifests.place),
       ...rewordMissingAsInvalid(dangling.problems(), (name) => invalid.has(name)),
-    ];
+    ]);
     for (const problem of problems)
       io.err(`${problem.isWarning ? "warning: " : ""}${printable(formatDisplayedProblem(problem))}\n`);
     const gateway = chooseGateway(translation.gateways, problems, options);
     if (gateway.kind === "none") return printError(gateway.message);
     const { kind, showSecrets } = options;
     const output = renderEnvoyConfig(translation.xds, { gateway: gateway.key, kind, showSecrets });
-    io.out(format(showSecrets ? output : withoutSecretValues(output, translation.store), options.output));
+    io.out(format(restore(showSecrets ? output : withoutSecretValues(output, translation.store)), options.output));
     return problems.some(({ isWarning }) => !isWarning) ? exitCodes.problems : exitCodes.ok;
   } finally {
     await translation.close();

@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import type { ResourceType } from "../../xds/index.ts";
 import type { Io, SetExitCode } from "./io.ts";
-import { classOption, controllerOption, parseNamespacedName } from "./options.ts";
+import { classOption, controllerOption, parseNamespacedName, valuesOption } from "./options.ts";
 import type { TranslateCommandOptions } from "./run-translate.ts";
 
 // A copy of the list of resource types, so that help and usage errors need not load the code of translation.
@@ -26,6 +26,7 @@ export function translateCommand(io: Io, finish: SetExitCode): Command {
     )
     .option("--bind <address>", "the address of Gateways without spec.addresses", "0.0.0.0")
     .option("--show-secrets", "print private keys and other values of Secrets", false)
+    .addOption(valuesOption())
     .addOption(classOption())
     .addOption(controllerOption())
     .addHelpText(

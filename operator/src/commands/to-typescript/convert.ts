@@ -17,7 +17,9 @@ import {
   type Input,
   mentionsOwnGroup,
   sortAndDeduplicate,
+  unfilledErrorsIn,
 } from "../../inspect/check/index.ts";
+import { chooseSamples, reportSamples } from "../../inspect/review/index.ts";
 import { writeApp } from "./app.ts";
 import { findUnsafeIntegerPath, prepareManifest } from "./manifest.ts";
 
@@ -105,8 +107,12 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
     file: object.document.file,
     manifest: prepareManifest(object.value),
   }));
+  // The app keeps placeholders, and its synthesis checks them with samples too.
+  const unfilled = unfilledErrorsIn(checked);
+  const chosen = unfilled.length > 0 && chooseSamples(inputs, settings);
+  const judged = chosen ? reportSamples(check(inputs, { ...settings, ...chosen }), chosen.samples, unfilled) : checked;
   const errors = [
-    ...checked.findings.filter((finding) => isError(finding) && finding.rule !== "duplicate-object"),
+    ...judged.findings.filter((finding) => isError(finding) && finding.rule !== "duplicate-object"),
     ...duplicateFindings(objects, checked.findings),
   ];
   const { text, failed } = writeApp(sources, { hasErrors: errors.length > 0 });
@@ -165,6 +171,7 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
     ...(sources.some(({ manifest }) => manifest.wasStored)
       ? ["the app leaves out what the cluster sets, such as status and uid"]
       : []),
+    ...(chosen ? ["the app keeps placeholders as they are written; samples were checked in their place"] : []),
     ...(hasSecrets ? ["the app contains the values of Secrets; remove them before you commit it"] : []),
     ...skipped
       .slice(0, 1)

@@ -30,18 +30,22 @@ const ciphertextAsPlaceholders = (object: Fields): Fields =>
     ciphertext.test(textOf(each)) ? `\${ENCRYPTED_${hash("sha256", textOf(each)).slice(0, 8).toUpperCase()}}` : each,
   );
 
+/** Fills in the user's values and the placeholders' defaults. */
+export const withValues = <Whole>(object: Whole, values: Values | undefined): Whole =>
+  values ? filled(object, givenOrDefault(values, fieldsOf(object))) : object;
+
 export function asApplied(written: Fields, { values, samples }: PlaceholderValues): AppliedObject {
   const { sops, ...rest } = written;
   const plain = isFields(sops) ? rest : written;
   const kind = storedKindOf(textOf(written["apiVersion"]), textOf(written["kind"]));
   const { data, stringData, binaryData, type: _, ...withoutData } = plain;
   const entries = { ...fieldsOf(data), ...fieldsOf(binaryData), ...fieldsOf(stringData) };
-  const withValues = (object: Fields) => (values ? filled(object, givenOrDefault(values, object)) : object);
   const isUnknown =
     (kind === "Secret" || kind === "ConfigMap") &&
-    (Object.values(entries).some(isEncryptedOrMasked) || (values !== undefined && hasLateData(withValues(plain))));
+    (Object.values(entries).some(isEncryptedOrMasked) ||
+      (values !== undefined && hasLateData(withValues(plain, values))));
   const known = isUnknown ? withoutData : plain;
-  const unsampled = withValues(isFields(sops) ? ciphertextAsPlaceholders(known) : known);
+  const unsampled = withValues(isFields(sops) ? ciphertextAsPlaceholders(known) : known, values);
   const value = samples && kind ? filled(unsampled, lookupIn(samples)) : unsampled;
   const variables = kind && values && usesIn({ name: "", object: known["spec"] }).map(({ name }) => name);
   return {

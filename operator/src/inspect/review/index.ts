@@ -11,7 +11,14 @@ export {
 export { diffAsMarkdown, diffAsText } from "./format-diff.ts";
 export { exposureAsMarkdown, exposureAsText } from "./format-exposure.ts";
 export * from "./results.ts";
-export { readSource, readSourcePair, withPlaceholders } from "./samples.ts";
+export {
+  type ChosenSamples,
+  chooseSamples,
+  readSource,
+  readSourcePair,
+  reportSamples,
+  withPlaceholders,
+} from "./samples.ts";
 export { adviceForGaps, unrenderedAmong } from "./unseen/index.ts";
 export {
   applyFilesToCluster,

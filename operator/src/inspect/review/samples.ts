@@ -1,4 +1,4 @@
-// Reads manifests for `diff` and `exposure`, and fills placeholders such as `${HOST}` with the same sample values.
+// Reads manifests for the commands, and fills placeholders such as `${HOST}` with the same sample values for all.
 import {
   chooseForms,
   filled,
@@ -9,10 +9,11 @@ import {
   usesIn,
   type Values,
 } from "@gatewright/crd-types/internal";
-import { check, type Input } from "../check/index.ts";
+import { check, type CheckResult, findingsForAnyValues, type Input, type UnfilledError } from "../check/index.ts";
 import { mapPair, type Pair } from "../request-classes/index.ts";
 import { distinct } from "./reported-outcome.ts";
 import { inputObjects, isTranslated } from "./unseen/entry.ts";
+import { placeholdersThatMayDecide } from "./unseen/placeholders.ts";
 import { type ReviewOptions, type ReviewSource, sourceFromInputs } from "./versions.ts";
 
 function chooseSampleValues(sources: readonly ReviewSource[], options: ReviewOptions): Values {
@@ -82,3 +83,32 @@ export const readSource = (inputs: readonly Input[], options: ReviewOptions): Re
 
 export const readSourcePair = (sides: Pair<readonly Input[]>, options: ReviewOptions): Pair<ReviewSource> =>
   mapPair(sides, createSourceReader(sides, options));
+
+export type ChosenSamples = {
+  readonly values: Values;
+  readonly samples: Values;
+  /** The placeholders with samples whose real values could change what happens to a request for this host. */
+  readonly decidingFor: (host: string) => readonly string[];
+};
+
+/** Chooses a sample for each placeholder that has no value, and is invalid as it is written. */
+export function chooseSamples(inputs: readonly Input[], options: ReviewOptions): ChosenSamples {
+  const source = readSource(inputs, options);
+  const { samples = {} } = source;
+  const sampled = inputObjects(source).filter(({ unsampled }) => unsampled);
+  const decidingFor = (host: string) =>
+    placeholdersThatMayDecide(sampled, host).filter((name) => Object.hasOwn(samples, name));
+  return { values: options.values ?? {}, samples, decidingFor };
+}
+
+/** Shows the placeholders in the result of a check with samples, and warns at the first error that a sample avoids. */
+export function reportSamples(result: CheckResult, samples: Values, unfilled: readonly UnfilledError[]): CheckResult {
+  const sampled = unfilled.filter(({ name }) => Object.hasOwn(samples, name));
+  const names = distinct(sampled.map(({ name }) => formatPlaceholder(name))).join(", ");
+  const message = `a sample was checked in place of ${names}`;
+  const hint = "give the real values with --values";
+  const warnings = sampled
+    .slice(0, 1)
+    .map(({ error }) => ({ ...error, severity: "warning", rule: "not-rendered", message, hint }) as const);
+  return { ...result, findings: [...warnings, ...withPlaceholders(findingsForAnyValues(result, samples), samples)] };
+}

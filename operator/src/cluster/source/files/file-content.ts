@@ -51,14 +51,17 @@ export const unreadableContent = (file: string, message: string): FileContent =>
 export const tooLargeContent = (file: string): FileContent =>
   unreadableContent(file, `the file is larger than ${maxFileBytes / 1024 / 1024} MiB`);
 
-export function readFileContent(file: string, bytes: Uint8Array, previous?: FileContent): FileContent {
+/** Changes a parsed document before it is validated. */
+export type Fill = (document: unknown) => unknown;
+
+export function readFileContent(file: string, bytes: Uint8Array, previous?: FileContent, fill?: Fill): FileContent {
   if (bytes.length > maxFileBytes) return tooLargeContent(file);
   const text = decode(bytes);
   if (typeof text !== "string") return { ...brokenEmptyContent, problems: [{ severity: "error", file, ...text }] };
   const parts = splitDocuments(text);
   const tooMany = objectCountProblem(parts.length);
   if (tooMany !== undefined) return unreadableContent(file, tooMany);
-  const documents = readDocuments(parts, previous);
+  const documents = readDocuments(parts, previous, fill);
   return {
     documents,
     byHash: new Map(documents.map((document) => [document.hash, document])),
@@ -70,6 +73,7 @@ export function readFileContent(file: string, bytes: Uint8Array, previous?: File
 function readDocuments(
   parts: readonly DocumentText[],
   previous: FileContent | undefined,
+  fill: Fill = (document) => document,
 ): readonly ParsedFileDocument[] {
   let problemCount = 0;
   return parts.map((part) => {
@@ -80,7 +84,7 @@ function readDocuments(
     const content =
       cachedContent !== undefined && (isBrief || !cachedContent.isBrief)
         ? cachedContent
-        : flagUnreadableGuard(readDocument(part, isBrief), part);
+        : flagUnreadableGuard(readDocument(part, isBrief, fill), part);
     problemCount += content.problems.length;
     return { linesBefore, hash: digest, content };
   });
@@ -93,12 +97,12 @@ function flagUnreadableGuard(content: DocumentContent, { text }: DocumentText): 
   return { ...content, problems: problems.map((each) => (each === error ? { ...each, hidesGuard: true } : each)) };
 }
 
-function readDocument(part: DocumentText, isBrief: boolean): DocumentContent {
+function readDocument(part: DocumentText, isBrief: boolean, fill: Fill): DocumentContent {
   const { text } = part;
   const parsed = parseDocument(part, isBrief);
   if (parsed.kind === "problem")
     return { objects: [], problems: [toLineProblem("error", text, parsed)], isBroken: true, isBrief };
-  const { objects, invalidGuards = [], problems } = readObjects(parsed.value);
+  const { objects, invalidGuards = [], problems } = readObjects(fill(parsed.value));
   const firstLine = lineOfFirstContent(text);
   const locate = isBrief ? () => ({ line: firstLine, column: 1, lineText: "" }) : createLocator(text);
   return {

@@ -5,7 +5,7 @@ export { createFileSource, type FileSource } from "./file-source.ts";
 export { hintFor } from "./hints.ts";
 export { maxFileBytes, memoryProblem, objectCountProblem } from "./limits.ts";
 export { listFolder } from "./list-files.ts";
-export { createTextReader, isBlank, type LoadedFiles, loadFiles, loadText } from "./load-files.ts";
+export { createTextReader, isBlank, loadFiles, loadText } from "./load-files.ts";
 export { createLocator } from "./locate.ts";
 export { parseDocument, parseText, type LineMessage } from "./parse.ts";
 export { type SourceProblem } from "./problem.ts";

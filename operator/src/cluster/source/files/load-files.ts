@@ -1,9 +1,9 @@
 import type { Change } from "../../../core/store/index.ts";
 import { createFileCatalog } from "./catalog.ts";
-import { type FileContent, type FilePosition, readFileContent, unreadableContent } from "./file-content.ts";
+import { type FileContent, type FilePosition, type Fill, readFileContent, unreadableContent } from "./file-content.ts";
 import type { SourceProblem } from "./problem.ts";
 
-export type LoadedFiles = {
+type LoadedFiles = {
   readonly changes: readonly Change[];
   readonly problems: readonly SourceProblem[];
   /** The position of an object, by kind and key. */
@@ -13,10 +13,13 @@ export type LoadedFiles = {
 /** A file's bytes, or why it cannot be read. */
 type ReadFile = { readonly name: string } & ({ readonly bytes: Uint8Array } | { readonly message: string });
 
-export function loadFiles(files: readonly ReadFile[]): LoadedFiles {
+export function loadFiles(files: readonly ReadFile[], fill?: Fill): LoadedFiles {
   const catalog = createFileCatalog();
   for (const { name, ...file } of files)
-    catalog.put(name, "bytes" in file ? readFileContent(name, file.bytes) : unreadableContent(name, file.message));
+    catalog.put(
+      name,
+      "bytes" in file ? readFileContent(name, file.bytes, undefined, fill) : unreadableContent(name, file.message),
+    );
   const changes = catalog.take();
   return { changes, problems: catalog.problems(), place: catalog.place };
 }

@@ -1,8 +1,9 @@
 // Parses the YAML files given to `gatewright import` into Kubernetes objects that remember their file and line.
 import { groupOf } from "@gatewright/crd-types";
+import type { Values } from "@gatewright/crd-types/internal";
 import type { Path } from "@gatewright/crd-types/schema";
 import { decodeLeniently } from "@gatewright/crd-types/text";
-import { createDocument, type Input, objectsInDocument } from "../../../inspect/check/index.ts";
+import { createDocument, type Input, objectsInDocument, withValues } from "../../../inspect/check/index.ts";
 import { type Fields, fieldOf, fieldsOf, isFields, textOf } from "../../../core/lib/index.ts";
 import { decode, parseDocument, splitDocuments } from "../../../cluster/source/index.ts";
 
@@ -76,7 +77,7 @@ const detectEnvoyGateway = (text: string): Pick<UnreadableDocument, "isOfEnvoyGa
   /apiVersion\W+gateway\.envoyproxy\.io/.test(text) ? { isOfEnvoyGateway: true } : {};
 
 /** Parses the input's documents. One that cannot be parsed does not affect the others. */
-export function parseInputs(inputs: readonly Input[]): ImportInput {
+export function parseInputs(inputs: readonly Input[], values?: Values): ImportInput {
   const objects: SourceObject[] = [];
   const unreadable: UnreadableDocument[] = [];
   for (const input of inputs) {
@@ -98,7 +99,8 @@ export function parseInputs(inputs: readonly Input[]): ImportInput {
       for (const { value, path } of objectsInDocument(parsed.value)) {
         const locate = (field: Path) => ({ file, line: document.locate([...path, ...field]).line });
         if (isHelmTemplate(value)) unreadable.push({ ...locate([]), message: renderFirstMessage });
-        else if (isFields(value) && !isSameKindOfOtherGroup(value)) objects.push({ ...toSourceObject(value), locate });
+        else if (isFields(value) && !isSameKindOfOtherGroup(value))
+          objects.push({ ...toSourceObject(withValues(value, values)), locate });
       }
     }
   }

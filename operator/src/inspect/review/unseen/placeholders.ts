@@ -86,6 +86,19 @@ function ambiguousPlaceholders(objects: readonly InputObject[], isComparison: bo
   return found;
 }
 
+/** The placeholders that may decide which rule takes a request for `host`, or whether it passes a guard. */
+export function placeholdersThatMayDecide(objects: readonly InputObject[], host: string): readonly string[] {
+  const names = objects.flatMap((written) => {
+    const texts = new Map(entriesIn(unfilledContentOf(written)).map(({ field, value }) => [field, textOf(value)]));
+    return placeholderUsesOf(written).filter(
+      ({ field }) =>
+        !irrelevantFields.test(field) &&
+        (!hostnameField.test(field) || mayOverlap(texts.get(field)?.toLowerCase() ?? "", host.toLowerCase())),
+    );
+  });
+  return distinct(names.map(({ name }) => name));
+}
+
 const isInvalid = ({ objects, manifests }: ReviewVersion, title: string): boolean =>
   manifests?.written.has(title) === true && !objects.has(title);
 
