@@ -96,6 +96,7 @@ describe("the lists of the reference", () => {
     assertLists("statuses.md", "event", [
       ...found(sources, /action: "\w+",\s+reason: "(\w+)"/g),
       ...found(sources, /"(?:Warning|Normal)", "(\w+)"/g),
+      ...found(sourcesIn("operator/src/cluster/writer/kubernetes/events"), /\.\.\.step, reason: "(\w+)"/g),
       ...ofWarnings,
     ]);
   });
