@@ -13,6 +13,7 @@ import { slipsIn } from "./slips.ts";
 import { unquotedNumberMessage, unquotedNumbersIn } from "./unquoted-numbers.ts";
 import { unservedRedirectsAmong } from "./unserved-redirects.ts";
 import { unusedGrant } from "./unused-grants.ts";
+import { manifestOf } from "./unchanged.ts";
 
 export type ConstructProblem = Problem & { readonly construct: IConstruct };
 
@@ -88,7 +89,8 @@ function foreignTargets(object: ApiObject, { defaultNamespace }: ClusterSettings
  */
 function unusedClass(own: ApiObject, objects: readonly ApiObject[]): readonly ConstructProblem[] {
   if (own.kind !== "GatewayClass" || !hasGeneratedName(own)) return [];
-  if (objects.some((each) => each.kind === "Gateway" && each.toJson().spec?.gatewayClassName === own.name)) return [];
+  if (objects.some((each) => each.kind === "Gateway" && manifestOf(each).spec?.gatewayClassName === own.name))
+    return [];
   const message = `no Gateway of the app has this class, whose name ${own.name} is generated; pass it to a Gateway as className, or set metadata.name`;
   return [warning(own, "", "no-effect", message)];
 }
@@ -97,7 +99,7 @@ function unusedClass(own: ApiObject, objects: readonly ApiObject[]): readonly Co
 function unusedPrefix(object: ApiObject): readonly ConstructProblem[] {
   if (!hasGeneratedName(object) || object.metadata.toJson().generateName === undefined) return [];
   const message = `this field has no effect, since cdk8s names the object ${object.name}; set metadata.name instead`;
-  return object.toJson().metadata.name === undefined
+  return manifestOf(object).metadata.name === undefined
     ? []
     : [warning(object, "metadata.generateName", "unused-prefix", message)];
 }
@@ -108,7 +110,7 @@ function unusedPrefix(object: ApiObject): readonly ConstructProblem[] {
  */
 function generatedCallback(filter: ApiObject): readonly ConstructProblem[] {
   if (filter.kind !== "HTTPFilter" || !hasGeneratedName(filter)) return [];
-  const { oidc } = filter.toJson().spec ?? {};
+  const { oidc } = manifestOf(filter).spec ?? {};
   if (oidc === undefined || oidc.callbackPath !== undefined) return [];
   const message = `the path /oauth2/${filter.name}/callback has a generated name, so moving the construct would make the provider refuse logins; set metadata.name or callbackPath`;
   return [warning(filter, "spec.oidc.callbackPath", "generated-name", message)];
@@ -127,7 +129,7 @@ function unusedMeshConfig(
     return [];
   const isUsed = objects
     .filter(({ kind }) => ["Gateway", "GatewayClass", "XMesh"].includes(kind))
-    .map((user) => user.toJson().spec)
+    .map((user) => manifestOf(user).spec)
     .some((spec) => (spec?.parametersRef ?? spec?.infrastructure?.parametersRef)?.name === config.name);
   const message =
     "nothing in the app refers to it; pass it to a GatewayClass as settings, or to a Gateway as infrastructure.parametersRef";
@@ -141,7 +143,7 @@ const covers = (name: string, hostname: string): boolean =>
 /** Finds listeners whose Certificates of cert-manager are all for other hosts. */
 function uncoveredHostnames(owner: ApiObject): readonly ConstructProblem[] {
   if (owner.kind !== "Gateway" && owner.kind !== "ListenerSet") return [];
-  const listeners: readonly { readonly hostname?: string }[] = owner.toJson().spec?.listeners ?? [];
+  const listeners: readonly { readonly hostname?: string }[] = manifestOf(owner).spec?.listeners ?? [];
   const { uses } = resolutionOf(owner);
   return [listeners].flat().flatMap(({ hostname = "*" }, index) => {
     const field = `spec.listeners[${index}].tls.certificateRefs`;
