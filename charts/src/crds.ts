@@ -13,7 +13,7 @@ export type Channel = "standard" | "experimental" | "none";
 
 export const channels: readonly Channel[] = ["standard", "experimental", "none"];
 
-/** Gateway API CRDs with unreleased fields, applied over the experimental channel: docs/adr/0011. */
+/** Gateway API CRDs with unreleased fields, applied over the experimental channel: codegen/overlay.md. */
 export type Overlay = "cluster-trust-bundle-ref";
 
 export const overlays: readonly Overlay[] = ["cluster-trust-bundle-ref"];

@@ -30,7 +30,7 @@ describeInLab("monitoring in a cluster", function () {
 const extensionCrds = path.join(import.meta.dirname, "../../crd-types/src/generated/crds/istio");
 
 const own = (kind: string, name: string, spec: object) =>
-  manifest(kind, { name }, { apiVersion: "config.aether.io/v1", spec: spec });
+  manifest(kind, { name }, { apiVersion: "config.aether.io/v1", spec });
 const withoutPods = (name: string, port = 8080) => bareManifest("Service", name, { ports: [{ name: "http", port }] });
 const inMesh = (name: string) =>
   bareManifest("HTTPRoute", `to.${name}`, {

@@ -20,7 +20,7 @@ describeInLab("statuses in a cluster", function () {
 const report = () => undefined;
 const gatewayApi = "gateway.networking.k8s.io/v1";
 const object = (kind: string, name: string, spec: object, apiVersion = gatewayApi) =>
-  manifest(kind, { name }, { apiVersion: apiVersion, spec: spec });
+  manifest(kind, { name }, { apiVersion, spec });
 const ours = (kind: string, name: string, spec: object) => object(kind, name, spec, "config.aether.io/v1");
 const redirect = (hostname: string) => ({ type: "RequestRedirect", requestRedirect: { hostname } });
 const route = (name: string, rule: object) =>

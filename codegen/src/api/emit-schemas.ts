@@ -2,7 +2,7 @@ import { constant, importTypes, jsonParseExpression, type SourceStatement, typeA
 
 type SchemasByKind = { readonly [kind: string]: unknown };
 
-/** The generated module `schemas`. `overlaid` has the variants with unreleased Gateway API fields (docs/adr/0011). */
+/** The generated module `schemas`. `overlaid` has the variants with unreleased Gateway API fields (codegen/overlay.md). */
 export const emitSchemas = (schemas: SchemasByKind, overlaid: SchemasByKind = {}): readonly SourceStatement[] => [
   importTypes("../../schema/index.ts", "Schema"),
   importTypes("./kinds.ts", "KindName"),

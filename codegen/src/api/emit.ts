@@ -13,7 +13,7 @@ import { printSource, type SourceStatement } from "./source.ts";
 
 /**
  * All files of `crd-types/src/generated/api` by path. `overlay` is a second model of those Gateway API kinds to which
- * we add unreleased fields (docs/adr/0011).
+ * we add unreleased fields (codegen/overlay.md).
  */
 export const emitApi = (model: ApiModel, overlay?: ApiModel): ReadonlyMap<string, string> => {
   const files = new Map<string, readonly SourceStatement[]>();

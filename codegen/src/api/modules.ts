@@ -134,7 +134,7 @@ export const request: ApitypesRequest = {
 };
 
 /**
- * The name of the overlay: our patch that adds unreleased fields to the Gateway API's Go types (docs/adr/0011). The
+ * The name of the overlay: our patch that adds unreleased fields to the Gateway API's Go types (codegen/overlay.md). The
  * names of its generated modules start with it, and its CRDs are in a folder of this name.
  */
 export const overlayName = "cluster-trust-bundle-ref";

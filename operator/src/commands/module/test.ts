@@ -35,7 +35,7 @@ export async function testModule(file: string, options: TestModuleOptions): Prom
   const buildExtension = await readExtensionManifest(file, build.form, options);
   const extension = buildExtension({ url: pathToFileURL(file).href, sha256: build.sha256 });
   const requests = await readTestRequests(options.requests, file);
-  const envoy = await resolveEnvoy({ path: options.envoy, env, report: report });
+  const envoy = await resolveEnvoy({ path: options.envoy, env, report });
   if (envoy.kind === "unavailable") throw new InputError(envoy.message);
   if (envoy.warning !== undefined) report(`warning: ${envoy.warning}`);
   if (extension.spec["backendRefs"]) report("warning: the Services of backendRefs do not exist here, so calls fail");

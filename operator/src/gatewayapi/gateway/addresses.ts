@@ -71,12 +71,12 @@ export function addressOutcome(
     condition: falseCondition(GatewayConditionAddressesAssigned, {
       reason: isNone ? GatewayReasonAddressesNotAssigned : GatewayReasonAddressesPartiallyAssigned,
       field: "spec.addresses",
-      message: message,
+      message,
     }),
     // A Gateway that gets only some of its addresses is still programmed (GEP-5093), unless a missing one is a static
     // address that cannot be used, as the conformance test `GatewayStaticAddresses` requires.
     ...(isNone
-      ? { problem: { reason: GatewayReasonAddressNotAssigned, message: message } }
+      ? { problem: { reason: GatewayReasonAddressNotAssigned, message } }
       : unusable.length > 0 && {
           problem: { reason: GatewayReasonAddressNotUsable, message: `cannot be used: ${formatList(unusable, "; ")}` },
         }),

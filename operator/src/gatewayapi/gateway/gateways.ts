@@ -162,7 +162,7 @@ function validateGateway(
       serves: false,
       waits: true,
       // `parts` is empty, because the class's status lists the problems.
-      problem: { reason: GatewayReasonInvalidParameters, message: message, parts: [] },
+      problem: { reason: GatewayReasonInvalidParameters, message, parts: [] },
     };
   // The API server rejects duplicate names, but files may contain them.
   const duplicate = duplicateListenerName(spec.listeners);

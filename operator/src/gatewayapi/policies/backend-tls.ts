@@ -102,7 +102,7 @@ export const policyCaRefs = ({ metadata: { namespace = "" }, spec }: BackendTLSP
 
 /**
  * The references to CAs in a `validation`, whose path is `at`. They include `clusterTrustBundleRef`, an unreleased
- * field that only CRDs with our overlay have (docs/adr/0011). They stay in `namespace` unless `mayCrossNamespaces` is
+ * field that only CRDs with our overlay have (codegen/overlay.md). They stay in `namespace` unless `mayCrossNamespaces` is
  * set.
  */
 export function validationCaRefs(

@@ -68,7 +68,7 @@ export function createStatuses(
 ): Table<DesiredStatus> {
   const affecting = createRuleAffectingFilters(graph, sources.listenerGroups);
   const warnings = createWarnings(graph, inputs.store, sources, affecting);
-  const routes = createRouteConditions(graph, { affecting: affecting, warnings }, rulesAt, sources);
+  const routes = createRouteConditions(graph, { affecting, warnings }, rulesAt, sources);
   const contextOf = createListenerContexts(graph, inputs, sources, routes);
   const ancestors = createAncestorFinder(
     graph,

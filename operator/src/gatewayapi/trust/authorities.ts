@@ -44,7 +44,7 @@ export type AuthorityRef = {
 };
 
 /**
- * Converts a `clusterTrustBundleRef`, an unreleased field that our CRDs add (docs/adr/0011), and fills in its default
+ * Converts a `clusterTrustBundleRef`, an unreleased field that our CRDs add (codegen/overlay.md), and fills in its default
  * group and kind.
  */
 export const bundleRefOf = (

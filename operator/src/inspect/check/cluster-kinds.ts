@@ -21,7 +21,7 @@ export type ClusterKinds = KindSchemas & {
   readonly otherKind: (group: string, kind: string) => KnownKind | undefined;
   /** Stored kinds that this cluster lacks. */
   readonly absent: readonly StoredKind[];
-  /** Whether the CRDs have the field of our overlay (docs/adr/0011). */
+  /** Whether the CRDs have the field of our overlay (codegen/overlay.md). */
   readonly hasOverlay?: boolean;
 };
 

@@ -139,7 +139,7 @@ function describeExtension(
   const gate = guardExtensionStub(extension.origin, placeholder?.except);
   const { cases } = guardEffectsOf(gate, {
     ...guardContextOf(undefined, clientNetworkAt(selection)),
-    isDeclared: isDeclared,
+    isDeclared,
   });
   return {
     name: `${ref.kind} ${ref.key}`,

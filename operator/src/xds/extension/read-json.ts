@@ -61,7 +61,7 @@ function readMessage(
   hasTypeKey = false,
 ): void {
   if (!isPlainObject(json)) {
-    findings.push({ reason: "InvalidValue", location: location, message: `must be an object (${desc.name})` });
+    findings.push({ reason: "InvalidValue", location, message: `must be an object (${desc.name})` });
     return;
   }
   const seenFields = new Set<DescField>();
@@ -95,7 +95,7 @@ function readField(field: DescField, value: unknown, location: ConfigLocation, f
   if (field.fieldKind === "list") {
     if (Array.isArray(value))
       value.forEach((item, index) => readItem(field, item, withIndex(location, index), findings));
-    else findings.push({ reason: "InvalidValue", location: location, message: "must be a list" });
+    else findings.push({ reason: "InvalidValue", location, message: "must be a list" });
   } else if (field.fieldKind === "map") {
     if (isPlainObject(value)) {
       for (const [key, item] of Object.entries(value)) {
@@ -104,7 +104,7 @@ function readField(field: DescField, value: unknown, location: ConfigLocation, f
           findings.push({ reason: "InvalidValue", location: withKey(location, key), message: problem });
         else readItem(field, item, withKey(location, key), findings);
       }
-    } else findings.push({ reason: "InvalidValue", location: location, message: "must be an object" });
+    } else findings.push({ reason: "InvalidValue", location, message: "must be an object" });
   } else readItem(field, value, location, findings);
 }
 
@@ -114,13 +114,13 @@ function readItem(field: DescField, value: unknown, location: ConfigLocation, fi
   else if (message !== undefined && !hasSpecialJsonEncoding(message)) readMessage(message, value, location, findings);
   else {
     const problem = isJson(value) ? leafValueProblem(field, value) : "is not a JSON value";
-    if (problem !== undefined) findings.push({ reason: "InvalidValue", location: location, message: problem });
+    if (problem !== undefined) findings.push({ reason: "InvalidValue", location, message: problem });
   }
 }
 
 function readAny(value: unknown, location: ConfigLocation, findings: ConfigFinding[]): void {
   if (!isPlainObject(value)) {
-    findings.push({ reason: "InvalidValue", location: location, message: "must be an object with @type" });
+    findings.push({ reason: "InvalidValue", location, message: "must be an object with @type" });
     return;
   }
   const type = readType(value, location);
@@ -141,8 +141,7 @@ export function readType(
   const invalid = (reason: ExtensionProblemReason, message: string) =>
     ({ kind: "invalid", finding: { reason, location: fieldLocation, message } }) as const;
   const stray = isTypedStruct(json) ? typedStructProblem(json) : undefined;
-  if (stray !== undefined)
-    return { kind: "invalid", finding: { reason: "InvalidValue", location: location, message: stray } };
+  if (stray !== undefined) return { kind: "invalid", finding: { reason: "InvalidValue", location, message: stray } };
   const url = unwrapTypedStruct(json)["@type"];
   if (url === undefined)
     return invalid("MissingField", `is missing: it names the type, as ${typeUrl({ typeName: "…" })}`);

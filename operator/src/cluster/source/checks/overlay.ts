@@ -1,5 +1,5 @@
 // Selects the schema for objects that use `clusterTrustBundleRef`. An overlay is our patch of the Gateway API's CRDs
-// that adds this unreleased field (docs/adr/0011).
+// that adds this unreleased field (codegen/overlay.md).
 import type { Path, Schema } from "@gatewright/crd-types/schema";
 import { overlaySchemas } from "@gatewright/crd-types/schemas";
 import type { StoredKind } from "../../../core/store/index.ts";

@@ -2,7 +2,7 @@
 
 // Package v1 amends the Gateway API's types of v1.7.1 with the field clusterTrustBundleRef, as GEP-5075 had it before references
 // to ClusterTrustBundles became part of caCertificateRefs. What stands here is added to the struct of the same name; a marker
-// takes the place of one of the same name. docs/adr/0011 says how and why.
+// takes the place of one of the same name. codegen/overlay.md says how and why.
 package v1
 
 // ClusterTrustBundleObjectRef identifies a ClusterTrustBundle. It is cluster-scoped, so that it has no namespace and needs no

@@ -58,7 +58,7 @@ export function createWriteThrottle(nowMs: () => number, random: () => number): 
       const reverts = revertCount(hashOfPatch);
       // The first revert may be an accident and is repaired at once.
       const backoffMs = reverts === 0 ? 0 : backoffDelay(reverts - 1, revertBackoff) * (0.75 + random() / 2);
-      lastWrite = { effect: hashOfPatch, atMs: nowMs(), undone: reverts, backoffMs: backoffMs };
+      lastWrite = { effect: hashOfPatch, atMs: nowMs(), undone: reverts, backoffMs };
       return reverts;
     },
   };
