@@ -8,23 +8,11 @@ const layout = [
   { folders: ["modules", "providers", "filters", "access", "stored", "gatewayapi", "xds"] },
   { group: "cluster", folders: ["kubernetes", "source", "discovery", "lease", "identity", "infra", "writer"] },
   { group: "serve", folders: ["reconcile", "ads", "relay", "delivery", "agent", "admission", "envoy"] },
-  { group: "mesh", folders: ["node-identity", "keys", "nodes"] },
+  { group: "mesh", folders: ["node-identity", "keys", "nodes", "node"] },
   { group: "inspect", folders: ["overview", "explain", "check", "request-classes", "review", "dashboard", "doctor"] },
-  {
-    group: "commands",
-    folders: [
-      "node",
-      "capture-test",
-      "standalone",
-      "init",
-      "dev",
-      "import",
-      "to-typescript",
-      "module",
-      "operator",
-      "cli",
-    ],
-  },
+  { folders: ["standalone", "operator"] },
+  { group: "migrate", folders: ["import", "to-typescript"] },
+  { group: "commands", folders: ["capture-test", "init", "dev", "module", "cli"] },
 ] as const;
 const groups = layout.flatMap((row) => ("group" in row ? [row.group] : []));
 const operatorFolders = layout.flatMap(({ folders }) => folders);
@@ -312,15 +300,9 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
     libraries: ["@gatewright/crd-types", "yaml"],
   },
   operator: {
-    folders: operatorFolders.filter(
-      (name) =>
-        !["agent", "node", "capture-test", "init", "dev", "doctor", "module", "to-typescript"].includes(name) &&
-        name !== "standalone" &&
-        name !== "check" &&
-        name !== "import" &&
-        name !== "cli" &&
-        name !== "operator",
-    ),
+    folders: operatorFolders
+      .slice(0, operatorFolders.indexOf("operator"))
+      .filter((name) => !["agent", "node", "check", "doctor", "standalone"].includes(name)),
     libraries: ["@gatewright/crd-types"],
   },
   cli: {

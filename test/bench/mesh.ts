@@ -1,6 +1,6 @@
 // `npm run bench -- mesh`: what the mesh costs on one node, and how it behaves under churn, with a hung Envoy and with 500 Services.
 import path from "node:path";
-import { canMakeNetworks } from "../../operator/src/commands/node/testing/index.ts";
+import { canMakeNetworks } from "../../operator/src/mesh/node/testing/index.ts";
 import { eventually, type MeshNode } from "../e2e/support/mesh-node.ts";
 import { clusterIPs, hasMark, openShop, route, service, startLoad, url } from "../e2e/support/mesh-shop.ts";
 import { mustRun } from "../lab/index.ts";

@@ -2,7 +2,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { canMakeNetworks } from "../../operator/src/commands/node/testing/index.ts";
+import { canMakeNetworks } from "../../operator/src/mesh/node/testing/index.ts";
 import { account, createRoot, type MtlsNode, openMtlsNode, policy } from "../e2e/support/mesh-mtls.ts";
 import { eventually } from "../e2e/support/mesh-node.ts";
 import { clusterIPs, hasMark, route } from "../e2e/support/mesh-shop.ts";

@@ -89,7 +89,7 @@ describe("the lists of the reference", () => {
   });
 
   it("have the events that repeat no condition", () => {
-    const sources = sourcesIn("operator/src/commands/operator");
+    const sources = sourcesIn("operator/src/operator");
     const ofWarnings = found(sourcesIn("operator/src/gatewayapi"), /reason: (?:.* \? )?"([a-z][a-z\d-]+)"/g).map(
       (rule) => rule.replaceAll(/(?:^|-)(\w)/g, (_, letter: string) => letter.toUpperCase()),
     );

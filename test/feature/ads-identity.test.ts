@@ -19,7 +19,7 @@ import {
   type SecretData,
 } from "../../operator/src/cluster/identity/index.ts";
 import { createFakeApiServer, createRecorder } from "../../operator/src/cluster/kubernetes/testing/index.ts";
-import { isPeerViewCurrent, peerViewHandlers } from "../../operator/src/commands/operator/peer-view.ts";
+import { isPeerViewCurrent, peerViewHandlers } from "../../operator/src/operator/peer-view.ts";
 import { Sensitive, silentLogger } from "../../operator/src/core/lib/index.ts";
 import { receiveRequests } from "../../operator/src/inspect/dashboard/kubernetes/server.ts";
 import { requestNodeCertificate } from "../../operator/src/mesh/node-identity/request-certificate.ts";

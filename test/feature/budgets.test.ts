@@ -1,7 +1,7 @@
 // What the routes of a namespace may cost, and what happens past that.
 import assert from "node:assert/strict";
 import { mock } from "node:test";
-import { objectMetrics } from "../../operator/src/commands/operator/object-metrics.ts";
+import { objectMetrics } from "../../operator/src/operator/object-metrics.ts";
 import { knownFilters } from "../../operator/src/filters/index.ts";
 import { gatewayItems } from "../../operator/src/inspect/dashboard/model/gateways.ts";
 import { redact } from "../../operator/src/inspect/dashboard/redact.ts";

@@ -17,7 +17,7 @@ import {
 import { isReplicaCertificate } from "../../operator/src/cluster/identity/index.ts";
 import { Sensitive, silentLogger } from "../../operator/src/core/lib/index.ts";
 import type { WantedModule } from "../../operator/src/modules/index.ts";
-import { createPeerCache } from "../../operator/src/commands/operator/module-delivery.ts";
+import { createPeerCache } from "../../operator/src/operator/module-delivery.ts";
 import { type ModuleOperator, startModuleOperator } from "../e2e/support/module-operator.ts";
 import { serverName } from "../support/module-proxy.ts";
 import { buildModule } from "../support/native-module.ts";

@@ -4,7 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { fromBinary } from "@bufbuild/protobuf";
 import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/secret_pb";
 import { createAuthority, validityFrom } from "../../operator/src/cluster/identity/index.ts";
-import { reportMtlsDisabling } from "../../operator/src/commands/operator/leaving-events.ts";
+import { reportMtlsDisabling } from "../../operator/src/operator/leaving-events.ts";
 import { type EnrolmentStep, filtersOfRoute, type NodeReport } from "../../operator/src/core/ir/index.ts";
 import { silentLogger } from "../../operator/src/core/lib/index.ts";
 import { createMeshKeyIssuer } from "../../operator/src/mesh/keys/index.ts";

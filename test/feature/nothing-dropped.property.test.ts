@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { formatPath, type Path, validate } from "@gatewright/crd-types/schema";
 import fc from "fast-check";
 import { desiredInfra } from "../../operator/src/cluster/infra/desired-infra.ts";
-import { proxyFiles } from "../../operator/src/commands/operator/proxy-files.ts";
+import { proxyFiles } from "../../operator/src/operator/proxy-files.ts";
 import { xdsResourceTypes } from "../../operator/src/xds/index.ts";
 import { eventsForStatusChange } from "../../operator/src/cluster/writer/kubernetes/events/transitions.ts";
 import type { Proxy } from "../../operator/src/core/ir/index.ts";

@@ -12,7 +12,7 @@ import type { Deployment } from "@gatewright/crd-types/apps/v1";
 import { desiredInfra } from "../../operator/src/cluster/infra/desired-infra.ts";
 import { bootstrapRequirementsOf, managementPort, proxyFolders } from "../../operator/src/cluster/infra/index.ts";
 import { absoluteName } from "../../operator/src/core/lib/index.ts";
-import { proxyFiles } from "../../operator/src/commands/operator/proxy-files.ts";
+import { proxyFiles } from "../../operator/src/operator/proxy-files.ts";
 import type { Proxy } from "../../operator/src/core/ir/index.ts";
 import { poll } from "../support/wait.ts";
 import { makeCertificate } from "../support/certificates.ts";

@@ -5,7 +5,7 @@ import { filesOf, read } from "../docs/repository.ts";
 const base = "operator/src/";
 
 /** `import` writes HTTPFilters as any user does. */
-const leftOut = /\.test\.ts$|\/testing\/|\/commands\/import\//;
+const leftOut = /\.test\.ts$|\/testing\/|\/migrate\/import\//;
 
 /** By folder: how code can name the filter, and the files outside of that folder and `list.ts` that do, each with the reason. */
 const filters: Readonly<Record<string, readonly [RegExp, Readonly<Record<string, string>>]>> = {
@@ -26,7 +26,7 @@ const filters: Readonly<Record<string, readonly [RegExp, Readonly<Record<string,
   "geo-ip": [
     /\bgeoIP\b|\/geo-ip\//,
     {
-      "commands/operator/proxies.ts": "the field of the MeshConfig, in a warning",
+      "operator/proxies.ts": "the field of the MeshConfig, in a warning",
       "gatewayapi/databases.ts": "reads that field",
       "gatewayapi/routes/guards/stated-headers.ts": "reads the headers of a filter that cannot be translated",
       "gatewayapi/status/databases.ts": "tells what a missing database means",

@@ -6,7 +6,7 @@ import {
   fieldCatalogsByKind,
   fieldsOfRow,
   generalDifferences,
-} from "../../operator/src/commands/import/envoy-gateway/catalog/index.ts";
+} from "../../operator/src/migrate/import/envoy-gateway/catalog/index.ts";
 import { fieldOf } from "../../operator/src/core/lib/index.ts";
 import { check } from "../../operator/src/inspect/check/index.ts";
 import { importDocuments, settings } from "../import/support/envoy-gateway.ts";

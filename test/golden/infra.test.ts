@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { meshDefaults } from "../../charts/src/mesh-nodes.ts";
 import { desiredInfra } from "../../operator/src/cluster/infra/desired-infra.ts";
 import { bootstrapRequirementsOf, type DesiredObject } from "../../operator/src/cluster/infra/index.ts";
-import { proxyFiles } from "../../operator/src/commands/operator/proxy-files.ts";
+import { proxyFiles } from "../../operator/src/operator/proxy-files.ts";
 import type { Proxy } from "../../operator/src/core/ir/index.ts";
 import { envoyVersion } from "../../operator/src/serve/envoy/envoy-pin.ts";
 import { checkGolden, checkOrphans, goldenCases } from "../support/golden.ts";

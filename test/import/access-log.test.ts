@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { importObjects } from "../../operator/src/commands/import/import.ts";
+import { importObjects } from "../../operator/src/migrate/import/import.ts";
 import { fieldAt } from "../../operator/src/core/lib/index.ts";
 import { goldenCases, parseDocuments } from "../support/golden.ts";
 import { importDocuments } from "./support/envoy-gateway.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parseAllDocuments } from "yaml";
-import { importObjects } from "../../operator/src/commands/import/import.ts";
+import { importObjects } from "../../operator/src/migrate/import/import.ts";
 import { objectsOf, toYaml } from "./support/ingresses.ts";
 import { parseObjects, usualOptions } from "./support/workspace.ts";
 

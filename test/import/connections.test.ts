@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { importObjects } from "../../operator/src/commands/import/import.ts";
+import { importObjects } from "../../operator/src/migrate/import/import.ts";
 import { manifest } from "../support/manifest.ts";
 import { importDocuments } from "./support/envoy-gateway.ts";
 import { objectsOf, toYaml } from "./support/ingresses.ts";

@@ -1,6 +1,6 @@
 // What the comparison with the real Envoy Gateway has shown: test/bench/conversion/README.md.
 import assert from "node:assert/strict";
-import { objectStates, toReportEntries } from "../../operator/src/commands/import/report/report.ts";
+import { objectStates, toReportEntries } from "../../operator/src/migrate/import/report/report.ts";
 import { at, find, textAt } from "../bench/conversion/fields.ts";
 import { manifest } from "../support/manifest.ts";
 import { importDocuments } from "./support/envoy-gateway.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { wholePathRewrite } from "../../operator/src/commands/import/envoy-gateway/path-rewrite.ts";
-import { ImportError } from "../../operator/src/commands/import/index.ts";
+import { wholePathRewrite } from "../../operator/src/migrate/import/envoy-gateway/path-rewrite.ts";
+import { ImportError } from "../../operator/src/migrate/import/index.ts";
 import { fieldOf, isFields } from "../../operator/src/core/lib/index.ts";
 import { fuzz } from "../support/fuzz.ts";
 import { goldenCases } from "../support/golden.ts";

@@ -1,7 +1,7 @@
 // `gatewright import` from Envoy Gateway as a command, and its output on a real Envoy.
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
-import { readEnvoyGatewayObjects } from "../../operator/src/commands/import/index.ts";
+import { readEnvoyGatewayObjects } from "../../operator/src/migrate/import/index.ts";
 import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";

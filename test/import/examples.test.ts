@@ -1,6 +1,6 @@
 // Each example runs on a real nginx and, imported, on a real Envoy. The model behind --prove is compared with that nginx too.
 import assert from "node:assert/strict";
-import { importObjects } from "../../operator/src/commands/import/import.ts";
+import { importObjects } from "../../operator/src/migrate/import/import.ts";
 import {
   differingAspects,
   type Expectation,
@@ -8,10 +8,10 @@ import {
   formatProbe,
   type Probe,
   type ProbeOutcome,
-} from "../../operator/src/commands/import/prove/proof.ts";
-import { withTestRig } from "../../operator/src/commands/import/prove/rig.ts";
-import { createTestCertificates } from "../../operator/src/commands/import/prove/stand-ins.ts";
-import { planProof, type ProofPlan } from "../../operator/src/commands/import/prove/plan.ts";
+} from "../../operator/src/migrate/import/prove/proof.ts";
+import { withTestRig } from "../../operator/src/migrate/import/prove/rig.ts";
+import { createTestCertificates } from "../../operator/src/migrate/import/prove/stand-ins.ts";
+import { planProof, type ProofPlan } from "../../operator/src/migrate/import/prove/plan.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { type Example, examples, forwardedExamples, users } from "./support/examples.ts";
 import { configMap, deployment, objectsOf, secret, service, toYaml, withSnippets } from "./support/ingresses.ts";

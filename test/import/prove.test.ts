@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import type { ImportReport } from "../../operator/src/commands/import/index.ts";
+import type { ImportReport } from "../../operator/src/migrate/import/index.ts";
 import { examples, users } from "./support/examples.ts";
 import { objectsOf, secret, type TestIngress, withSnippets } from "./support/ingresses.ts";
 import { startNginx } from "./support/nginx.ts";

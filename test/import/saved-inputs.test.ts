@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import { importObjects } from "../../operator/src/commands/import/import.ts";
-import { planProof } from "../../operator/src/commands/import/prove/plan.ts";
+import { importObjects } from "../../operator/src/migrate/import/import.ts";
+import { planProof } from "../../operator/src/migrate/import/prove/plan.ts";
 import { savedForms } from "../support/saved-forms.ts";
 import { ingress, objectsOf, secret, toYaml } from "./support/ingresses.ts";
 import { createWorkspace, gatewright, parseObjects, usualOptions, type Workspace } from "./support/workspace.ts";

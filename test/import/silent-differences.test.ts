@@ -1,7 +1,7 @@
 // Inputs that look converted although they would behave differently. Each behaves as before, or raises a question.
 import assert from "node:assert/strict";
-import { importObjects } from "../../operator/src/commands/import/import.ts";
-import type { Note } from "../../operator/src/commands/import/report/notes.ts";
+import { importObjects } from "../../operator/src/migrate/import/import.ts";
+import type { Note } from "../../operator/src/migrate/import/report/notes.ts";
 import { type Standalone, startStandalone } from "../e2e/support/standalone.ts";
 import { type EchoBackend, startEchoBackend } from "../support/echo-backend.ts";
 import { freePort } from "../support/free-port.ts";

@@ -1,9 +1,9 @@
 // The report may call a setting "same" or "no effect" only if a real nginx and a real Envoy agree in status, headers and body.
 import assert from "node:assert/strict";
-import { importObjects } from "../../operator/src/commands/import/import.ts";
-import { type Probe, type ProbeOutcome, testLogin } from "../../operator/src/commands/import/prove/proof.ts";
-import { withTestRig } from "../../operator/src/commands/import/prove/rig.ts";
-import type { Note } from "../../operator/src/commands/import/report/notes.ts";
+import { importObjects } from "../../operator/src/migrate/import/import.ts";
+import { type Probe, type ProbeOutcome, testLogin } from "../../operator/src/migrate/import/prove/proof.ts";
+import { withTestRig } from "../../operator/src/migrate/import/prove/rig.ts";
+import type { Note } from "../../operator/src/migrate/import/report/notes.ts";
 import { envoyBinary } from "../support/envoy.ts";
 import { basic, inside, posting, sending, signedIn, users } from "./support/example.ts";
 import { deployment, objectsOf, secret, type TestIngress, toYaml, withSnippets } from "./support/ingresses.ts";

@@ -1,9 +1,9 @@
 // An import switches off each protection that would change a converted set-up, and no other.
 import assert from "node:assert/strict";
-import { importObjects } from "../../operator/src/commands/import/import.ts";
-import { formatImportReport } from "../../operator/src/commands/import/report/format.ts";
-import type { Note } from "../../operator/src/commands/import/report/notes.ts";
-import { objectStates, toReportEntries } from "../../operator/src/commands/import/report/report.ts";
+import { importObjects } from "../../operator/src/migrate/import/import.ts";
+import { formatImportReport } from "../../operator/src/migrate/import/report/format.ts";
+import type { Note } from "../../operator/src/migrate/import/report/notes.ts";
+import { objectStates, toReportEntries } from "../../operator/src/migrate/import/report/report.ts";
 import { fieldAt, textOf } from "../../operator/src/core/lib/index.ts";
 import { closedBypassesOf, translateInputs } from "../../operator/src/inspect/check/index.ts";
 import { parseDocuments } from "../support/golden.ts";

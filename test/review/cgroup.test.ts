@@ -2,7 +2,7 @@
 // that sees no cgroup would not start.
 import assert from "node:assert/strict";
 import { desiredInfra } from "../../operator/src/cluster/infra/desired-infra.ts";
-import { proxyFiles } from "../../operator/src/commands/operator/proxy-files.ts";
+import { proxyFiles } from "../../operator/src/operator/proxy-files.ts";
 import { createTranslation } from "../../operator/src/gatewayapi/index.ts";
 import { classWith, httpGateway, joinDocuments } from "../e2e/support/manifests.ts";
 import { createWorld } from "../support/translation.ts";

@@ -2,7 +2,7 @@
 // controllers of Kubernetes.
 import assert from "node:assert/strict";
 import type { VirtualHost } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
-import { runOperator } from "../../operator/src/commands/operator/index.ts";
+import { runOperator } from "../../operator/src/operator/index.ts";
 import { nodeClusterOf } from "../../operator/src/core/ir/index.ts";
 import { type Logger, messageOf, silentLogger } from "../../operator/src/core/lib/index.ts";
 import { healthOf } from "../../operator/src/core/telemetry/health.ts";

@@ -6,7 +6,7 @@ import { simulateTime } from "./time.ts";
 /** For each module of the operator that opens sockets, the functions that `ports.ts` has in their place. */
 const replaced = {
   "cluster/kubernetes/connect.ts": "connectToCluster",
-  "commands/operator/peer-view.ts": "isPeerViewCurrent",
+  "operator/peer-view.ts": "isPeerViewCurrent",
   "core/telemetry/endpoints.ts": "serveHealth, serveMetrics",
   "serve/ads/grpc/server.ts": "createGrpcServer",
 };

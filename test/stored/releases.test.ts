@@ -7,12 +7,8 @@ import { parseTrust } from "../../operator/src/cluster/identity/index.ts";
 import type { RawObject } from "../../operator/src/cluster/kubernetes/index.ts";
 import { createFakeApiServer, createManualTime } from "../../operator/src/cluster/kubernetes/testing/index.ts";
 import { readClusterObject } from "../../operator/src/cluster/source/kubernetes/index.ts";
-import {
-  decodeLastKnownGood,
-  encodeLastKnownGood,
-  splitCopyName,
-} from "../../operator/src/commands/operator/memory/copies.ts";
-import { createModuleRecords } from "../../operator/src/commands/operator/module-records.ts";
+import { decodeLastKnownGood, encodeLastKnownGood, splitCopyName } from "../../operator/src/operator/memory/copies.ts";
+import { createModuleRecords } from "../../operator/src/operator/module-records.ts";
 import { fieldOf, fieldsOf, silentLogger } from "../../operator/src/core/lib/index.ts";
 import { type Change, isStoredKind } from "../../operator/src/core/store/index.ts";
 import { parseSavedProvider } from "../../operator/src/providers/documents.ts";

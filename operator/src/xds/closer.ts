@@ -9,8 +9,8 @@ import {
   type VirtualHost,
 } from "../core/ir/index.ts";
 import type { ResourceType, Table, XdsResource } from "../core/lib/index.ts";
-import { buildFilterChain } from "./filter-chain.ts";
-import { buildListener } from "./listener.ts";
+import { buildFilterChain } from "./listeners/filter-chain.ts";
+import { buildListener } from "./listeners/listener.ts";
 import { encodeResource, resourceOf } from "./resource.ts";
 import { buildVirtualHost } from "./route/index.ts";
 import type { HostBuilds, XdsTables } from "./tables.ts";

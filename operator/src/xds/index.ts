@@ -1,13 +1,13 @@
-export { firstEntryPattern } from "./forwarding.ts";
+export { firstEntryPattern } from "./listeners/forwarding.ts";
 export {
   decoratedAddressPattern,
   lastEntryPattern,
   lastEntryWithPortPattern,
   missingAddress,
   unreadableAddressFilterName,
-} from "./client-address.ts";
-export { escapedDotsFilterName, lowerCaseMethodFilterName } from "./ambiguous-requests.ts";
-export { ownConnectionFilterName } from "./own-connections.ts";
+} from "./listeners/client-address.ts";
+export { escapedDotsFilterName, lowerCaseMethodFilterName } from "./listeners/ambiguous-requests.ts";
+export { ownConnectionFilterName } from "./clusters/own-connections.ts";
 export { type AdsIdentity, adsIdentityFiles } from "./ads-identity.ts";
 export { type BootstrapOptions, buildBootstrap, type SocketLocation } from "./bootstrap.ts";
 export { buildSecret } from "./secret.ts";
@@ -51,9 +51,9 @@ export {
 } from "./route/index.ts";
 export { dumpByType, staticConfig } from "./static-config.ts";
 export { createXdsTables, type XdsTables } from "./tables.ts";
-export { traceparentMutationName } from "./sampler.ts";
+export { traceparentMutationName } from "./observability/sampler.ts";
 export { keyModuleFiles, prepareHostForPart, scopeCollections } from "./split/index.ts";
-export { refusedChainSuffix } from "./listener-chains.ts";
+export { refusedChainSuffix } from "./listeners/listener-chains.ts";
 export { buildDryRunHost, buildDryRunStage, buildDryRunTable, type DryRun } from "./dry-run.ts";
 export {
   buildDryRunCluster,

@@ -13,9 +13,9 @@ import { RouterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filte
 import { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import { inlineSource } from "../filters/index.ts";
-import { boundAddress } from "./bound-address.ts";
+import { boundAddress } from "./listeners/bound-address.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
-import { proxyProtocol } from "./proxy-protocol.ts";
+import { proxyProtocol } from "./listeners/proxy-protocol.ts";
 import { typedFilter } from "./typed-config.ts";
 
 const adminCluster = "gatewright-admin";

@@ -16,7 +16,7 @@ import { type Bootstrap, BootstrapSchema } from "@gatewright/crd-types/proto/env
 import { Cluster_LbPolicy, ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { protoRegistry } from "../core/proto/index.ts";
 import { luaFiles, type NamedFilter, providerCallsListenerName, type TokenCluster } from "../filters/index.ts";
-import { aggregateClusterType } from "./cluster.ts";
+import { aggregateClusterType } from "./clusters/cluster.ts";
 import { type EncodedResource, encodeResource } from "./resource.ts";
 import { packHttpProtocolOptions } from "./typed-config.ts";
 import { withUpstreamCodec } from "./upstream-filters/index.ts";

@@ -17,15 +17,15 @@ import {
   virtualHostName,
 } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
-import { withAddressFence } from "./address-fence.ts";
-import { type BackendSettings, buildCluster, withBackendSettings, withWriteTimeout } from "./cluster.ts";
-import { buildEndpoints } from "./endpoints.ts";
-import { createFastPaths } from "./fast-paths.ts";
-import { chainKey, createFilterChains } from "./filter-chains.ts";
+import { withAddressFence } from "./clusters/address-fence.ts";
+import { type BackendSettings, buildCluster, withBackendSettings, withWriteTimeout } from "./clusters/cluster.ts";
+import { buildEndpoints } from "./clusters/endpoints.ts";
+import { createFastPaths } from "./listeners/fast-paths.ts";
+import { chainKey, createFilterChains } from "./listeners/filter-chains.ts";
 import { createFilterSecrets, createTokenClusters } from "./filter-resources.ts";
 import { hasLocalLimits, type LimitInstance } from "./filters/index.ts";
 import { createListCandidates } from "./list-candidates.ts";
-import { buildListener } from "./listener.ts";
+import { buildListener } from "./listeners/listener.ts";
 import { createMeshBaseResources } from "./mesh/index.ts";
 import { createProblems } from "./problems.ts";
 import {
@@ -47,7 +47,7 @@ import {
   withSharedListVariant,
 } from "./route/index.ts";
 import { buildGenericSecret, buildSecret } from "./secret.ts";
-import { createSharedEntries } from "./shared-entries.ts";
+import { createSharedEntries } from "./listeners/shared-entries.ts";
 import { createTableParts, type TableParts, withSharedLimits } from "./split/index.ts";
 import { createTableLimits, type TableLimits } from "./table-limits.ts";
 import {
@@ -58,7 +58,7 @@ import {
   networkUsesOf,
 } from "./traffic-extension/index.ts";
 import { buildTrustBundle, createTrustBundles } from "./trust-bundle.ts";
-import { createTunnels } from "./tunnels.ts";
+import { createTunnels } from "./clusters/tunnels.ts";
 
 /** All that proxies need, by type; keys are `resourceUseKey(proxy, resource name)`. */
 export type XdsTables = { readonly [type in ResourceType]: Table<ProxyResource> } & {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { ReportEntry } from "../../../operator/src/commands/import/report/report.ts";
+import type { ReportEntry } from "../../../operator/src/migrate/import/report/report.ts";
 import { judge } from "./judge.ts";
 
 describe("judge()", () => {

@@ -1,5 +1,5 @@
 // Compares two observations, and looks for the notes of the import's report that name their differences.
-import type { ReportEntry } from "../../../operator/src/commands/import/report/report.ts";
+import type { ReportEntry } from "../../../operator/src/migrate/import/report/report.ts";
 import { noAnswer, type Observation } from "./client.ts";
 
 type Difference = {

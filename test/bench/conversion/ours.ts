@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import { parse, parseAllDocuments, stringify } from "yaml";
 import { runCli } from "../../../operator/src/commands/cli/index.ts";
-import type { ImportReport, ReportEntry } from "../../../operator/src/commands/import/report/report.ts";
+import type { ImportReport, ReportEntry } from "../../../operator/src/migrate/import/report/report.ts";
 import { captureIo } from "../../support/capture-io.ts";
 import { envoyBinary } from "../../support/envoy.ts";
 import { startRateLimitService } from "../../support/rate-limit-service.ts";

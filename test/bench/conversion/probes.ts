@@ -1,6 +1,6 @@
 // Derives requests from manifests. Each match of each rule gets the variants of all policies of its case, so that a policy
 // that reaches too far shows as well as one that is lost.
-import { sampleMatches } from "../../../operator/src/commands/import/prove/samples.ts";
+import { sampleMatches } from "../../../operator/src/migrate/import/prove/samples.ts";
 import { fieldsOf } from "../../../operator/src/core/lib/index.ts";
 import type { KubernetesObject } from "../cluster/objects.ts";
 import { type Case, keyPairsOf } from "./cases.ts";

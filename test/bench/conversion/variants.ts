@@ -1,5 +1,5 @@
 // For each feature that a case uses, the requests that make it show: with and without credentials, from inside and outside, too many.
-import { sampleMatches } from "../../../operator/src/commands/import/prove/samples.ts";
+import { sampleMatches } from "../../../operator/src/migrate/import/prove/samples.ts";
 import { fieldsOf } from "../../../operator/src/core/lib/index.ts";
 import { type Case, type KeyPair, password, signingKey, testNamespace, usualIssuer } from "./cases.ts";
 import { at, decoded, find, ofKind, textAt, textsAt } from "./fields.ts";

@@ -51,7 +51,7 @@ const code = (modules: number, kilobytes: number, why: string) => ({
 /** The code that these files below operator/src load, with a margin of 5 %. */
 export const startBudgets = {
   "commands/cli/index.ts": code(120, 204, "the options of all commands, and the small modules of core"),
-  "commands/operator/index.ts": code(
+  "operator/index.ts": code(
     1_919,
     4_174,
     "translation with all warnings and the containment of its bugs, Envoy's messages, the xDS server and the API's client",

@@ -1,6 +1,6 @@
 // A proxy survives an outage of its control plane, and configuration that only Envoy rejects.
 import assert from "node:assert/strict";
-import { rejectedFiltersMetric } from "../../../operator/src/commands/operator/object-metrics.ts";
+import { rejectedFiltersMetric } from "../../../operator/src/operator/object-metrics.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send, startLoad } from "../../support/http-client.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { needNetworks, type PodResponse } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type PodResponse } from "../../../operator/src/mesh/node/testing/index.ts";
 import { envoyFilter, extension, extensionClass, greeting } from "../../support/extension-manifests.ts";
 import { buildModule } from "../../support/native-module.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";

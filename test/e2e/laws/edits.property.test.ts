@@ -1,7 +1,7 @@
 // The tenth law of docs/reference/filter-laws.md on a real Envoy: Envoy outlives every edit.
 // FUZZ_INPUT takes the numbers of random rounds, and the names of known ones.
 import assert from "node:assert/strict";
-import { needNetworks } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks } from "../../../operator/src/mesh/node/testing/index.ts";
 import { numberedInputs } from "../support/law-gateway.ts";
 import { startGateway } from "./edits/gateway.ts";
 import { startMesh } from "./edits/mesh.ts";

@@ -1,6 +1,6 @@
 // InferencePools and standbys behind the routes of a mesh node.
 import assert from "node:assert/strict";
-import { needNetworks, type TestPod } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type TestPod } from "../../../operator/src/mesh/node/testing/index.ts";
 import { poll } from "../../support/wait.ts";
 import { asYaml, guard, inferencePool, pickerService, pod, toPool, toService } from "../../support/backend-objects.ts";
 import { manifest } from "../../support/manifest.ts";

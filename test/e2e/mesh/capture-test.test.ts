@@ -1,6 +1,6 @@
 // The mesh on nodes whose network differs from kube-proxy's, and what the capture test says there.
 import assert from "node:assert/strict";
-import { needNetworks } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks } from "../../../operator/src/mesh/node/testing/index.ts";
 import { eventually, type MeshNode } from "../support/mesh-node.ts";
 import { bodyOf, clusterIPs, hasMark, openShop, outcomeOf, route, url } from "../support/mesh-shop.ts";
 import { gatewrightMain } from "../../support/commands.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { readFile } from "node:fs/promises";
-import { needNetworks, type TestPod } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type TestPod } from "../../../operator/src/mesh/node/testing/index.ts";
 import { killEnvoy } from "../../support/envoy-watch.ts";
 import { poll } from "../../support/wait.ts";
 import { guard, httpFilter } from "../support/filters.ts";

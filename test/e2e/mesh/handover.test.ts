@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { needNetworks } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks } from "../../../operator/src/mesh/node/testing/index.ts";
 import { guard, httpFilter } from "../support/filters.ts";
 import { eventually, type MeshNode } from "../support/mesh-node.ts";
 import {

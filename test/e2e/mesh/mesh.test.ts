@@ -1,6 +1,6 @@
 // Requests between pods of a node, by routes whose parent is a Service: real rules, Envoy and agent, in network namespaces.
 import assert from "node:assert/strict";
-import { needNetworks } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks } from "../../../operator/src/mesh/node/testing/index.ts";
 import {
   bodyOf,
   clusterIPs,

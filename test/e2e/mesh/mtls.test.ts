@@ -1,7 +1,7 @@
 // Enrolled Services on one node, which is both the caller's and the receiver's: real rules, Envoy, agent and testing pod.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { needNetworks, type PodResponse } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type PodResponse } from "../../../operator/src/mesh/node/testing/index.ts";
 import { poll } from "../../support/wait.ts";
 import {
   account,

@@ -4,7 +4,7 @@ import { execFile } from "node:child_process";
 import { chmod, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { issueCertificate, validityFrom } from "../../../operator/src/cluster/identity/index.ts";
-import { needNetworks, type PodResponse } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type PodResponse } from "../../../operator/src/mesh/node/testing/index.ts";
 import { lifetimeMs } from "../../../operator/src/mesh/keys/issued-keys.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { poll } from "../../support/wait.ts";

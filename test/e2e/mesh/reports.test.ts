@@ -1,6 +1,6 @@
 // Faults that users have reported of other meshes, on a node that has only IPv6.
 import assert from "node:assert/strict";
-import { needNetworks } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks } from "../../../operator/src/mesh/node/testing/index.ts";
 import { httpFilter, stamp } from "../support/filters.ts";
 import { eventually, type MeshNode } from "../support/mesh-node.ts";
 import { bodyOf, clusterIPv6, hasMark, openShop, route, service } from "../support/mesh-shop.ts";

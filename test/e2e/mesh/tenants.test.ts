@@ -1,6 +1,6 @@
 // Who a request in the mesh comes from, and whose routes and filters apply to it. The node has one IP family, so backends see the client.
 import assert from "node:assert/strict";
-import { needNetworks, type PodResponse } from "../../../operator/src/commands/node/testing/index.ts";
+import { needNetworks, type PodResponse } from "../../../operator/src/mesh/node/testing/index.ts";
 import { guard, httpFilter, stamp } from "../support/filters.ts";
 import { filterRef } from "../../support/manifest.ts";
 import { eventually, type MeshNode } from "../support/mesh-node.ts";

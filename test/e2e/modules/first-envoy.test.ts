@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { readResponseCounts } from "../../../operator/src/commands/operator/envoy-pods.ts";
+import { readResponseCounts } from "../../../operator/src/operator/envoy-pods.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/wait.ts";
 import { startEchoBackend } from "../../support/echo-backend.ts";

@@ -10,7 +10,7 @@ import {
   createNodeNetwork,
   type NodeNetwork,
   type PodResponse,
-} from "../../../operator/src/commands/node/testing/index.ts";
+} from "../../../operator/src/mesh/node/testing/index.ts";
 import { createMeshKeyIssuer, type MeshKeyIssuer } from "../../../operator/src/mesh/keys/index.ts";
 import { createReconciler, type Reconciler } from "../../../operator/src/serve/reconcile/index.ts";
 import { checkExtension, podMatcherAdaptation } from "../../../operator/src/xds/index.ts";

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import type { TestPod } from "../../../operator/src/commands/node/testing/index.ts";
+import type { TestPod } from "../../../operator/src/mesh/node/testing/index.ts";
 import { poll } from "../../support/wait.ts";
 
 const program = fileURLToPath(new URL("tcp-peer.ts", import.meta.url));

@@ -1,10 +1,10 @@
-import type { EnvoyGatewayOptions } from "../../../operator/src/commands/import/envoy-gateway/conversion.ts";
+import type { EnvoyGatewayOptions } from "../../../operator/src/migrate/import/envoy-gateway/conversion.ts";
 import {
   type ImportedGateways,
   importEnvoyGateway,
-} from "../../../operator/src/commands/import/envoy-gateway/import.ts";
-import { toSourceObject } from "../../../operator/src/commands/import/input/objects.ts";
-import { parseDecisions } from "../../../operator/src/commands/import/report/decisions.ts";
+} from "../../../operator/src/migrate/import/envoy-gateway/import.ts";
+import { toSourceObject } from "../../../operator/src/migrate/import/input/objects.ts";
+import { parseDecisions } from "../../../operator/src/migrate/import/report/decisions.ts";
 import { fieldOf, fieldsOf, listOf } from "../../../operator/src/core/lib/index.ts";
 import { parseDocuments } from "../../support/golden.ts";
 

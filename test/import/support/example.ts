@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { type Expectation, type Probe, testLogin } from "../../../operator/src/commands/import/prove/proof.ts";
+import { type Expectation, type Probe, testLogin } from "../../../operator/src/migrate/import/prove/proof.ts";
 import type { TestIngress } from "./ingresses.ts";
 
 /** A path on the example's first host, or a URL. */

@@ -1,5 +1,5 @@
 // Ingresses as people write them, with requests and the answers of nginx.
-import { testLogin } from "../../../operator/src/commands/import/prove/proof.ts";
+import { testLogin } from "../../../operator/src/migrate/import/prove/proof.ts";
 import { type Example, at, basic, inside, moved, origin, posting, sending, signedIn, status } from "./example.ts";
 import { rareExamples } from "./rare-examples.ts";
 

@@ -1,4 +1,4 @@
-import type { Terminal } from "../standalone/index.ts";
+import type { Terminal } from "../../standalone/index.ts";
 import { terminationSignals } from "./end-signals.ts";
 
 /** A command's input and output, replaceable in tests. */

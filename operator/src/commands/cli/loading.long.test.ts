@@ -32,7 +32,7 @@ describe("what a command loads", function () {
     const needless = stderr
       .split("\n")
       .filter((url) =>
-        /operator\/src\/\w+\/(standalone|ads|reconcile|writer|operator)\/|@grpc\/grpc-js|client-node|protovalidate/.test(
+        /operator\/src\/(\w+\/)?(standalone|ads|reconcile|writer|operator)\/|@grpc\/grpc-js|client-node|protovalidate/.test(
           url,
         ),
       );

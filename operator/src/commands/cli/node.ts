@@ -1,7 +1,7 @@
 import { availableParallelism, hostname } from "node:os";
 import { Command, Option } from "commander";
 import { createLogger, type LogFormat, type LogLevel, printable } from "../../core/lib/index.ts";
-import type { NodeEnd } from "../node/index.ts";
+import type { NodeEnd } from "../../mesh/node/index.ts";
 import { type ExitCode, exitCodes, type Io, type SetExitCode } from "./io.ts";
 import { logFormatOption, logLevelOption, rootNamespace, wholeNumberParser } from "./options.ts";
 
@@ -95,7 +95,7 @@ async function run(io: Io, options: NodeFlags): Promise<NodeEnd> {
     ...rest
   } = options;
   // Imported lazily, so that help and usage errors are fast.
-  const { runNode } = await import("../node/index.ts");
+  const { runNode } = await import("../../mesh/node/index.ts");
   return runNode({
     ...rest,
     addresses: (nodeAddress ?? env["NODE_IPS"] ?? "").split(",").map((address) => address.trim()),

@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { createLogger, type LogFormat, type LogLevel, printable } from "../../core/lib/index.ts";
-import type { OperatorEnd, OperatorOptions } from "../operator/index.ts";
+import type { OperatorEnd, OperatorOptions } from "../../operator/index.ts";
 import { limitHeapGrowth } from "./heap-growth.ts";
 import { type ExitCode, exitCodes, type Io, type SetExitCode } from "./io.ts";
 import { controllerOption, logFormatOption, logLevelOption, rootNamespace, wholeNumberParser } from "./options.ts";
@@ -128,7 +128,7 @@ async function run(io: Io, options: OperatorFlags): Promise<OperatorEnd> {
   const { logLevel, logFormat, discoverySeconds, operatorNamespace: namespace, ...rest } = options;
   const logger = createLogger({ level: logLevel ?? "info", format: logFormat, write: io.err });
   // Imported lazily, so that help and usage errors are fast.
-  const { runOperator } = await import("../operator/index.ts");
+  const { runOperator } = await import("../../operator/index.ts");
   return runOperator({
     ...rest,
     ...(namespace !== undefined && { namespace }),

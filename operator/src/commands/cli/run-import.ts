@@ -15,7 +15,7 @@ import {
   type ReportFormat,
   runImport,
   unfilledPlaceholders,
-} from "../import/index.ts";
+} from "../../migrate/import/index.ts";
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { fieldOf, messageOf, printable, printableLines } from "../../core/lib/index.ts";
 import { connectForCommand } from "./connect-command.ts";

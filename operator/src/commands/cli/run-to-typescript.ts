@@ -1,6 +1,6 @@
 import { printable } from "../../core/lib/index.ts";
 import { collectInputs, formatFindings } from "../../inspect/check/index.ts";
-import { convertToTypescript } from "../to-typescript/index.ts";
+import { convertToTypescript } from "../../migrate/to-typescript/index.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { productVersion } from "./version.ts";
 

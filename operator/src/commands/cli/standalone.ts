@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { Command, Option } from "commander";
 import { type LogFormat, type LogLevel, printable } from "../../core/lib/index.ts";
-import type { StandaloneEnd } from "../standalone/index.ts";
+import type { StandaloneEnd } from "../../standalone/index.ts";
 import { type ExitCode, exitCodes, type Io, type SetExitCode } from "./io.ts";
 import {
   classOption,
@@ -96,7 +96,7 @@ async function run(io: Io, paths: readonly string[], options: StandaloneFlags): 
   const { accessLog, logFormat, controllerName } = options;
   const accessLogPath = accessLog === true ? "stdout" : accessLog;
   // Imported lazily, so that help and usage errors are fast.
-  const { runStandalone } = await import("../standalone/index.ts");
+  const { runStandalone } = await import("../../standalone/index.ts");
   return runStandalone({
     paths,
     envoyPath: options.envoy,

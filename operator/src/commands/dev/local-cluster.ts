@@ -5,7 +5,13 @@ import { configurationOf } from "../../core/ir/index.ts";
 import { type Logger, sleep } from "../../core/lib/index.ts";
 import type { DisplayedProblem } from "../../inspect/overview/index.ts";
 import { byLine, createWatchdog, resolveSupportedEnvoy } from "../../serve/envoy/index.ts";
-import { createLogDisplay, createRunFolder, removeRunFolder, type Session, startSession } from "../standalone/index.ts";
+import {
+  createLogDisplay,
+  createRunFolder,
+  removeRunFolder,
+  type Session,
+  startSession,
+} from "../../standalone/index.ts";
 import type { AppOutput } from "./app-output.ts";
 import { openAuthority } from "./certificates.ts";
 import { createEchoBackends } from "./echo-backends.ts";

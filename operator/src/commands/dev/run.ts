@@ -12,7 +12,7 @@ import {
   userCacheFolder,
 } from "../../core/lib/index.ts";
 import { formatDisplayedProblem } from "../../inspect/overview/index.ts";
-import { privilegedPortOffset, type StandaloneEnd } from "../standalone/index.ts";
+import { privilegedPortOffset, type StandaloneEnd } from "../../standalone/index.ts";
 import { createInputWatcher } from "./input-watcher.ts";
 import { type LocalCluster, type LocalClusterOptions, startLocalCluster } from "./local-cluster.ts";
 import type { SynthResult } from "./synth-thread.ts";

@@ -1,5 +1,5 @@
 // The hosts that an app's routes have at each listener of HTTP, and where these listeners are on this machine.
-import type { Session } from "../standalone/index.ts";
+import type { Session } from "../../standalone/index.ts";
 
 export type ServedHost = {
   /** It may be `*`, or begin with `*.`. */

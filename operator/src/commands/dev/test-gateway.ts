@@ -4,7 +4,7 @@ import { Agent, buildConnector } from "undici";
 import { coversHost } from "../../core/ir/index.ts";
 import { createLogger, fieldsOf, silentLogger } from "../../core/lib/index.ts";
 import { formatDisplayedProblem } from "../../inspect/overview/index.ts";
-import type { Session } from "../standalone/index.ts";
+import type { Session } from "../../standalone/index.ts";
 import { outputOf } from "./app-output.ts";
 import { startLocalCluster } from "./local-cluster.ts";
 import { freePort } from "./loopback.ts";

@@ -6,7 +6,7 @@ import { loadText } from "../../cluster/source/index.ts";
 import { fieldOf, type Fields, listOf, type Logger, silentLogger, sleep, textOf } from "../../core/lib/index.ts";
 import { statusKey } from "../../gatewayapi/index.ts";
 import { callAdmin, createWatchdog, type Outputs } from "../../serve/envoy/index.ts";
-import { createLogDisplay, createRunFolder, removeRunFolder, startSession } from "../standalone/index.ts";
+import { createLogDisplay, createRunFolder, removeRunFolder, startSession } from "../../standalone/index.ts";
 import type { ExtensionManifest } from "./extension.ts";
 
 export type TestGatewayOptions = {

@@ -6,7 +6,7 @@ import type { NamedFilter } from "./filter.ts";
 /** The buffer size of a route that forwards. Longer bodies are not retried, and a filter cannot wait for their end. */
 export const routeBufferBytes = 262_144;
 
-/** The buffer size of a route with failover. It must hold what a client sends meanwhile: xds/failover.ts */
+/** The buffer size of a route with failover. It must hold what a client sends meanwhile: xds/clusters/failover.ts */
 export const failoverBufferBytes = 2_097_152;
 
 /** A client connection's buffer, as Envoy recommends for an edge. A route without a backend has no larger one. */

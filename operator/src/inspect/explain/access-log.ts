@@ -25,8 +25,8 @@ const jsonNames = {
 } as const;
 
 /**
- * Matches a line in the default text format of our access logs (`xds/access-log.ts`). The fields after the endpoint are
- * optional. The details are empty if a processor has responded without giving any.
+ * Matches a line in the default text format of our access logs (`xds/observability/access-log.ts`). The fields after
+ * the endpoint are optional. The details are empty if a processor has responded without giving any.
  */
 const textLinePattern =
   /^\[[^\]]+\] "(?<method>\S+) (?<path>\S+) \S+" (?<status>\S+) (?<flags>\S+) (?<details>[^"]*?) \d+ \d+ \S+ "(?<client>[^"]*)" "(?<authority>[^"]*)" "(?<userAgent>.*?)" "(?<id>[^"]*)" "(?<route>[^"]*)" "(?<cluster>[^"]*)" "(?<endpoint>[^"]*)"(?: [0-9a-f-]+)?(?: attempts=(?<attempts>\d+))?(?: before=(?<beforeMs>\S+) backend=(?<backendMs>\S+) values=(?<values>[^\n]*))?$/;

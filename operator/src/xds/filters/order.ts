@@ -1,7 +1,7 @@
 // Defines the order of Envoy's `http_filters`. A stage runs TrafficExtensions, and a guard is an auth filter.
 import { RouterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/router/v3/router_pb";
 import { packAny } from "../../core/proto/index.ts";
-import { buildAttemptLogs } from "../access-log.ts";
+import { buildAttemptLogs } from "../observability/access-log.ts";
 import { typedFilter } from "../typed-config.ts";
 import type { ChainBuilder, ChainSettings, HttpFilterInit } from "./chain.ts";
 import { corsEntry } from "./cors.ts";

@@ -9,9 +9,9 @@ import type { BindConfigSchema } from "@gatewright/crd-types/proto/envoy/config/
 import type { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { OriginalSrcSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/listener/original_src/v3/original_src_pb";
 import { originalDstClusterName, passthroughChainName } from "../../core/ir/index.ts";
-import { boundAddress } from "../bound-address.ts";
+import { boundAddress } from "../listeners/bound-address.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
-import { buildTcpProxy } from "../tcp-proxy.ts";
+import { buildTcpProxy } from "../listeners/tcp-proxy.ts";
 import { packHttpProtocolOptions, typedFilter } from "../typed-config.ts";
 
 /** Where a node's Envoy receives captured connections: one address for each IP family that the node has. */

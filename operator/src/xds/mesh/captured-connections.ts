@@ -15,7 +15,7 @@ import {
   type PodAddress,
 } from "../../core/ir/index.ts";
 import { type Adaptation, memoize, type XdsResource } from "../../core/lib/index.ts";
-import { boundAddress } from "../bound-address.ts";
+import { boundAddress } from "../listeners/bound-address.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { exactOrPrefixMatcher, matcherAction, type OnMatch } from "../filters/index.ts";
 import { appendFields } from "../resource.ts";

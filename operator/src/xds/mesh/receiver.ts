@@ -28,8 +28,8 @@ import {
 } from "../../core/ir/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { regexHeaderMatcher } from "../../filters/index.ts";
-import { boundAddress } from "../bound-address.ts";
-import { withoutForgedCertificates } from "../forwarding.ts";
+import { boundAddress } from "../listeners/bound-address.ts";
+import { withoutForgedCertificates } from "../listeners/forwarding.ts";
 import { typedFilter } from "../typed-config.ts";
 import { selectChainAction } from "./captured-connections.ts";
 import { stringMatcherOf } from "./mtls-sockets.ts";

@@ -22,7 +22,7 @@ import {
 } from "../../core/ir/index.ts";
 import { removeHeaderVariants, writeHeader } from "../../filters/index.ts";
 import type { FilterConfigs } from "../filters/index.ts";
-import { hashPolicies } from "../traffic-policy.ts";
+import { hashPolicies } from "../clusters/traffic-policy.ts";
 import { unresolvedCluster } from "../typed-config.ts";
 import { composeChanges, headerEdit, separateHostChange } from "./headers.ts";
 import { pathEdit } from "./path-edit.ts";

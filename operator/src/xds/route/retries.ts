@@ -5,7 +5,7 @@ import type { RouteActionSchema } from "@gatewright/crd-types/proto/envoy/config
 import type { ForwardAction, Route, RouteAction, VirtualHost } from "../../core/ir/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import { failoverBufferBytes, keepsMethods, routeBufferBytes } from "../../filters/index.ts";
-import { withFailoverRetries } from "../failover.ts";
+import { withFailoverRetries } from "../clusters/failover.ts";
 import { ruleRetryPolicy, withRetryOnUnreachedPod } from "../retry-policy.ts";
 import type { HeaderOptionInit } from "./headers.ts";
 import type { RouteInit } from "./route-init.ts";

@@ -15,7 +15,7 @@ import {
   sessionPersistence,
 } from "../../filters/index.ts";
 import { corsFilter, type FilterConfigs, type FilterLayout, filtersOfRoute } from "../filters/index.ts";
-import { ownConnectionFilters } from "../own-connections.ts";
+import { ownConnectionFilters } from "../clusters/own-connections.ts";
 import type { ProblemDetail } from "../resource.ts";
 import { buildOverrides } from "../traffic-extension/index.ts";
 import { withBufferOfRule } from "./buffers.ts";

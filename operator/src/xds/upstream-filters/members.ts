@@ -1,7 +1,7 @@
 // Builds the upstream HTTP filters of a failover cluster. Its members are the clusters of a primary and its failover
 // backends. Envoy runs only the filters of the cluster that a route names, not those of the member that it picks. So a
 // failover cluster has the filters of all members, and each runs only for the endpoints that have its member's label:
-// xds/failover.ts.
+// xds/clusters/failover.ts.
 import { SkipFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/common/matcher/action/v3/skip_action_pb";
 import { ExtensionWithMatcherSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
 import type { FailoverMember } from "../../core/ir/index.ts";

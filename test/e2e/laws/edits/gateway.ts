@@ -1,7 +1,7 @@
 // A Gateway in standalone mode. It runs in this process, which therefore sees when Envoy has accepted an edit.
 import { connect } from "node:net";
 import { connect as connectTls } from "node:tls";
-import { createLogDisplay, startSession } from "../../../../operator/src/commands/standalone/index.ts";
+import { createLogDisplay, startSession } from "../../../../operator/src/standalone/index.ts";
 import { createLogger, silentLogger } from "../../../../operator/src/core/lib/index.ts";
 import { createWatchdog } from "../../../../operator/src/serve/envoy/index.ts";
 import { freePort } from "../../../support/free-port.ts";

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { join } from "node:path";
-import type { TestPod } from "../../../../operator/src/commands/node/testing/index.ts";
+import type { TestPod } from "../../../../operator/src/mesh/node/testing/index.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { patienceMs, until } from "../../../support/wait.ts";
 import { openMeshNode } from "../../support/mesh-node.ts";

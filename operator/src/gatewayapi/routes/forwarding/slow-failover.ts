@@ -1,4 +1,5 @@
-// Detects when a large upload cannot be retried on a standby (a failover backend), for a warning: xds/failover.ts
+// Detects when a large upload cannot be retried on a standby (a failover backend), for a warning:
+// xds/clusters/failover.ts
 import type { RequestFilter, WeightedBackend } from "../../../core/ir/index.ts";
 import { failoverBufferBytes, hasOrderNeed, traitsOf } from "../../../filters/index.ts";
 

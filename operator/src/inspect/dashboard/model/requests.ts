@@ -22,7 +22,8 @@ const maxTruncatedRules = 10_000;
 
 export type RecentRequests = {
   /**
-   * Adds a request from the access log that `xds/request-logs.ts` configures, given as a JSON line or as its fields.
+   * Adds a request from the access log that `xds/observability/request-logs.ts` configures, given as a JSON line or as
+   * its fields.
    */
   readonly add: (line: string | Readonly<Record<string, string>>) => void;
   readonly items: () => readonly RequestItem[];

@@ -3,8 +3,8 @@ import { addCounts, bucketBoundsMs, noCounts } from "../counts.ts";
 import type { RequestCounts, Traffic } from "../items.ts";
 
 /**
- * Matches the names of the Envoy statistics that we read: requests and latencies by route (`xds/request-logs.ts`), and
- * the cluster counters that `connections.ts` needs.
+ * Matches the names of the Envoy statistics that we read: requests and latencies by route
+ * (`xds/observability/request-logs.ts`), and the cluster counters that `connections.ts` needs.
  */
 const statsNamePattern = String.raw`^gatewright\.request|\.upstream_(cx_connect_fail|rq_total)$`;
 

@@ -1,0 +1,42 @@
+// These HTTP filters return 400 for `..%2F` in paths and for lower-case methods, which a backend may read differently
+// than the guards (authorization filters) do. They cost CPU, so only Gateways whose settings admit these get them.
+//
+// A guarded host refuses all methods with lower-case letters. Making each filter case-insensitive instead would not
+// cover scripts, external servers and regexes.
+import type { ClientSettings, KeptSlashes } from "../../core/ir/index.ts";
+import { buildRespond, escapedSlash, regexHeaderMatcher } from "../../filters/index.ts";
+import { allPredicates, type ConditionalFilter, headerHas, headerMatches } from "../filters/index.ts";
+
+export const escapedDotsFilterName = "gatewright.escaped-dots";
+export const lowerCaseMethodFilterName = "gatewright.method-case";
+
+function buildBadRequestFilter(name: string, ...headers: NonNullable<Parameters<typeof buildRespond>[1]>) {
+  const { typedConfig = {} } = buildRespond({ status: 400 }, headers);
+  return { name, configType: { case: "typedConfig", value: typedConfig } } as const;
+}
+
+const slash = `(?:/|${escapedSlash})`;
+
+/**
+ * Matches dot segments beside an escaped slash, since a backend that decodes `/a/..%2Fb` serves `/b`. Envoy has
+ * resolved those between plain slashes by now.
+ */
+const hasEscapedDots = allPredicates([
+  // This test spares most paths the regex.
+  headerHas(":path", "contains", "."),
+  headerMatches(":path", String.raw`[^?]*${slash}\.\.?(?:(?:${slash}|[;?]).*)?`),
+]);
+
+export const escapedDotsRefusals = ({ keepsEscapedSlashes }: KeptSlashes): readonly ConditionalFilter[] =>
+  keepsEscapedSlashes
+    ? [{ when: hasEscapedDots, filter: { ...buildRespond({ status: 400 }), name: escapedDotsFilterName } }]
+    : [];
+
+/** Refuses methods with lower-case letters. Django and Flask read `delete` as `DELETE`, and guards do not. */
+const rejectLowerCaseMethod = buildBadRequestFilter(
+  lowerCaseMethodFilterName,
+  regexHeaderMatcher(":method", ".*[a-z].*"),
+);
+
+export const methodCaseFilters = ({ allowsCustomMethods }: ClientSettings) =>
+  allowsCustomMethods ? [rejectLowerCaseMethod] : [];
