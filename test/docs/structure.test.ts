@@ -46,7 +46,7 @@ describe("the Markdown of the repository", () => {
 
   for (const [files, maxWords] of [
     ["ARCHITECTURE.md", 2_500],
-    ["docs/*.md", 135_000],
+    ["docs/*.md", 129_000],
   ] as const)
     it(`has at most ${maxWords} words in ${files}`, () => {
       const words = filesOf(files).flatMap((page) => read(page).match(/\S+/g) ?? []).length;

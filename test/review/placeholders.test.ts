@@ -78,6 +78,7 @@ describe("a placeholder without a value", function () {
   it("causes no finding about its sample, but hides no other", async () => {
     for (const text of [latePort, shop({ servicePort: '"${PORT}"' })])
       for (const command of ["check", "to-typescript"]) assert.equal((await run(text, command)).code, 0);
+    assert.equal((await run(latePort, "translate")).code, 0);
     for (const command of ["check", "to-typescript", "translate"]) {
       const { code, all } = await run(shop({ host: "shop.${DOMAIN}", port: "81" }), command);
       assert.equal(code, 1);
@@ -86,7 +87,7 @@ describe("a placeholder without a value", function () {
   });
 
   it("is named with its sample, if translate cannot print it as it is written", async () => {
-    assert.match((await run(officeOnly, "translate")).all, /in place of \$\{OFFICE\} \(198\.18\.1\.0\/24\)/);
+    assert.match((await run(officeOnly, "translate")).all, /no value for \$\{OFFICE\} \(198\.18\.1\.0\/24 is used\)/);
   });
 
   it("lets explain say only what holds for any value", async () => {
@@ -95,10 +96,17 @@ describe("a placeholder without a value", function () {
       [lateHost, "http://blog.example.com/", 0],
       [latePort, "http://shop.io/", 3],
       [officeOnly, "http://shop.io/", 3],
+      [shop({}).replace("[{name: web}]", '[{name: "${GATEWAY}"}]'), "http://shop.io/", 3],
+      [shop({}).replace("name: app, port", 'name: "${APP}", port'), "http://shop.io/", 3],
+      [
+        shop({}).replace("[{backendRefs", '[{matches: [{headers: [{name: a, value: "${A}"}]}], backendRefs'),
+        "http://shop.io/",
+        3,
+      ],
     ] as const) {
       const result = await run(text, "explain", url, "--from", "10.0.0.1");
       assert.equal(result.code, code, result.all);
-      assert.match(result.all, /A sample stands in place of .*--values/);
+      assert.match(result.all, /No value for .*--values/);
     }
     assert.equal((await run(lateHost, "explain", "http://blog.io/", "-H", "Host: shop.example.com")).code, 3);
     assert.equal((await run(lateHost, "explain", "http://shop.example.com/", "--expect", "404")).code, 3);
@@ -109,7 +117,22 @@ describe("a placeholder without a value", function () {
     const { code, all } = await run(shop({ port: '"${PORT:=80}"' }), "explain", "http://shop.io/");
     assert.equal(code, 0);
     assert.match(all, /Service default\/app:80/);
-    assert.doesNotMatch(all, /sample/);
+    assert.match(all, /\$\{PORT\} \(its default is used\)/);
+  });
+
+  it("stays text in a body, where it decides nothing", async () => {
+    const script = `${shop({})}---
+apiVersion: config.aether.io/v1
+kind: HTTPFilter
+metadata: {name: script}
+spec:
+  targetRefs: [{group: gateway.networking.k8s.io, kind: HTTPRoute, name: shop}]
+  directResponse: {status: 200, body: "cd \${HOME:-/root}"}
+`;
+    const { code, all } = await run(script, "translate");
+    assert.equal(code, 0, all);
+    assert.match(all, /cd \$\{HOME:-\/root\}/);
+    assert.doesNotMatch(all, /no value/);
   });
 
   it("gets a warning from import, unlike a variable of nginx", async () => {
@@ -131,7 +154,7 @@ spec:
     assert.equal((await analyze(lateHost)).code, 0);
     const { code, all } = await analyze(`${shop({})}---\n${extension}`);
     assert.equal(code, 2);
-    assert.match(all, /^error: a sample stands in place of .*--values/);
+    assert.match(all, /^error: no value for .*--values/);
   });
 });
 
@@ -147,7 +170,7 @@ describe("--values", function () {
     ] as const) {
       const { out, all } = await run(text, ...args, ...values());
       assert.match(out, /shop\.example\.com/);
-      assert.doesNotMatch(all, /DOMAIN|sample/);
+      assert.doesNotMatch(all, /DOMAIN|[Nn]o value/);
     }
     for (const [from, expected] of [
       ["10.0.0.1", "Service/default/app"],

@@ -133,6 +133,26 @@ describe("a repository", function () {
     assert.match((await run("exposure", folder)).out, /guarded +http:\/\/admin.io:8080\/ +shop\/admin\S* +shop\/login/);
   });
 
+  it("gets Flux's variables without any other setting", async () => {
+    const folder = repository({
+      "gateway.yaml": gateway,
+      "flux/shop.yaml": `apiVersion: kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization\nmetadata: {name: shop}\nspec: {path: ./shop, postBuild: {substitute: {HOST: real.io}}}\n`,
+      "shop/kustomization.yaml": kustomization("resources: [route.yaml]"),
+      "shop/route.yaml": route("${HOST:=default.io}"),
+    });
+    assert.deepEqual(await accessIn(folder), ["open http://real.io:8080/"]);
+  });
+
+  it("loses a route in diff if it is no longer listed, but not if its kustomization cannot be built", async () => {
+    const kindsAfter = async (files: Readonly<Record<string, string>>) =>
+      Object.keys(
+        JSON.parse((await run("diff", "-o", "json", repository(apart("edge")), repository(files))).out).counts,
+      );
+    assert.deepEqual(await kindsAfter(apart("edge", ", gone.yaml")), ["cannot-say"]);
+    const unlisted = { "shop/kustomization.yaml": kustomization("resources: [a.yaml]"), "shop/a.yaml": login };
+    assert.ok((await kindsAfter({ ...apart("edge"), ...unlisted })).includes("removed"));
+  });
+
   it("is not guarded by a file that its kustomization does not list", async () => {
     const folder = repository({
       "kustomization.yaml": kustomization("resources: [gateway.yaml, route.yaml]"),
@@ -197,6 +217,7 @@ describe("a repository", function () {
     const { code, all } = await run("check", folder);
     assert.equal(code, 0);
     assert.match(all, /2 more objects are repeated: .*several installations.*\n.*such as \S+\/test\n1 warning/);
+    assert.match(all, /duplicate of the object in the build of \S+\/prod/);
     assert.equal((await run("check", "--complete", folder)).code, 1);
     assert.match((await run("check", join(folder, "prod"))).all, /^no problems/);
   });

@@ -1,12 +1,12 @@
 // Lets `explain` answer about manifests in which samples stand for placeholders such as `${DOMAIN}`.
 import { formatPlaceholder } from "@gatewright/crd-types/internal";
 import type { Explanation, InvalidInput, Question } from "../../inspect/explain/index.ts";
-import type { Samples } from "./manifests.ts";
+import type { Unfilled } from "./unfilled.ts";
 
 type Ask = (question: Question, maxLost: number) => Promise<Explanation | InvalidInput>;
 
 export const askWithSamples =
-  (ask: Ask, { decidingFor, restore }: Samples): Ask =>
+  (ask: Ask, { decidingFor, restore }: Unfilled): Ask =>
   async (question, maxLost) => {
     const answer = restore(await ask(question, maxLost));
     if (question.kind !== "request" || answer.kind !== "request" || answer.certainty === "unknown") return answer;
@@ -15,6 +15,6 @@ export const askWithSamples =
     const names = [...new Set(hosts.flatMap(decidingFor))].map(formatPlaceholder);
     const on = [...answer.on, "assumption" as const];
     if (names.length === 0) return { ...answer, certainty: "depends", on };
-    const summary = `Cannot say: the answer may depend on the value of ${names.join(", ")}. With a sample: ${answer.summary}`;
+    const summary = `Cannot say: the answer may depend on the value of ${names.join(", ")}. With what is assumed: ${answer.summary}`;
     return { ...answer, certainty: "unknown", on, summary };
   };

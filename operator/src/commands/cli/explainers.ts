@@ -50,8 +50,8 @@ export async function createFileExplainer(
 ): Promise<Explainer> {
   const manifests = await loadManifests(paths, options, io);
   if (manifests.kind === "unreadable") throw new ExplainError(manifests.message);
-  const { sampled } = manifests;
-  const problems = sampled?.restore(manifests.problems) ?? manifests.problems;
+  const { unfilled } = manifests;
+  const problems = unfilled?.restore(manifests.problems) ?? manifests.problems;
   const errors = problems.filter(({ isWarning }) => !isWarning).map(formatDisplayedProblem);
   // The default GatewayClass is always added, so with fewer than two objects the files contained none.
   if (manifests.changes.length < 2) throw new ExplainError(errors[0] ?? `no objects in ${paths.join(", ")}`);
@@ -66,9 +66,9 @@ export async function createFileExplainer(
     ...errors.slice(0, maxListedItems).map((error) => `Left out as invalid: ${error}`),
     ...(errors.length > maxListedItems ? [`gatewright check lists all ${errors.length} errors.`] : []),
   ];
-  if (sampled === undefined) return { ...explainer, notes };
-  const note = `${sampled.note.replace(/^a/, "A")}.`;
-  return { ...explainer, notes: [...notes, note], ask: askWithSamples(explainer.ask, sampled) };
+  if (unfilled === undefined) return { ...explainer, notes };
+  const note = `${unfilled.note.replace(/^n/, "N")}.`;
+  return { ...explainer, notes: [...notes, note], ask: askWithSamples(explainer.ask, unfilled) };
 }
 
 /**

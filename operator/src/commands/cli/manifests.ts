@@ -1,5 +1,5 @@
 // Loads the manifests that a command's arguments name, fills their placeholders, and adds a default GatewayClass.
-import { filled, formatPlaceholder, lookupIn, placeholdersIn } from "@gatewright/crd-types/internal";
+import { filled, lookupIn, placeholdersIn } from "@gatewright/crd-types/internal";
 import { decodeLeniently } from "@gatewright/crd-types/text";
 import {
   createFileLocator,
@@ -29,19 +29,12 @@ import {
   withRenderedText,
   withValues,
 } from "../../inspect/check/index.ts";
-import type { ChosenSamples } from "../../inspect/review/index.ts";
 import type { Io } from "./io.ts";
 import { OptionFileError, readPlaceholderValues } from "./option-files.ts";
 import { rootNamespace } from "./options.ts";
+import type { Unfilled } from "./unfilled.ts";
 
 type Unreadable = { readonly kind: "unreadable"; readonly message: string };
-
-export type Samples = ChosenSamples & {
-  /** Puts the placeholders back into what is printed. */
-  readonly restore: <Report>(report: Report) => Report;
-  /** Tells the user what was made up. */
-  readonly note: string;
-};
 
 export type LoadedManifests =
   | Unreadable
@@ -51,8 +44,8 @@ export type LoadedManifests =
       readonly problems: readonly DisplayedProblem[];
       readonly place: RowContext["place"];
       readonly locate: ReturnType<typeof createFieldLocator>;
-      /** Set if placeholders without values got samples. */
-      readonly sampled?: Samples;
+      /** Set if placeholders without values matter. */
+      readonly unfilled?: Unfilled;
     };
 
 export type ManifestOptions = {
@@ -80,22 +73,22 @@ export async function loadManifests(
     if (!(error instanceof OptionFileError)) throw error;
     return { kind: "unreadable", message: error.message };
   }
-  const asWritten = load(sources, options, { values });
-  if (asWritten.kind === "unreadable" || asWritten.problems.every(({ isWarning }) => isWarning)) return asWritten;
   const inputs = [...sources.files, ...sources.texts];
-  if (!inputs.some((input) => "bytes" in input && placeholdersIn(decodeLeniently(input.bytes)).length > 0))
-    return asWritten;
-  const { chooseSamples, withPlaceholders } = await import("../../inspect/review/index.ts");
+  const hasPlaceholders = inputs.some((input) => "bytes" in input && placeholdersIn(decodeLeniently(input.bytes))[0]);
+  const documents: unknown[] = [];
+  const asWritten = load(sources, options, (document) => {
+    if (hasPlaceholders) documents.push(document);
+    return withValues(document, values);
+  });
+  if (asWritten.kind === "unreadable" || !hasPlaceholders) return asWritten;
+  const { chooseSamples } = await import("../../inspect/review/index.ts");
+  const { unfilledIn } = await import("./unfilled.ts");
   const { gatewayClass, controllerName } = options;
   const chosen = chooseSamples(inputs, { gatewayClass, controllerName, rootNamespace, isComplete: false, values });
-  const loaded = load(sources, options, chosen);
-  const restore: Samples["restore"] = (report) => withPlaceholders(report, chosen.samples);
-  const names = Object.entries(chosen.samples).map(([name, sample]) =>
-    restore(sample) === sample ? `${formatPlaceholder(name)} (${sample})` : formatPlaceholder(name),
-  );
-  if (loaded.kind === "unreadable" || names.length === 0) return loaded;
-  const note = `a sample stands in place of ${names.join(", ")}; give the real values with --values`;
-  return { ...loaded, sampled: { ...chosen, restore, note } };
+  const unfilled = unfilledIn(documents, chosen.values, chosen.samples);
+  if (unfilled === undefined && asWritten.problems.every(({ isWarning }) => isWarning)) return asWritten;
+  const loaded = load(sources, options, (each) => filled(withValues(each, chosen.values), lookupIn(chosen.samples)));
+  return loaded.kind === "read" && unfilled ? { ...loaded, unfilled } : loaded;
 }
 
 async function readSources(paths: readonly string[], io: Io): Promise<ReadSources | Unreadable> {
@@ -122,12 +115,8 @@ async function readSources(paths: readonly string[], io: Io): Promise<ReadSource
 function load(
   { files, texts }: ReadSources,
   options: ManifestOptions,
-  { values, samples }: PlaceholderValues,
+  fill: (document: unknown) => unknown,
 ): LoadedManifests {
-  const fill = (document: unknown) => {
-    const known = withValues(document, values);
-    return samples ? filled(known, lookupIn(samples)) : known;
-  };
   const { manifests, warnings } = classifyFiles(files);
   const inputs = manifests.filter(({ rendered, unrendered }) => rendered ?? !unrendered).map(withRenderedText);
   const parts = [inputs.flatMap((input) => ("values" in input ? [] : input)), ...texts.map((text) => [text])].map(

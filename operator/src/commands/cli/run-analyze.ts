@@ -39,8 +39,8 @@ export async function runAnalyze(paths: readonly string[], options: AnalyzeOptio
   const envoyVersion = formatEnvoyVersion(version);
   const manifests = await loadManifests(paths, { ...options, gatewayClass: defaultClass, controllerName }, io);
   if (manifests.kind === "unreadable") return fail(manifests.message);
-  const { sampled } = manifests;
-  const problems = (sampled?.restore(manifests.problems) ?? manifests.problems).filter(({ isWarning }) => !isWarning);
+  const { unfilled } = manifests;
+  const problems = (unfilled?.restore(manifests.problems) ?? manifests.problems).filter(({ isWarning }) => !isWarning);
   for (const problem of problems) io.err(`${printable(formatDisplayedProblem(problem))}\n`);
 
   const store = createStore(createGraph());
@@ -50,7 +50,7 @@ export async function runAnalyze(paths: readonly string[], options: AnalyzeOptio
   const modules = declaredModules({ store, settings: { controllerName, rootNamespace } });
   // A module whose address is made up must not be fetched.
   const sources = manifests.changes.filter(({ kind }) => kind === "TrafficExtension" || kind === "MeshConfig");
-  if (sampled && JSON.stringify(sampled.restore(sources)) !== JSON.stringify(sources)) return fail(sampled.note);
+  if (unfilled && JSON.stringify(unfilled.restore(sources)) !== JSON.stringify(sources)) return fail(unfilled.note);
   if (modules.length > 0) io.err(`fetching modules to check them against Envoy ${envoyVersion}\n`);
   const probe = createModuleProbe({ ...userStoreOptions(io.env), ...options });
   const results = await Promise.all(modules.map((module) => analyze(module, envoyVersion, probe)));

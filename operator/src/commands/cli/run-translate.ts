@@ -54,13 +54,13 @@ export async function runTranslate(
   try {
     const dangling = createDanglingReferences(options.controllerName, manifests.place);
     dangling.apply(manifests.changes);
-    const { note, restore = <Report>(report: Report) => report } = manifests.sampled ?? {};
+    const { note, restore = <Report>(report: Report) => report } = manifests.unfilled ?? {};
     if (note !== undefined) io.err(`warning: ${printable(note)}\n`);
     const problems = restore([
       ...manifests.problems,
       ...collectProblems(translation, manifests.place),
       ...rewordMissingAsInvalid(dangling.problems(), (name) => invalid.has(name)),
-    ]);
+    ]).filter(({ message }) => !manifests.unfilled?.isAboutSample(message));
     for (const problem of problems)
       io.err(`${problem.isWarning ? "warning: " : ""}${printable(formatDisplayedProblem(problem))}\n`);
     const gateway = chooseGateway(translation.gateways, problems, options);

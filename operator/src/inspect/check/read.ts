@@ -255,7 +255,9 @@ function createReader(
     const first = firstByIdentity.get(name);
     if (first === undefined) return void firstByIdentity.set(name, object);
     const at = first.document.locate(first.path);
-    const message = `duplicate of the object in ${first.document.file}:${at.line}`;
+    const isSameText = first.document.file === document.file && at.line === document.locate(path).line;
+    const built = isSameText && first.installation?.file !== object.installation?.file && first.installation?.folder;
+    const message = `duplicate of the object in ${built ? `the build of ${built}` : `${first.document.file}:${at.line}`}`;
     const isApart = first.installation?.file !== object.installation?.file || first.document.file !== document.file;
     const [one, other] = [first, object].map((each) => each.installation?.folder ?? dirname(each.document.file));
     const severity = isFound && isApart ? "warning" : "error";

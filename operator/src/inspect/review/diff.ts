@@ -27,7 +27,7 @@ import { weakenedHostOwnerChanges } from "./owners.ts";
 import { type ChangeKind, changeKinds, type Diff, type DiffChange, type ReviewGap } from "./results.ts";
 import { distinct, toReportedOutcome, toReportedRequests } from "./reported-outcome.ts";
 import { uncoveredDifferenceGaps } from "./unexplained.ts";
-import { findDiffGaps } from "./unseen/index.ts";
+import { createUnbuiltTest, findDiffGaps } from "./unseen/index.ts";
 import { translateLeniently } from "./unusable-data.ts";
 import { requireGateways, type ReviewOptions, type ReviewSource, type ReviewVersion } from "./versions.ts";
 
@@ -40,6 +40,8 @@ export function translateVersions(sources: Pair<ReviewSource>, options: ReviewOp
 
 type ClassifiedChange = ChangeVerdict & { readonly of: RequestClass | UndecidedClass };
 
+const cannotSay = (remark: string): ChangeVerdict => ({ kinds: ["cannot-say"], differences: [], remarks: [remark] });
+
 /** Compares two versions. Only the `maxClasses` most important classes are described. */
 export function diff(versions: Pair<ReviewVersion>, maxClasses: number): Diff {
   const [before, after] = versions;
@@ -47,16 +49,16 @@ export function diff(versions: Pair<ReviewVersion>, maxClasses: number): Diff {
   const renamed = detectGatewayRename(versions);
   const classify = createClassifier(before.configuration);
   const addUnseenRouteRisk = createListenerClassifier(versions);
+  const findCauses = createCauseFinder(versions, changed);
+  const isUnbuilt = createUnbuiltTest(versions);
+  function judge(requests: RequestClass | UndecidedClass): ChangeVerdict {
+    if (requests.kind !== "class") return cannotSay(`diff does not evaluate ${requests.reason}`);
+    const verdict = addUnseenRouteRisk(classify(requests), requests);
+    const unbuilt = isUnbuilt && findCauses(requests).find(({ object = "" }) => isUnbuilt(object));
+    return unbuilt ? cannotSay(`${unbuilt.object} is not rendered in one version, so it may not differ`) : verdict;
+  }
   const classified = deriveChangedClasses(before.configuration, after.configuration, renamed).classes.map(
-    (requests): ClassifiedChange =>
-      requests.kind === "class"
-        ? { of: requests, ...addUnseenRouteRisk(classify(requests), requests) }
-        : {
-            of: requests,
-            kinds: ["cannot-say"],
-            differences: [],
-            remarks: [`diff does not evaluate ${requests.reason}`],
-          },
+    (requests): ClassifiedChange => ({ of: requests, ...judge(requests) }),
   );
   const isMinor = createIsMinorPredicate(classified);
   const rankOf = (each: ClassifiedChange) => (isMinor(each) ? changeKinds.length : 0) + rankOfKinds(each.kinds);
@@ -73,7 +75,6 @@ export function diff(versions: Pair<ReviewVersion>, maxClasses: number): Diff {
         compareText(left.path, right.path),
     )
     .map(({ each }) => each);
-  const findCauses = createCauseFinder(versions, changed);
   const ownerLosses = weakenedHostOwnerChanges(versions, changed, renamed);
   const chosen = new Set(interleaveByNamespace(sorted, rankOf).slice(0, maxClasses));
   const described = sorted

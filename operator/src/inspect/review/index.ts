@@ -12,7 +12,6 @@ export { diffAsMarkdown, diffAsText } from "./format-diff.ts";
 export { exposureAsMarkdown, exposureAsText } from "./format-exposure.ts";
 export * from "./results.ts";
 export {
-  type ChosenSamples,
   chooseSamples,
   readSource,
   readSourcePair,
@@ -31,3 +30,4 @@ export {
   sourceFromInputs,
 } from "./versions.ts";
 export { serverObjectsOf } from "./unseen/server-pods.ts";
+export { placeholdersThatMayDecide } from "./unseen/placeholders.ts";

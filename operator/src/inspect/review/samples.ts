@@ -13,7 +13,6 @@ import { check, type CheckResult, findingsForAnyValues, type Input, type Unfille
 import { mapPair, type Pair } from "../request-classes/index.ts";
 import { distinct } from "./reported-outcome.ts";
 import { inputObjects, isTranslated } from "./unseen/entry.ts";
-import { placeholdersThatMayDecide } from "./unseen/placeholders.ts";
 import { type ReviewOptions, type ReviewSource, sourceFromInputs } from "./versions.ts";
 
 function chooseSampleValues(sources: readonly ReviewSource[], options: ReviewOptions): Values {
@@ -84,22 +83,11 @@ export const readSource = (inputs: readonly Input[], options: ReviewOptions): Re
 export const readSourcePair = (sides: Pair<readonly Input[]>, options: ReviewOptions): Pair<ReviewSource> =>
   mapPair(sides, createSourceReader(sides, options));
 
-export type ChosenSamples = {
-  readonly values: Values;
-  readonly samples: Values;
-  /** The placeholders with samples whose real values could change what happens to a request for this host. */
-  readonly decidingFor: (host: string) => readonly string[];
-};
-
-/** Chooses a sample for each placeholder that has no value, and is invalid as it is written. */
-export function chooseSamples(inputs: readonly Input[], options: ReviewOptions): ChosenSamples {
-  const source = readSource(inputs, options);
-  const { samples = {} } = source;
-  const sampled = inputObjects(source).filter(({ unsampled }) => unsampled);
-  const decidingFor = (host: string) =>
-    placeholdersThatMayDecide(sampled, host).filter((name) => Object.hasOwn(samples, name));
-  return { values: options.values ?? {}, samples, decidingFor };
-}
+/** Chooses a sample for each placeholder that has no value, and that the checks object to as it is written. */
+export const chooseSamples = (inputs: readonly Input[], options: ReviewOptions) => ({
+  values: options.values ?? {},
+  samples: readSource(inputs, options).samples ?? {},
+});
 
 /** Shows the placeholders in the result of a check with samples, and warns at the first error that a sample avoids. */
 export function reportSamples(result: CheckResult, samples: Values, unfilled: readonly UnfilledError[]): CheckResult {

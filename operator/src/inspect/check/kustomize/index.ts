@@ -71,7 +71,7 @@ export async function withKustomizations(
       if (!inputs.has(file)) inputs.set(file, await read(file));
     const [obstacle] = obstacles;
     if (obstacle !== undefined) return giveUp(installation, resources, obstacle);
-    if (!isRewriting) {
+    if (!isRewriting && Object.keys(variables).length === 0) {
       for (const file of kustomizations) rendered.getOrInsert(file, []);
       for (const file of resources.keys()) asWritten.getOrInsert(file, []).push(installation);
       return;

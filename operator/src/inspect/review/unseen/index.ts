@@ -18,6 +18,7 @@ import { filterWithoutValuesGaps, otherToolEditGaps } from "./other-tools.ts";
 import { editedServerGaps } from "./server-pods.ts";
 import { editedTransientGaps, transientObjectGaps } from "./transient.ts";
 
+export { createUnbuiltTest } from "./unbuilt.ts";
 export { generatorsIn, unrenderedAmong } from "./generators.ts";
 
 export type GapReport = { readonly gaps: readonly ReviewGap[]; readonly notes: readonly string[] };

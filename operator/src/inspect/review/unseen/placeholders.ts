@@ -86,17 +86,16 @@ function ambiguousPlaceholders(objects: readonly InputObject[], isComparison: bo
   return found;
 }
 
-/** The placeholders that may decide which rule takes a request for `host`, or whether it passes a guard. */
-export function placeholdersThatMayDecide(objects: readonly InputObject[], host: string): readonly string[] {
-  const names = objects.flatMap((written) => {
-    const texts = new Map(entriesIn(unfilledContentOf(written)).map(({ field, value }) => [field, textOf(value)]));
-    return placeholderUsesOf(written).filter(
-      ({ field }) =>
-        !irrelevantFields.test(field) &&
-        (!hostnameField.test(field) || mayOverlap(texts.get(field)?.toLowerCase() ?? "", host.toLowerCase())),
-    );
-  });
-  return distinct(names.map(({ name }) => name));
+/**
+ * The placeholders of a manifest that may decide which rule takes a request, or whether it passes a guard. Without
+ * `host`, that is any request.
+ */
+export function placeholdersThatMayDecide(manifest: unknown, host?: string): readonly string[] {
+  const uses = usesIn({ name: "", object: manifest }).filter(({ field }) => !irrelevantFields.test(field));
+  const textAt = (at: string) => textOf(entriesIn(manifest).find(({ field }) => field === at)?.value).toLowerCase();
+  return uses
+    .filter(({ field }) => host === undefined || !hostnameField.test(field) || mayOverlap(textAt(field), host))
+    .map(({ name }) => name);
 }
 
 const isInvalid = ({ objects, manifests }: ReviewVersion, title: string): boolean =>
