@@ -1,10 +1,14 @@
 // Who may import what: data for the linter, written into its configuration by .projenrc.ts.
 import { libraries, type Library } from "./libraries.ts";
 
+/** The folders after these may import all of them if their row names `lib`. */
+const basics = ["lib", "regex", "envoy-facts", "kubernetes-facts"] as const;
+
 // Imports go one way: a folder may import what its row names, and a row may name only folders that stand before it here.
 // `operator/src/main.ts` and `api` may import everything.
 const layout = [
-  { group: "core", folders: ["lib", "text", "ir", "store", "telemetry", "proto", "replay", "conditions"] },
+  { group: "core", folders: basics },
+  { group: "core", folders: ["text", "ir", "store", "telemetry", "proto", "replay", "conditions"] },
   { folders: ["modules", "providers", "filters", "access", "stored", "gatewayapi", "xds"] },
   { group: "cluster", folders: ["kubernetes", "source", "discovery", "lease", "identity", "infra", "writer"] },
   { group: "serve", folders: ["reconcile", "ads", "relay", "delivery", "agent", "admission", "envoy"] },
@@ -14,7 +18,7 @@ const layout = [
   { group: "migrate", folders: ["import", "to-typescript"] },
   { group: "commands", folders: ["capture-test", "init", "dev", "module", "cli"] },
 ] as const;
-const groups = layout.flatMap((row) => ("group" in row ? [row.group] : []));
+const groups = [...new Set(layout.flatMap((row) => ("group" in row ? [row.group] : [])))];
 const operatorFolders = layout.flatMap(({ folders }) => folders);
 type OperatorFolder = (typeof operatorFolders)[number];
 /** Where a folder is, below `operator/src`. */
@@ -48,7 +52,10 @@ const translationSteps = [
 const routeParts = ["matches", "rule-filters", "forwarding", "guards", "rules", "hosts"];
 
 const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; libraries: readonly Library[] }> = {
-  lib: { folders: [], libraries: ["pino", "re2js"] },
+  lib: { folders: [], libraries: ["pino"] },
+  regex: { folders: ["lib"], libraries: ["re2js"] },
+  "envoy-facts": { folders: [], libraries: [] },
+  "kubernetes-facts": { folders: ["lib"], libraries: [] },
   ir: { folders: ["lib"], libraries: [] },
   store: { folders: ["lib"], libraries: ["@gatewright/crd-types"] },
   text: { folders: [], libraries: ["js-yaml"] },
@@ -336,9 +343,14 @@ const notIndex = `(${["[^itkn]", ...entries.flatMap(deviations)].join("|")}).*$`
 
 const upward = `^(\\.\\./)+(${anyOf(groups)}/)?`;
 
+function mayImport(folder: OperatorFolder, other: OperatorFolder): boolean {
+  const isBasic = (name: OperatorFolder) => basics.some((each) => each === name);
+  return other === folder || importTable[folder].folders.includes(isBasic(other) && !isBasic(folder) ? "lib" : other);
+}
+
 const patternsOf = (folder: OperatorFolder) => [
   {
-    regex: `${upward}${anyOf([...operatorFolders.filter((other) => other !== folder && !importTable[folder].folders.includes(other)), "api"])}/`,
+    regex: `${upward}${anyOf([...operatorFolders.filter((other) => !mayImport(folder, other)), "api"])}/`,
     message: `${folder} may not import this folder: see the import table`,
   },
   {

@@ -44,7 +44,7 @@ jobs:
           node-version-file: .node-version
           package-manager-cache: false
       - run: |
-          ours=$(node --print 'require("./operator/src/core/lib/envoy-versions.ts").testedEnvoy')
+          ours=$(node --print 'require("./operator/src/core/envoy-facts/envoy-versions.ts").testedEnvoy')
           newest=$(gh api "repos/envoyproxy/envoy/git/matching-refs/tags/v${ours%.*}." --jq '.[].ref | ltrimstr("refs/tags/v")' | sort -V | tail -1)
           [ "$newest" = "$ours" ] || { echo "::error::Gatewright runs Envoy $ours, and the newest patch is $newest"; exit 1; }
         env:

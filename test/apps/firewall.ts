@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { parse } from "yaml";
-import { mergePatch } from "../../operator/src/core/lib/index.ts";
+import { mergePatch } from "../../operator/src/core/kubernetes-facts/index.ts";
 import { sha256Of } from "../support/native-module.ts";
 import type { Application } from "./application.ts";
 

@@ -1,7 +1,8 @@
 // The Gateways in front of an application. They come from the files of the examples.
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { fieldAt, listOf, mergePatch } from "../../operator/src/core/lib/index.ts";
+import { fieldAt, listOf } from "../../operator/src/core/lib/index.ts";
+import { mergePatch } from "../../operator/src/core/kubernetes-facts/index.ts";
 import { service } from "../e2e/support/manifests.ts";
 import type { Standalone } from "../e2e/support/standalone.ts";
 import { asYaml } from "../support/backend-objects.ts";

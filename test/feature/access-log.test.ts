@@ -1,7 +1,7 @@
 // Compares our validation of log formats with Envoy's. A format that only Envoy rejects would break all listeners of a class.
 import assert from "node:assert/strict";
-import { formatProblem } from "../../operator/src/core/lib/index.ts";
-import { formatCommands, logCommands } from "../../operator/src/core/lib/substitution-commands.ts";
+import { formatProblem } from "../../operator/src/core/envoy-facts/index.ts";
+import { formatCommands, logCommands } from "../../operator/src/core/envoy-facts/substitution-commands.ts";
 import { refusedByEnvoy, type StaticConfig } from "../support/envoy-validate.ts";
 
 const samples: Readonly<Record<string, string>> = {

@@ -3,7 +3,7 @@ import { create } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import type { ExtensionConfig, ExtensionSpec } from "../../operator/src/core/ir/index.ts";
 import { checkExtension, knownFilters, unavailableFilters } from "../../operator/src/xds/extension/index.ts";
-import { formatCommands } from "../../operator/src/core/lib/substitution-commands.ts";
+import { formatCommands } from "../../operator/src/core/envoy-facts/substitution-commands.ts";
 import { goodCases, refusedCases } from "../../operator/src/xds/extension/testing/cases.ts";
 import { messageToJson } from "../../operator/src/core/proto/index.ts";
 import { refusedByEnvoy, type StaticConfig } from "../support/envoy-validate.ts";

@@ -1,7 +1,7 @@
 // HTTP/3 never costs a Gateway its TCP load balancer, and is announced where clients reach it.
 import assert from "node:assert/strict";
 import type { Service } from "@gatewright/crd-types/core/v1";
-import { http3RefusedAnnotation } from "../../operator/src/core/lib/index.ts";
+import { http3RefusedAnnotation } from "../../operator/src/core/kubernetes-facts/index.ts";
 import { withServableHttp3Ports } from "../../operator/src/cluster/infra/index.ts";
 import { publicUdpOf } from "../../operator/src/cluster/writer/kubernetes/observed/public-udp.ts";
 import { balancerProblemOf } from "../../operator/src/cluster/writer/kubernetes/observed/proxy-placement.ts";

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { formatPath, type Path, type Schema, validate } from "@gatewright/crd-types/schema";
 import fc from "fast-check";
-import { objectKey, type Table } from "../../operator/src/core/lib/index.ts";
+import { objectKey } from "../../operator/src/core/kubernetes-facts/index.ts";
+import type { Table } from "../../operator/src/core/lib/index.ts";
 import { storedKinds } from "../../operator/src/core/store/index.ts";
 import { schemaAt, valueAt, withValue } from "../support/fields.ts";
 import { fuzzSettings } from "../support/fuzz.ts";

@@ -11,7 +11,7 @@ import { text as textOf } from "node:stream/consumers";
 import type { Deployment } from "@gatewright/crd-types/apps/v1";
 import { desiredInfra } from "../../operator/src/cluster/infra/desired-infra.ts";
 import { bootstrapRequirementsOf, managementPort, proxyFolders } from "../../operator/src/cluster/infra/index.ts";
-import { absoluteName } from "../../operator/src/core/lib/index.ts";
+import { absoluteName } from "../../operator/src/core/kubernetes-facts/index.ts";
 import { proxyFiles } from "../../operator/src/operator/proxy-files.ts";
 import type { Proxy } from "../../operator/src/core/ir/index.ts";
 import { poll } from "../support/wait.ts";

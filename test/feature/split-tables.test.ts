@@ -1,7 +1,8 @@
 // Which route tables are split, what an edit then costs, and what the commands say. test/e2e/routing/split-tables.test.ts sends requests.
 import assert from "node:assert/strict";
 import { parsePartName, partKeyOf } from "../../operator/src/core/ir/index.ts";
-import { type ResourceChange, silentLogger } from "../../operator/src/core/lib/index.ts";
+import type { ResourceChange } from "../../operator/src/core/envoy-facts/index.ts";
+import { silentLogger } from "../../operator/src/core/lib/index.ts";
 import { createReconciler, type Reconciler } from "../../operator/src/serve/reconcile/index.ts";
 import { checkExtension } from "../../operator/src/xds/index.ts";
 import { changesOf } from "../e2e/support/control-plane.ts";

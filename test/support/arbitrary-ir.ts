@@ -19,7 +19,7 @@ import type {
   ValueMatch,
   VirtualHost,
 } from "../../operator/src/core/ir/index.ts";
-import { isHeaderValue, isToken } from "../../operator/src/core/lib/index.ts";
+import { isHeaderValue, isToken } from "../../operator/src/core/envoy-facts/index.ts";
 import { refuseAll } from "../../operator/src/filters/index.ts";
 import type { IrFragment } from "./ir-fragment.ts";
 

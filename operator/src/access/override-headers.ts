@@ -14,7 +14,7 @@ import {
   type Route,
   routeBackendsOf,
 } from "../core/ir/index.ts";
-import { escapeRegex } from "../core/lib/index.ts";
+import { escapeRegex } from "../core/regex/index.ts";
 import {
   canonicalHeaderName,
   decidesWhoMayPass,

@@ -1,7 +1,7 @@
 // The result of planning a virtual host: routes with extra header matchers, from which `xds` builds Envoy's routes.
 // Each is served, or refused because its requests could bypass a guard (an auth filter or limit).
 import type { HeaderTest, PathMatch, Route, RouteMatch } from "../core/ir/index.ts";
-import { regexTokens } from "../core/lib/index.ts";
+import { regexTokens } from "../core/regex/index.ts";
 import {
   dotSegmentPathPattern,
   overridingHeaders,

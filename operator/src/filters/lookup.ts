@@ -2,7 +2,8 @@
 import { fromBinary } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { ExtensionConfig, RequestFilter, VirtualHost } from "../core/ir/index.ts";
-import { compareText, type DatabaseKind, deepEqual, isFramingHeader, memoize, sumOf } from "../core/lib/index.ts";
+import { compareText, deepEqual, memoize, sumOf } from "../core/lib/index.ts";
+import { type DatabaseKind, isFramingHeader } from "../core/envoy-facts/index.ts";
 import type { FilterReplay } from "../core/replay/index.ts";
 import {
   type BoundTypedForm,

@@ -1,6 +1,6 @@
 import type { ClientPolicy } from "@gatewright/crd-types/config/v1";
 import type { Buffers } from "../core/ir/index.ts";
-import { parseDurationMs } from "../core/lib/index.ts";
+import { parseDurationMs } from "../core/kubernetes-facts/index.ts";
 import { bytesOfSize } from "../filters/index.ts";
 
 const wholeBytes = (size: string | number): number => Math.ceil(bytesOfSize(size));

@@ -5,14 +5,9 @@ import {
   type MeshConfig,
   MeshConfigReasonInvalid,
 } from "@gatewright/crd-types/config/v1";
-import {
-  type DatabaseKind,
-  databaseKinds,
-  type Graph,
-  parseDurationMs,
-  Sensitive,
-  type Table,
-} from "../core/lib/index.ts";
+import { type DatabaseKind, databaseKinds } from "../core/envoy-facts/index.ts";
+import { type Graph, Sensitive, type Table } from "../core/lib/index.ts";
+import { parseDurationMs } from "../core/kubernetes-facts/index.ts";
 import { objectKey, type Store } from "../core/store/index.ts";
 import type { WantedDatabase, DatabaseSource } from "../modules/index.ts";
 import { entryText } from "./entry-text.ts";

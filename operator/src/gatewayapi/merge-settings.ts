@@ -2,7 +2,8 @@
 import type { AccessLog, MeshConfigSpec, ProxyService, TrustedProxies } from "@gatewright/crd-types/config/v1";
 import { defaultSettings } from "@gatewright/crd-types/internal";
 import { schemas } from "@gatewright/crd-types/schemas";
-import { deepEqual, fieldAt, fieldsOf, isFields, loadOnUse, mergePatch, parseQuantity } from "../core/lib/index.ts";
+import { deepEqual, fieldAt, fieldsOf, isFields, loadOnUse } from "../core/lib/index.ts";
+import { mergePatch, parseQuantity } from "../core/kubernetes-facts/index.ts";
 import type * as CrdRules from "./crd-rules.ts";
 import { classOnlyLogFields } from "./mesh-config.ts";
 

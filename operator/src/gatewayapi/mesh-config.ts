@@ -1,6 +1,7 @@
 // Validates a MeshConfig, the parameters of a GatewayClass or a Gateway, and finds the parts that have no effect.
 import { type AccessLog, type MeshConfig, MeshConfigReasonInvalid } from "@gatewright/crd-types/config/v1";
-import { formatProblem, type Table } from "../core/lib/index.ts";
+import { formatProblem } from "../core/envoy-facts/index.ts";
+import type { Table } from "../core/lib/index.ts";
 import { extensionFilterNames, filterSettingsIn } from "../filters/index.ts";
 import { signaturePolicyProblems } from "../modules/index.ts";
 import { retiredSettings } from "../stored/index.ts";

@@ -1,7 +1,7 @@
 // Reads `spec.modules` of a MeshConfig: how Wasm and dynamic modules are fetched, verified and delivered to Envoy.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import { maxModuleBytes } from "../core/ir/index.ts";
-import { parseQuantity } from "../core/lib/index.ts";
+import { parseQuantity } from "../core/kubernetes-facts/index.ts";
 import type { ModulePolicy } from "../modules/index.ts";
 import { asksForAgents } from "../stored/index.ts";
 

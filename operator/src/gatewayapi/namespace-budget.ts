@@ -3,7 +3,7 @@
 import { type MeshConfigSpec, MeshConfigReasonInvalid } from "@gatewright/crd-types/config/v1";
 import { defaultSettings } from "@gatewright/crd-types/internal";
 import type { Proxy } from "../core/ir/index.ts";
-import { formatMebibytes } from "../core/lib/index.ts";
+import { formatMebibytes } from "../core/kubernetes-facts/index.ts";
 import { bytesOfSize } from "../filters/index.ts";
 import type { Problem } from "./problem.ts";
 

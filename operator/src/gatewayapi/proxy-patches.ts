@@ -9,16 +9,8 @@ import {
   reservedProxyFolders,
   reservedProxyPorts,
 } from "../core/ir/index.ts";
-import {
-  controllerAnnotation,
-  fieldAt,
-  fieldOf,
-  type Fields,
-  fieldsOf,
-  isFields,
-  listOf,
-  ownLabels,
-} from "../core/lib/index.ts";
+import { controllerAnnotation, ownLabels } from "../core/kubernetes-facts/index.ts";
+import { fieldAt, fieldOf, type Fields, fieldsOf, isFields, listOf } from "../core/lib/index.ts";
 import { describeProblem, type Problem } from "./problem.ts";
 
 /** In a skeleton, a symbol marks a field that no patch may set or remove. Its description says why. */

@@ -3,7 +3,7 @@
 import { type MeshConfig, MeshConfigReasonInvalid, type Proxy } from "@gatewright/crd-types/config/v1";
 import { labelValueViolations, qualifiedNameViolations } from "@gatewright/crd-types/schema";
 import { reservedProxyFolders } from "../core/ir/index.ts";
-import { ownLabels } from "../core/lib/index.ts";
+import { ownLabels } from "../core/kubernetes-facts/index.ts";
 import type { Problem } from "./problem.ts";
 import { patchProblems } from "./proxy-patches.ts";
 

@@ -24,7 +24,8 @@ import type {
   TlsParameters,
   UdpProxy,
 } from "../core/ir/index.ts";
-import type { DatabaseKind, Table } from "../core/lib/index.ts";
+import type { DatabaseKind } from "../core/envoy-facts/index.ts";
+import type { Table } from "../core/lib/index.ts";
 import type { FixedResponse } from "../filters/index.ts";
 import type { Problem, RouteWarning } from "./problem.ts";
 import type { RouteKindName } from "./route-objects.ts";

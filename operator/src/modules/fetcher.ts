@@ -1,5 +1,6 @@
 // Makes single attempts to get a wasm or dynamic module, with a limit on parallel downloads, and counts them.
-import { type Clock, namespaceOf, type Sensitive } from "../core/lib/index.ts";
+import type { Clock, Sensitive } from "../core/lib/index.ts";
+import { namespaceOf } from "../core/kubernetes-facts/index.ts";
 import type { ModuleCache } from "./cache/module-cache.ts";
 import type { PeerCache } from "./cache/peer-cache.ts";
 import { ModuleFault } from "./fault.ts";

@@ -1,6 +1,7 @@
 // The types for fetching the wasm and dynamic (native) modules of TrafficExtensions. A revision is one build with its
 // settings. A trial loads a new revision in a separate Envoy without traffic, before the serving Envoys get it.
-import type { DatabaseKind, Sensitive } from "../core/lib/index.ts";
+import type { DatabaseKind } from "../core/envoy-facts/index.ts";
+import type { Sensitive } from "../core/lib/index.ts";
 
 /** Code for Envoy that an extension needs. Equal requests share one download. */
 export type ModuleRequest = {

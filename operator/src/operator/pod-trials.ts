@@ -11,17 +11,8 @@ import {
 } from "../cluster/infra/index.ts";
 import { apiFailure, type ApiResponse, type ApiServer, isSuccess, resourcePath } from "../cluster/kubernetes/index.ts";
 import { configurationTraits, type ProxyDeployment } from "../core/ir/index.ts";
-import {
-  backoffDelay,
-  type Clock,
-  controllerAnnotation,
-  deepEqual,
-  fieldOf,
-  messageOf,
-  namespaceOf,
-  sleep,
-  textOf,
-} from "../core/lib/index.ts";
+import { backoffDelay, type Clock, deepEqual, fieldOf, messageOf, sleep, textOf } from "../core/lib/index.ts";
+import { controllerAnnotation, namespaceOf } from "../core/kubernetes-facts/index.ts";
 import { invalidPatchMessage } from "../gatewayapi/index.ts";
 import { hostArchitecture, type ModuleFailure } from "../modules/index.ts";
 import { type TrialCandidate, trialConfigurationKey, type TryModule } from "../serve/delivery/index.ts";

@@ -12,7 +12,8 @@ import {
   withServableHttp3Ports,
 } from "../cluster/infra/index.ts";
 import { configurationOf, type GatewayKey, type Proxy } from "../core/ir/index.ts";
-import { deepEqual, type DesiredObject, isRenewalDue, type Logger, type TimePeriod } from "../core/lib/index.ts";
+import { deepEqual, isRenewalDue, type Logger, type TimePeriod } from "../core/lib/index.ts";
+import type { DesiredObject } from "../core/kubernetes-facts/index.ts";
 import { invalidPatchMessage } from "../gatewayapi/index.ts";
 import type { Reconciler } from "../serve/reconcile/index.ts";
 import type { Applier } from "../cluster/writer/index.ts";

@@ -8,7 +8,8 @@ import {
   isSuccess,
   resourcePath,
 } from "../cluster/kubernetes/index.ts";
-import { type Clock, controllerAnnotation, deepEqual, type Logger } from "../core/lib/index.ts";
+import { type Clock, deepEqual, type Logger } from "../core/lib/index.ts";
+import { controllerAnnotation } from "../core/kubernetes-facts/index.ts";
 import type { Reconciler } from "../serve/reconcile/index.ts";
 import { type Change, objectKey } from "../core/store/index.ts";
 import {

@@ -1,6 +1,7 @@
 // A key-value store in ConfigMaps, for state that must outlast all replicas of the operator.
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../cluster/kubernetes/index.ts";
-import { type Clock, controllerAnnotation, deepEqual, type Logger } from "../core/lib/index.ts";
+import { type Clock, deepEqual, type Logger } from "../core/lib/index.ts";
+import { controllerAnnotation } from "../core/kubernetes-facts/index.ts";
 import { type Change, objectKey } from "../core/store/index.ts";
 import { type ConfigMapData, savedNamePrefix, type SavedTopic } from "../stored/index.ts";
 

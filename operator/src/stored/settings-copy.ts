@@ -2,16 +2,8 @@
 // Releases 0.4.0 and 0.5.0 saved only XMeshes, and classes that had a MeshConfig. `defaults` came with 0.7.0.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
-import {
-  fieldAt,
-  type Fields,
-  fieldsOf,
-  mergePatch,
-  objectKey,
-  ownLabels,
-  parseJson,
-  textOf,
-} from "../core/lib/index.ts";
+import { fieldAt, type Fields, fieldsOf, parseJson, textOf } from "../core/lib/index.ts";
+import { mergePatch, objectKey, ownLabels } from "../core/kubernetes-facts/index.ts";
 import { currentDefaults } from "./retired-values.ts";
 import { type ConfigMapData, joinText, splitText } from "./saved-text.ts";
 

@@ -8,7 +8,8 @@ import {
   resourceUseKey,
   type VirtualHost,
 } from "../core/ir/index.ts";
-import type { ResourceType, Table, XdsResource } from "../core/lib/index.ts";
+import type { ResourceType, XdsResource } from "../core/envoy-facts/index.ts";
+import type { Table } from "../core/lib/index.ts";
 import { buildFilterChain } from "./listeners/filter-chain.ts";
 import { buildListener } from "./listeners/listener.ts";
 import { encodeResource, resourceOf } from "./resource.ts";

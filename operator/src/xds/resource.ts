@@ -1,6 +1,7 @@
 import { create, type DescMessage, type MessageInitShape } from "@bufbuild/protobuf";
 import type { ConfigurationKey, Origin } from "../core/ir/index.ts";
-import { deepEqual, type ResourceType, type XdsResource } from "../core/lib/index.ts";
+import { deepEqual } from "../core/lib/index.ts";
+import type { ResourceType, XdsResource } from "../core/envoy-facts/index.ts";
 import { encode, typeUrl } from "../core/proto/index.ts";
 import { contentVersion } from "./version.ts";
 

@@ -50,7 +50,7 @@ const code = (modules: number, kilobytes: number, why: string) => ({
 
 /** The code that these files below operator/src load, with a margin of 5 %. */
 export const startBudgets = {
-  "commands/cli/index.ts": code(120, 204, "the options of all commands, and the small modules of core"),
+  "commands/cli/index.ts": code(99, 204, "the options of all commands, and the small modules of core"),
   "operator/index.ts": code(
     1_919,
     4_174,

@@ -1,7 +1,7 @@
 // The Services `cart` and `tax` of the namespace `shop`, and requests to them.
 import assert from "node:assert/strict";
 import type { PodResponse } from "../../../operator/src/mesh/node/testing/index.ts";
-import { mergePatch } from "../../../operator/src/core/lib/index.ts";
+import { mergePatch } from "../../../operator/src/core/kubernetes-facts/index.ts";
 import { parseDocuments } from "../../support/golden.ts";
 import { type MeshNode, openMeshNode } from "./mesh-node.ts";
 

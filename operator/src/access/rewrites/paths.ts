@@ -1,7 +1,7 @@
 // Maps paths through a rule's rewrite in both directions: to the paths that the backend gets, and back to those that a
 // client must send. Both are exact for rewrites that replace a prefix and keep the rest.
 import type { PathChange, PathMatch } from "../../core/ir/index.ts";
-import { literalPrefix, parseRegex, regexTokens } from "../../core/lib/index.ts";
+import { literalPrefix, parseRegex, regexTokens } from "../../core/regex/index.ts";
 import { replaceRegex } from "../../core/replay/index.ts";
 import { caseInsensitivePattern, pathPattern, wholePathPattern } from "../../filters/index.ts";
 import { withoutTrailingSlash as bare } from "../rules/paths.ts";

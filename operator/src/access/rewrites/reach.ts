@@ -2,7 +2,8 @@
 // same backend. For example, a rule that rewrites `/de` to `/` reaches the paths of the rule `/admin` through
 // `/de/admin`, and so could bypass that rule's auth filters. The other rule is therefore called `guarded`.
 import { type PathChange, pathChangeOf, type PathMatch, type Route } from "../../core/ir/index.ts";
-import { deepEqual, parseRegex } from "../../core/lib/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
+import { parseRegex } from "../../core/regex/index.ts";
 import {
   caseInsensitivePathMatch,
   caseInsensitivePattern,

@@ -12,7 +12,8 @@ import {
   type Route,
   type VirtualHost,
 } from "../../core/ir/index.ts";
-import { deepEqual, regexProblem } from "../../core/lib/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
+import { regexProblem } from "../../core/regex/index.ts";
 import {
   dotSegmentPathPattern,
   hostWideGateOf,

@@ -15,7 +15,7 @@ import {
   type RequestFilter,
   type RouteMatch,
 } from "../../core/ir/index.ts";
-import { escapeRegex } from "../../core/lib/index.ts";
+import { escapeRegex } from "../../core/regex/index.ts";
 import {
   metadataReadBy,
   overridingHeaders,

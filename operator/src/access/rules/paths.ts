@@ -1,6 +1,7 @@
 // Compares the path matches of routes (prefix, exact or regex) by their text: whether they cover or overlap each other.
 import { matchesByPathAlone, type PathMatch, type RouteMatch } from "../../core/ir/index.ts";
-import { deepEqual, literalPrefix } from "../../core/lib/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
+import { literalPrefix } from "../../core/regex/index.ts";
 import { acceptsValue, conditionOfPath } from "../../core/conditions/index.ts";
 
 export const allPaths: PathMatch = { kind: "prefix", value: "/" };

@@ -12,7 +12,8 @@ import {
   type RouteMatch,
   type VirtualHost,
 } from "../../core/ir/index.ts";
-import { deepEqual, namespaceOf } from "../../core/lib/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import {
   commonPathPrefix,
   coversPaths,

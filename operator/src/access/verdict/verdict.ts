@@ -13,7 +13,8 @@ import {
   type VirtualHost,
   type WeightedBackend,
 } from "../../core/ir/index.ts";
-import { deepEqual, memoize, parseRegex } from "../../core/lib/index.ts";
+import { deepEqual, memoize } from "../../core/lib/index.ts";
+import { parseRegex } from "../../core/regex/index.ts";
 import { anyPathTest, corsPreflightCondition, holdsForMatch, testsIn } from "../../core/conditions/index.ts";
 import { publicIssuerRefusalAfter, traitsOf } from "../../filters/index.ts";
 import { type Assumption, formatRange, issuerLimitsAccounts, isWideRange } from "./assumptions.ts";

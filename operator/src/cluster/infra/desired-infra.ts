@@ -12,7 +12,7 @@ import {
 import type { DaemonSetSpec, DeploymentSpec } from "@gatewright/crd-types/apps/v1";
 import { App, Chart } from "cdk8s";
 import { defaultTargetCPUPercent, type Proxy } from "../../core/ir/index.ts";
-import type { DesiredObject } from "../../core/lib/index.ts";
+import type { DesiredObject } from "../../core/kubernetes-facts/index.ts";
 import type { InfraSettings } from "./infra-settings.ts";
 import { proxyLabels, proxyMetadata, selectorLabels, serviceAccountMetadata } from "./metadata.ts";
 import { infraName } from "./names.ts";

@@ -1,6 +1,6 @@
 import type { Service } from "@gatewright/crd-types/core/v1";
 import type { Proxy, ProxyPort } from "../../core/ir/index.ts";
-import { awsUdpProblem, http3RefusedAnnotation } from "../../core/lib/index.ts";
+import { awsUdpProblem, http3RefusedAnnotation } from "../../core/kubernetes-facts/index.ts";
 
 /**
  * Decides whether the UDP ports for HTTP/3 are added to the Gateway's main Service. A load balancer may refuse the

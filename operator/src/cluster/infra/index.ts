@@ -8,7 +8,7 @@ export {
   proxyFolders,
   reservedPorts,
 } from "./bootstrap-needs.ts";
-export type { DesiredObject } from "../../core/lib/index.ts";
+export type { DesiredObject } from "../../core/kubernetes-facts/index.ts";
 export { preserveInternalAddresses } from "./keep-internal.ts";
 export { infraKinds } from "./kinds.ts";
 export { infraName, toLabelValue } from "./names.ts";

@@ -1,6 +1,6 @@
 // The labels, annotations and owner references of the objects that the operator creates for a Gateway.
 import type { Proxy } from "../../core/ir/index.ts";
-import { controllerAnnotation, ownLabels } from "../../core/lib/index.ts";
+import { controllerAnnotation, ownLabels } from "../../core/kubernetes-facts/index.ts";
 import { infraName, toLabelValue } from "./names.ts";
 
 /** Marks all objects that the operator creates. */

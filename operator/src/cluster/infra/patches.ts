@@ -1,6 +1,7 @@
 // Applies the admin's patches, `proxy.patches` of a MeshConfig, to the Kubernetes objects that run a Gateway.
 import { applyPatch, type Proxy, type ProxyPatch } from "../../core/ir/index.ts";
-import { fieldAt, fieldOf, fieldsOf, listOf, mergePatch } from "../../core/lib/index.ts";
+import { fieldAt, fieldOf, fieldsOf, listOf } from "../../core/lib/index.ts";
+import { mergePatch } from "../../core/kubernetes-facts/index.ts";
 
 /** Applies those of a class's patches that are for the object's kind. */
 export function applyProxyPatches(object: unknown, kind: string, patches: readonly ProxyPatch[] = []): unknown {

@@ -1,5 +1,6 @@
 // Runs a list-watch for each kind and namespace, for an operator that may read only selected namespaces.
-import { type Clock, fieldOf, type Logger, namespaceOf, systemClock } from "../../core/lib/index.ts";
+import { type Clock, fieldOf, type Logger, systemClock } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import type { ApiServer } from "./api-server.ts";
 import type { CatchUpOptions } from "./catch-up.ts";
 import { createListWatch, type ListWatch, type ListWatchOptions, type ListWatchState } from "./list-watch.ts";

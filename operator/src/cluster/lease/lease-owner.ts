@@ -1,7 +1,7 @@
 // Records on a leader election's Lease which operator owns it, so that several operators can share a cluster.
 import { createHash } from "node:crypto";
 import type { Lease } from "@gatewright/crd-types/coordination/v1";
-import { controllerAnnotation } from "../../core/lib/index.ts";
+import { controllerAnnotation } from "../../core/kubernetes-facts/index.ts";
 
 const managedBy = { name: "app.kubernetes.io/managed-by", value: "gatewright" } as const;
 

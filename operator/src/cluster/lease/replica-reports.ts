@@ -1,6 +1,7 @@
 // Lets the operator's replicas exchange reports, which are opaque texts here, through one Lease for each replica.
 import type { Lease } from "@gatewright/crd-types/coordination/v1";
-import { controllerAnnotation, fieldOf, listOf, textOf } from "../../core/lib/index.ts";
+import { controllerAnnotation } from "../../core/kubernetes-facts/index.ts";
+import { fieldOf, listOf, textOf } from "../../core/lib/index.ts";
 import { apiFailure, type ApiRequest, type ApiServer, isSuccess, resourcePath } from "../kubernetes/index.ts";
 
 export type ReplicaReportsOptions = {

@@ -1,5 +1,5 @@
 // Gives each Service of an app an endpoint on this machine: its handlers, the developer's server, or an echo.
-import { namespaceOf, parseDurationMs } from "../../core/lib/index.ts";
+import { namespaceOf, parseDurationMs } from "../../core/kubernetes-facts/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { createStubFor, type ObjectReference, referenceGrantFor } from "../../inspect/overview/index.ts";
 import { maxHoldMs } from "./handler-hosts.ts";

@@ -1,6 +1,6 @@
 // Decides cheaply, from path and method alone, whether a condition covers the requests of a route match.
 import type { RouteMatch } from "../ir/index.ts";
-import { literalPrefix } from "../lib/index.ts";
+import { literalPrefix } from "../regex/index.ts";
 import type { PartTest, RequestCondition } from "./condition.ts";
 
 /** True if it holds for all requests of the match, false for none. Undefined if for some, or if that is unknown. */

@@ -6,7 +6,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import type { PathMatch, RouteMatch as RuleMatch } from "../ir/index.ts";
-import { escapeRegex } from "../lib/index.ts";
+import { escapeRegex } from "../regex/index.ts";
 import { CannotSay, withKnownFields } from "../replay/index.ts";
 import { all, any, not, type PartTest, type RequestCondition, type RequestPart, test } from "./condition.ts";
 import { acceptsValue } from "./sample.ts";

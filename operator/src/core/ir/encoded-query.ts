@@ -1,5 +1,5 @@
 // Envoy compares the value of a query parameter as it was sent, and clients differ in what they percent-encode.
-import { escapeRegex, regexProblem } from "../lib/index.ts";
+import { escapeRegex, regexProblem } from "../regex/index.ts";
 import { maxRegexProgramSize } from "./limits.ts";
 import type { ValueMatch } from "./route-match.ts";
 

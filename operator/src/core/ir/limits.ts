@@ -1,5 +1,5 @@
 // The size limits and memory costs of Envoy that translation relies on.
-import { parseQuantity } from "../lib/index.ts";
+import { parseQuantity } from "../kubernetes-facts/index.ts";
 import type { ProxyDeployment } from "./proxy.ts";
 
 /**

@@ -1,4 +1,4 @@
-import { parseQuantity } from "../lib/index.ts";
+import { parseQuantity } from "../kubernetes-facts/index.ts";
 import type { ProxyDeployment } from "./proxy.ts";
 
 const defaultConcurrency = 2;

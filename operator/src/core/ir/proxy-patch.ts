@@ -1,4 +1,4 @@
-import { mergePatch } from "../lib/index.ts";
+import { mergePatch } from "../kubernetes-facts/index.ts";
 
 /** A class's patch for one kind of the objects that run its Envoys. */
 export type ProxyPatch = {

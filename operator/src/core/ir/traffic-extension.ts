@@ -1,6 +1,6 @@
 // The IR of TrafficExtensions: users' Lua, wasm or dynamic modules in Envoy's filter chains. A guard is one in the
 // phase AUTHN or AUTHZ.
-import { objectKey } from "../lib/index.ts";
+import { objectKey } from "../kubernetes-facts/index.ts";
 import type { ScriptFailClosedMode, ScriptLimitOverrides } from "./lua-sandbox.ts";
 import type { Origin } from "./origin.ts";
 

@@ -21,9 +21,6 @@ export { claimPaths } from "./claim-paths.ts";
 export { type IpRange, isAddressOrCidr, isAnyAddress, parseCidr, parseIpRange } from "./ip-range.ts";
 export { userCacheFolder } from "./cache-folder.ts";
 export { type Clock, systemClock } from "./clock.ts";
-export { absoluteName, findClusterDomain } from "./cluster-domain.ts";
-export { awsProblemsOf, awsUdpProblem } from "./aws-balancer.ts";
-export { controllerAnnotation, http3RefusedAnnotation, ownLabels } from "./own-labels.ts";
 export {
   createLogger,
   type LogFormat,
@@ -32,12 +29,9 @@ export {
   logLevels,
 } from "./create-logger.ts";
 export { type DerElement, derElements } from "./der.ts";
-export type { DesiredObject } from "./desired-object.ts";
-export { parseDurationMs } from "./duration.ts";
 export { deepEqual } from "./equal.ts";
 export { createFetchStore, type FetchJob, type NextAttempt } from "./fetch-store.ts";
 export { loadOnUse } from "./load-on-use.ts";
-export { mergePatch } from "./merge-patch.ts";
 export {
   fieldAt,
   fieldOf,
@@ -49,17 +43,6 @@ export {
   removedFields,
   textOf,
 } from "./fields.ts";
-export {
-  controlHeaders,
-  framingHeaders,
-  ignoredHeaderWarning,
-  isAbsolutePath,
-  isFramingHeader,
-  isHeaderValue,
-  isPreciseHostname,
-  isToken,
-  literalGroupWarning,
-} from "./header-syntax.ts";
 export { backoffDelay, createBackoff, retry, sleep } from "./retry.ts";
 export { createFileCache } from "./file-cache.ts";
 export {
@@ -86,57 +69,15 @@ export {
 } from "./incremental.ts";
 export type { EntryRef } from "./graph-cells.ts";
 export type { Failure } from "./graph-repair.ts";
-export { normalPath, normalPathRegex } from "./normal-path.ts";
 export { type Logger, silentLogger } from "./logger.ts";
-export { isImpossibleKey, namespaceOf, objectKey } from "./object-key.ts";
 export { allowsPlainHttp, isListedHost } from "./plain-http.ts";
 export { parsePem, type PemBlock } from "./pem.ts";
 export { compareText, counted, messageOf, more } from "./text.ts";
 export { printable, printableJson, printableLines } from "./printable.ts";
-export { formatMebibytes, parseQuantity } from "./quantity.ts";
 export { editDistance, nearestName } from "./nearest-name.ts";
-export { bytesOf, compileRegex, parseRegex, type Regex, regexProblem } from "./regex.ts";
-export { expressionsProblem, maxStepsOfObject, regexSteps, withoutCountedRepeats } from "./regex-size.ts";
-export { embedRegex, escapeRegex, literalPrefix, regexTokens } from "./regex-text.ts";
 export { Sensitive } from "./sensitive.ts";
-export { type FormatContext, formatProblem } from "./substitution.ts";
-export { maxTrustBundleBytes, readTrustBundle } from "./trust-bundle.ts";
-export {
-  type Adaptation,
-  appendAdaptation,
-  type CollectionLayout,
-  type Collections,
-  type EnvoyLocation,
-  type ListenerFallback,
-  type ResourceChange,
-  type ResourceSuffix,
-  type ResourceType,
-  type TableSubscriptions,
-  topologyAdaptation,
-  type XdsAck,
-  type XdsResource,
-} from "./xds-resource.ts";
-export {
-  errorMentionsName,
-  errorOfListener,
-  failedScriptOf,
-  isBindFailure,
-  isFileOpenError,
-  isModuleNotFoundError,
-  isScriptOverLimit,
-  lacksModuleFunction,
-  missingLibraryMessage,
-  moduleDownloadPendingError,
-  pendingModuleHashes,
-  rejectionMessage,
-} from "./envoy-errors.ts";
-export { isEnvoyTooOld, oldestEnvoy, otherGenerationMessage, testedEnvoy, tooOldMessage } from "./envoy-versions.ts";
 export { withoutSpareCapacity } from "./small-set.ts";
-export { normalizeHtpasswd } from "./htpasswd.ts";
 export { createStructuralSharing } from "./sharing.ts";
 export { memoize } from "./memoize.ts";
-export { selectorMismatch } from "./selector-mismatch.ts";
-export { createRevertBackoff } from "./revert-backoff.ts";
-export { type DatabaseKind, databaseKinds, type GeoIpLookup, lookupScript } from "./databases.ts";
 export { awaitResponse, getText, readUpTo } from "./read-body.ts";
 export { fillField, stepsOfField } from "./fill-field.ts";

@@ -10,7 +10,7 @@ import type {
   Matcher_MatcherList_Predicate,
 } from "@gatewright/crd-types/proto/xds/type/matcher/v3/matcher_pb";
 import type { RE2JS } from "re2js";
-import { bytesOf, compileRegex } from "../lib/index.ts";
+import { bytesOf, compileRegex } from "../regex/index.ts";
 import { CannotSay } from "./known-fields.ts";
 import { headerLinesOf, type ReplayRequest } from "./request.ts";
 

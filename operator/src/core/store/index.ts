@@ -1,4 +1,4 @@
-export { objectKey } from "../lib/index.ts";
+export { objectKey } from "../kubernetes-facts/index.ts";
 export {
   activePortsAnnotations,
   type BackendKind,

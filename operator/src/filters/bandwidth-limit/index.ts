@@ -2,7 +2,7 @@ import {
   BandwidthLimit_EnableMode,
   BandwidthLimitSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/bandwidth_limit/v3/bandwidth_limit_pb";
-import { isToken } from "../../core/lib/index.ts";
+import { isToken } from "../../core/envoy-facts/index.ts";
 import { replayNoEffect } from "../../core/replay/index.ts";
 import { checkEach, envoyFilter } from "../kit/index.ts";
 import { warnOfTruncation } from "./truncation.ts";

@@ -1,4 +1,4 @@
-import { normalizeHtpasswd } from "../../core/lib/index.ts";
+import { normalizeHtpasswd } from "../../core/envoy-facts/index.ts";
 import type { TypedForm, ValueReader } from "../kit/index.ts";
 import { shaHash, unsupportedHashMessage } from "./checks.ts";
 import { realmOf } from "./realm.ts";

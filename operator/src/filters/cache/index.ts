@@ -10,7 +10,7 @@
 // local reply, which `transform` skips, so requests with `transform` bypass the cache too. The mesh has no cache, since
 // a hit would bypass a NetworkPolicy.
 import type { Cache } from "@gatewright/crd-types/config/v1";
-import { parseDurationMs } from "../../core/lib/index.ts";
+import { parseDurationMs } from "../../core/kubernetes-facts/index.ts";
 import { type FilterDefinition, luaFiles, typedForm } from "../kit/index.ts";
 import { type CacheSettings, hostMayHaveCache, ineffectiveCacheWarning } from "./caching.ts";
 import { cacheContextOf } from "./context.ts";

@@ -1,5 +1,5 @@
 import { CdnLoopConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/cdn_loop/v3/cdn_loop_pb";
-import { isToken } from "../../core/lib/index.ts";
+import { isToken } from "../../core/envoy-facts/index.ts";
 import { possibleResponseEffect } from "../../core/replay/index.ts";
 import { checkEach, envoyFilter } from "../kit/index.ts";
 

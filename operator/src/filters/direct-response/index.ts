@@ -1,7 +1,7 @@
 // Translates an HTTPFilter's `directResponse`, a fixed response that a rule returns instead of calling a backend.
 import { isUtf8 } from "node:buffer";
 import type { DirectResponse } from "@gatewright/crd-types/config/v1";
-import { isFramingHeader } from "../../core/lib/index.ts";
+import { isFramingHeader } from "../../core/envoy-facts/index.ts";
 import type { FilterDefinition, FixedResponse, FormProblem, ValueReader } from "../kit/index.ts";
 
 export const directResponse: FilterDefinition = {

@@ -5,7 +5,7 @@ import { ApiVersion } from "@gatewright/crd-types/proto/envoy/config/core/v3/con
 import { ExtAuthzSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/ext_authz/v3/ext_authz_pb";
 import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
 import type { FilterServer } from "../../core/ir/index.ts";
-import { controlHeaders } from "../../core/lib/index.ts";
+import { controlHeaders } from "../../core/envoy-facts/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { replayNoEffect } from "../../core/replay/index.ts";
 import {

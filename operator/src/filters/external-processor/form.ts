@@ -1,6 +1,6 @@
 // Validates and translates an HTTPFilter's `externalProcessor`, the typed form of Envoy's `ext_proc`.
 import type * as api from "@gatewright/crd-types/config/v1";
-import { parseDurationMs } from "../../core/lib/index.ts";
+import { parseDurationMs } from "../../core/kubernetes-facts/index.ts";
 import { bufferSizeProblem, bytesOfSize, type FormProblem, timeoutProblems, typedForm } from "../kit/index.ts";
 
 /** What the server gets of a request or a response. */

@@ -4,7 +4,8 @@
 // twice. Both scripts get their settings as data, so that these never become code and all routes share one Lua VM. Each
 // route still carries the script's text.
 import type { RewritesByRoute } from "../../core/ir/index.ts";
-import { framingHeaders, listOf, textOf } from "../../core/lib/index.ts";
+import { framingHeaders } from "../../core/envoy-facts/index.ts";
+import { listOf, textOf } from "../../core/lib/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
 import {
   buildScript,

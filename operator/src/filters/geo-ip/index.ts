@@ -1,5 +1,5 @@
 import type { GeoIP } from "@gatewright/crd-types/config/v1";
-import { framingHeaders, type GeoIpLookup } from "../../core/lib/index.ts";
+import { framingHeaders, type GeoIpLookup } from "../../core/envoy-facts/index.ts";
 import {
   buildGeoIpLookup,
   canonicalHeaderName,

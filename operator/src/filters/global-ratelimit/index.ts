@@ -20,7 +20,7 @@ import {
 import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
 import { RateLimitUnit } from "@gatewright/crd-types/proto/envoy/type/v3/ratelimit_unit_pb";
 import type { RequestFilter } from "../../core/ir/index.ts";
-import { parseDurationMs } from "../../core/lib/index.ts";
+import { parseDurationMs } from "../../core/kubernetes-facts/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { type FilterReplay, unpack } from "../../core/replay/index.ts";
 import {

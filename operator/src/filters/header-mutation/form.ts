@@ -1,6 +1,6 @@
 // Translates an HTTPFilter's `headerMutation` to Envoy's `header_mutation`, and warns of entries that it ignores.
 import type { HeaderChanges, NamedValue, ParameterChanges } from "@gatewright/crd-types/config/v1";
-import { ignoredHeaderWarning, literalGroupWarning } from "../../core/lib/index.ts";
+import { ignoredHeaderWarning, literalGroupWarning } from "../../core/envoy-facts/index.ts";
 import type { FormProblem, FormWarning, TypedForm } from "../kit/index.ts";
 
 /** https://www.envoyproxy.io/docs/envoy/v1.40.2/configuration/http/http_filters/header_mutation_filter */

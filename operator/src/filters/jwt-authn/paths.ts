@@ -8,7 +8,7 @@ import {
   type RequirementRule,
   RequirementRuleSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/jwt_authn/v3/config_pb";
-import { escapeRegex, literalPrefix } from "../../core/lib/index.ts";
+import { escapeRegex, literalPrefix } from "../../core/regex/index.ts";
 import {
   caseInsensitivePattern,
   hasPathParametersPattern,

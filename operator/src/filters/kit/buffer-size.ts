@@ -1,5 +1,5 @@
 // The field `bufferSize`, by which a filter or an extension asks for a larger buffer than routes have by default.
-import { parseQuantity } from "../../core/lib/index.ts";
+import { parseQuantity } from "../../core/kubernetes-facts/index.ts";
 import { routeBufferBytes } from "./body.ts";
 import type { FormProblem } from "./typed-form.ts";
 

@@ -2,7 +2,13 @@
 import { type DescMessage, isMessage, type Message, type MessageShape } from "@bufbuild/protobuf";
 import type { DataSource } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { ExtensionProblemReason } from "../../core/ir/index.ts";
-import { type FormatContext, formatProblem, isFramingHeader, isHeaderValue, isToken } from "../../core/lib/index.ts";
+import {
+  type FormatContext,
+  formatProblem,
+  isFramingHeader,
+  isHeaderValue,
+  isToken,
+} from "../../core/envoy-facts/index.ts";
 
 /** Reports a problem at a field path in the current message. An empty path means the message itself. */
 export type ReportField = (

@@ -3,7 +3,7 @@
 // one. A flag in filter state records each skip. A gate is a no-op filter that only sets such a flag.
 import { hash } from "node:crypto";
 import type { ExceptionBypass, FilterException, RequestFilter } from "../../core/ir/index.ts";
-import { escapeRegex, literalPrefix } from "../../core/lib/index.ts";
+import { escapeRegex, literalPrefix } from "../../core/regex/index.ts";
 import { fitsEnvoyRegexLimit } from "./path-parameters.ts";
 
 /**

@@ -1,6 +1,6 @@
 // Protects the headers on which routing, framing and authentication depend from changes by users' servers and scripts.
 import type { RequestFilter } from "../../core/ir/index.ts";
-import { controlHeaders } from "../../core/lib/index.ts";
+import { controlHeaders } from "../../core/envoy-facts/index.ts";
 import type { BuiltFilters } from "./filter.ts";
 import { buildScript, luaFiles } from "./script.ts";
 import { canonicalHeaderName, headerVariantsPattern } from "./spellings.ts";

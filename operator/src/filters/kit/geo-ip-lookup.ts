@@ -6,14 +6,8 @@
 // modules, each update would rebuild all tables. Ranges in `rbac` would be indexed again at each edit, and `geoip` in
 // the chain would cost every request and miss open connections. Statuses show whether the operator has a database, but
 // not whether each agent has it.
-import {
-  type DatabaseKind,
-  databaseKinds,
-  fieldsOf,
-  type GeoIpLookup,
-  lookupScript,
-  textOf,
-} from "../../core/lib/index.ts";
+import { type DatabaseKind, databaseKinds, type GeoIpLookup, lookupScript } from "../../core/envoy-facts/index.ts";
+import { fieldsOf, textOf } from "../../core/lib/index.ts";
 import type { FilterReplay } from "../../core/replay/index.ts";
 import type { NamedFilter } from "./filter.ts";
 import { buildScript, luaFiles, luaFilterContextOf } from "./script.ts";

@@ -1,5 +1,5 @@
 // Strips spoofed identity headers, in which a guard (an authentication filter) tells the backend who the client is.
-import { framingHeaders } from "../../core/lib/index.ts";
+import { framingHeaders } from "../../core/envoy-facts/index.ts";
 import type { NamedFilter } from "./filter.ts";
 import { removeHeader } from "./messages.ts";
 import type { IdentityHeaders } from "./prepared.ts";

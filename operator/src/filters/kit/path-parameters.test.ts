@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { literalPrefix, parseRegex } from "../../core/lib/index.ts";
+import { literalPrefix, parseRegex } from "../../core/regex/index.ts";
 import { keptSlashesPattern, patternIgnoringParameters } from "./path-parameters.ts";
 
 const segments = ["a", "A", "b", "a.c", "a;b", "b;.c", "a;;", ";a"];

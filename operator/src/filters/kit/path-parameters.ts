@@ -5,7 +5,7 @@
 // open connections keep the old setting but get the new routes.
 import type { RouteMatchSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { maxRegexProgramSize } from "../../core/ir/index.ts";
-import { escapeRegex, parseRegex, regexProblem, regexTokens } from "../../core/lib/index.ts";
+import { escapeRegex, parseRegex, regexProblem, regexTokens } from "../../core/regex/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 import { regexHeaderMatcher } from "./messages.ts";
 

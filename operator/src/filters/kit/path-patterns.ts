@@ -1,5 +1,5 @@
 import type { PathMatch } from "../../core/ir/index.ts";
-import { escapeRegex, parseRegex, regexTokens } from "../../core/lib/index.ts";
+import { escapeRegex, parseRegex, regexTokens } from "../../core/regex/index.ts";
 
 /**
  * Whether a path has encoded characters whose hex digits a client may write in either case. Envoy compares them

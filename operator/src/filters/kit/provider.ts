@@ -1,7 +1,7 @@
 // Validates how `jwt` and `oidc` refer to an identity provider, whose JWKS the operator fetches.
 import type { JWTProvider } from "@gatewright/crd-types/config/v1";
 import { type Provider, tenantPlaceholder } from "../../core/ir/index.ts";
-import { parseDurationMs } from "../../core/lib/index.ts";
+import { parseDurationMs } from "../../core/kubernetes-facts/index.ts";
 
 const jwksFetchFields = ["keysURL", "backendRef", "caFrom", "refreshInterval", "maxKeyAge"] as const;
 

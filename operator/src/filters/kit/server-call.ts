@@ -1,6 +1,7 @@
 // Validates and translates the HTTP subrequest that `forwardAuth` and `errorPages` send to a server.
 import type * as api from "@gatewright/crd-types/config/v1";
-import { isFramingHeader, parseDurationMs } from "../../core/lib/index.ts";
+import { isFramingHeader } from "../../core/envoy-facts/index.ts";
+import { parseDurationMs } from "../../core/kubernetes-facts/index.ts";
 import type { FormProblem } from "./typed-form.ts";
 
 /** Its texts may have variables such as `{host}`. */

@@ -1,7 +1,8 @@
 // Removes a header under all variants of its name, so that a client cannot spoof it. Many backends read `_` in a
 // header's name as `-`, as CGI does, and PHP also reads `.` as `-`.
 import { HeaderMutationSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
-import { escapeRegex, framingHeaders } from "../../core/lib/index.ts";
+import { escapeRegex } from "../../core/regex/index.ts";
+import { framingHeaders } from "../../core/envoy-facts/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import type { NamedFilter } from "./filter.ts";
 import { type Mutation, regexStringMatcher, removeOnMatch } from "./messages.ts";

@@ -2,7 +2,7 @@
 import type { PerClientLimit } from "@gatewright/crd-types/config/v1";
 import { StatusCode } from "@gatewright/crd-types/proto/envoy/type/v3/http_status_pb";
 import { parseRanges, withMappedRanges } from "../../core/ir/index.ts";
-import { parseDurationMs } from "../../core/lib/index.ts";
+import { parseDurationMs } from "../../core/kubernetes-facts/index.ts";
 import { cidrOf, countsByIpv6Prefix, descriptorEntriesFor, keysProblem, type TypedForm } from "../kit/index.ts";
 
 export const statPrefix = "http_filter";

@@ -14,7 +14,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { type StringMatcher, StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import type { ExtensionConfig } from "../../core/ir/index.ts";
-import { escapeRegex } from "../../core/lib/index.ts";
+import { escapeRegex } from "../../core/regex/index.ts";
 import { fitsEnvoyRegexLimit, type MetadataEntry, metadataReadByConfig, regexStringMatcher } from "../kit/index.ts";
 import { conditionOf, type LeafCondition, leafConditionsOf, metadataTestOf } from "./conditions.ts";
 import { deniesPaths, markPathTests } from "./matcher-spellings.ts";

@@ -1,6 +1,7 @@
 // Policies match the country and the network of a client by headers, which exist only while the filter runs.
 import type { RBAC } from "@gatewright/crd-types/config/v1";
-import { type DatabaseKind, databaseKinds, type GeoIpLookup, memoize } from "../../core/lib/index.ts";
+import { type DatabaseKind, databaseKinds, type GeoIpLookup } from "../../core/envoy-facts/index.ts";
+import { memoize } from "../../core/lib/index.ts";
 import type { FormProblem } from "../kit/index.ts";
 
 const geoIpHeaderName = (kind: DatabaseKind): string => `x-gatewright-${kind}`;

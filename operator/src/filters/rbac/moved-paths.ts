@@ -19,7 +19,7 @@ import {
   tryFindRequest,
 } from "../../core/conditions/index.ts";
 import type { ExtensionConfig } from "../../core/ir/index.ts";
-import { escapeRegex, literalPrefix, parseRegex, regexTokens } from "../../core/lib/index.ts";
+import { escapeRegex, literalPrefix, parseRegex, regexTokens } from "../../core/regex/index.ts";
 import { caseInsensitivePattern, fitsEnvoyRegexLimit, pathPattern, regexStringMatcher } from "../kit/index.ts";
 
 /** The prefixes, without a final slash, of the rewriting rule (`sent`) and of the policy's own rule (`direct`). */

@@ -12,7 +12,7 @@ import type { PathMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher
 import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import type { StringMatcher as MatcherStringMatcher } from "@gatewright/crd-types/proto/xds/type/matcher/v3/string_pb";
 import { mappedRange, unmappedRange } from "../../core/ir/index.ts";
-import { escapeRegex } from "../../core/lib/index.ts";
+import { escapeRegex } from "../../core/regex/index.ts";
 import {
   caseInsensitivePattern,
   hasPathParametersPattern,

@@ -10,7 +10,8 @@ import {
 } from "@gatewright/crd-types/gateway/v1";
 import type { ConfigurationKey } from "../../core/ir/index.ts";
 import { objectKey } from "../../core/store/index.ts";
-import { namespaceOf, withoutSpareCapacity } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
+import { withoutSpareCapacity } from "../../core/lib/index.ts";
 import { falseCondition, trueCondition } from "../conditions.ts";
 import { parentKey } from "../listener-parents.ts";
 import { formatList } from "../messages.ts";

@@ -2,7 +2,8 @@
 // team has a route for `*.example.com` and another owns `shop.example.com`, Envoy needs a virtual host for
 // `shop.example.com` even while it has no routes, or else the wildcard's route would get its requests.
 import { gatewayOf, parseRouteTableKey, parseVirtualHostKey, virtualHostKey } from "../../core/ir/index.ts";
-import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { parseRouteKey } from "../route-objects.ts";
 import type { AttachmentView } from "../views.ts";
 import type { HostShares } from "./share-tables.ts";

@@ -1,7 +1,8 @@
 // Indexes `hostOwners`, which restricts hostnames to namespaces, so that an edit recomputes only what depends on that
 // hostname. A share is what a namespace may use of a host: all of it, or some path prefixes.
 import type { HostOwner } from "@gatewright/crd-types/config/v1";
-import { deepEqual, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { type HostOwnership, includesNamespace, parseHostOwners } from "../owner-list.ts";
 import { coversHostname, widerHostnames } from "./hostnames.ts";
 import { type HostShare, intersectShares, isEmptyShare, namespaceShareOf } from "./host-share.ts";

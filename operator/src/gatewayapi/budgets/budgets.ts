@@ -1,7 +1,8 @@
 // Enforces each namespace's budget, a quota for the Envoy memory that its routes take: docs/reference/budgets.md. A
 // route that is over the budget is replaced by cheap stub routes, which refuse its requests.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
-import { formatMebibytes, type Graph, memoize, namespaceOf, sumOf, type Table } from "../../core/lib/index.ts";
+import { formatMebibytes, namespaceOf } from "../../core/kubernetes-facts/index.ts";
+import { type Graph, memoize, sumOf, type Table } from "../../core/lib/index.ts";
 import { budgetBytesOf, defaultBudgetBytes } from "../namespace-budget.ts";
 import { withRuleProblems } from "../conditions.ts";
 import { describeProblem, type Problem, warningOf } from "../problem.ts";

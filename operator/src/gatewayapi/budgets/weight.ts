@@ -10,7 +10,8 @@ import {
   routeBackendsOf,
   withEncodedForms,
 } from "../../core/ir/index.ts";
-import { memoize, parseRegex, Sensitive, sumOf } from "../../core/lib/index.ts";
+import { memoize, Sensitive, sumOf } from "../../core/lib/index.ts";
+import { parseRegex } from "../../core/regex/index.ts";
 import { isEnvoyFilter, needsUpgradeVariant, traitsOf } from "../../filters/index.ts";
 import type { RankedRoute } from "../views.ts";
 

@@ -9,7 +9,8 @@ import type {
   NativeCode,
   TrafficExtension,
 } from "../../core/ir/index.ts";
-import { compareText, type Graph, isScriptOverLimit, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
+import { isScriptOverLimit } from "../../core/envoy-facts/index.ts";
 import type { ModuleState, ModuleValues, ReadyModule, RouteSettings, WantedModule } from "../../modules/index.ts";
 import { type Store, storeKeyOf } from "../../core/store/index.ts";
 import { bytesOfSize, limitsOfNamespace, scriptLimitsIn } from "../../filters/index.ts";

@@ -3,7 +3,8 @@ import { hash } from "node:crypto";
 import { acknowledgeAnnotation } from "@gatewright/crd-types/internal";
 import type { DynamicModuleConfig, TrafficExtension, WasmConfig } from "@gatewright/crd-types/extensions/v1alpha1";
 import { canonicalConfigJson, moduleConfigOf, type NativeCode, type WasmCode } from "../../core/ir/index.ts";
-import { parseDurationMs, Sensitive } from "../../core/lib/index.ts";
+import { parseDurationMs } from "../../core/kubernetes-facts/index.ts";
+import { Sensitive } from "../../core/lib/index.ts";
 import {
   filledSettings,
   hasAllValues,

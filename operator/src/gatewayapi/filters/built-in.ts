@@ -1,14 +1,11 @@
 // Translates the built-in HTTPFilters, which set a property of their rule, such as `idleTimeout`, and add no filter.
 import type { HTTPFilterSpec, PathRewrite } from "@gatewright/crd-types/config/v1";
 import { configSizeProblem, maxRegexProgramSize, moduleConfigOf, type PathChange } from "../../core/ir/index.ts";
-import {
-  fieldOf,
-  isAbsolutePath,
-  normalPathRegex,
-  parseDurationMs,
-  parseRegex,
-  regexProblem,
-} from "../../core/lib/index.ts";
+import { fieldOf } from "../../core/lib/index.ts";
+import { isAbsolutePath } from "../../core/envoy-facts/index.ts";
+import { normalPathRegex } from "../normal-path.ts";
+import { parseDurationMs } from "../../core/kubernetes-facts/index.ts";
+import { parseRegex, regexProblem } from "../../core/regex/index.ts";
 import { directResponseFilters, type FormProblem, type ValueReader } from "../../filters/index.ts";
 import type { RuleSetting } from "../views.ts";
 

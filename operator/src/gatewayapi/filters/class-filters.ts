@@ -1,6 +1,7 @@
 // Reads which HTTPFilters the MeshConfig of a GatewayClass allows, and says why one is not allowed.
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
-import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import {
   databasesOf,
   defaultExtensionFilters,

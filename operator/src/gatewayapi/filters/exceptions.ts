@@ -8,14 +8,10 @@ import {
   parseRanges,
   type PathMatch,
 } from "../../core/ir/index.ts";
-import {
-  expressionsProblem,
-  isAbsolutePath,
-  normalPath,
-  normalPathRegex,
-  objectKey,
-  regexProblem,
-} from "../../core/lib/index.ts";
+import { expressionsProblem, regexProblem } from "../../core/regex/index.ts";
+import { isAbsolutePath } from "../../core/envoy-facts/index.ts";
+import { normalPath, normalPathRegex } from "../normal-path.ts";
+import { objectKey } from "../../core/kubernetes-facts/index.ts";
 import { type FormProblem, isUnambiguousPath, patternIgnoringParameters } from "../../filters/index.ts";
 
 type DeclaredException = NonNullable<HTTPFilterSpec["except"]>[number] & { field: string; isPublicPath: boolean };

@@ -2,7 +2,8 @@
 import { createHmac } from "node:crypto";
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { acknowledgedBy } from "@gatewright/crd-types/internal";
-import { fieldsOf, objectKey } from "../../core/lib/index.ts";
+import { fieldsOf } from "../../core/lib/index.ts";
+import { objectKey } from "../../core/kubernetes-facts/index.ts";
 import { moduleConfigOf } from "../../core/ir/index.ts";
 import { unreadFieldsOf } from "../../core/store/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";

@@ -10,7 +10,8 @@ import {
   providerStateKey,
   tenantPlaceholder,
 } from "../../core/ir/index.ts";
-import { type Graph, namespaceOf, parsePem, type Table } from "../../core/lib/index.ts";
+import { type Graph, parsePem, type Table } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import {
   jwksRefreshTimesOf,
   placeholderProvider,

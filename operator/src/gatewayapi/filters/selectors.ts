@@ -1,6 +1,7 @@
 // Validates an HTTPFilter's `targetSelectors`, and finds the objects whose labels they match.
 import type { HTTPFilter, HTTPFilterSpec, TargetSelector } from "@gatewright/crd-types/config/v1";
-import { compareText, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { type Store, storedKinds } from "../../core/store/index.ts";
 import type { FormProblem } from "../../filters/index.ts";
 import { matchesSelector } from "../attach/index.ts";

@@ -8,7 +8,8 @@
 // Selectors stay in their namespace, or whoever labels a route could attach another team's filter with its Secrets. If
 // a guard's selector is invalid, all objects of its kind fail closed, since we cannot know which were meant.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
-import { compareText, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { type Store, storeKeyOf } from "../../core/store/index.ts";
 import { parentKey, parseParentKey } from "../listener-parents.ts";
 import { parseRouteKey } from "../route-objects.ts";

@@ -2,7 +2,7 @@
 // that Service's filters and extensions, so the Gateway of a team that has only such a grant does not get them. A
 // Gateway whose namespace may not route there is taken for the platform's: docs/reference/isolation.md
 import { acknowledgedBy } from "@gatewright/crd-types/internal";
-import { namespaceOf } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { type Store, storedKinds } from "../../core/store/index.ts";
 import type { Problem } from "../problem.ts";
 import type { Grants } from "../refs/index.ts";

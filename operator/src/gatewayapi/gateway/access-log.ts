@@ -1,7 +1,7 @@
 // Translates the access log settings of a MeshConfig.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { AccessLog } from "../../core/ir/index.ts";
-import { parseDurationMs } from "../../core/lib/index.ts";
+import { parseDurationMs } from "../../core/kubernetes-facts/index.ts";
 import type { TranslationSettings } from "../inputs.ts";
 import { accessLogProblem } from "../mesh-config.ts";
 import { routePrefixes } from "../route-prefixes.ts";

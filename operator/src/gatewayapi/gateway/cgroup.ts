@@ -4,7 +4,7 @@
 // seem to be full for good, and would accept no more connections.
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { ProxyDeployment } from "../../core/ir/index.ts";
-import { parseQuantity } from "../../core/lib/index.ts";
+import { parseQuantity } from "../../core/kubernetes-facts/index.ts";
 import { grantsPrivileges } from "../proxy-patches.ts";
 
 /** The page cache can hold all 102 MiB of Envoy's binary, which would be too much of a lower limit. */

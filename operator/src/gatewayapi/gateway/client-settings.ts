@@ -10,7 +10,8 @@ import {
 } from "@gatewright/crd-types/config/v1";
 import type { Gateway } from "@gatewright/crd-types/gateway/v1";
 import { type ClientSettings, type KeptSlashes, parseRanges } from "../../core/ir/index.ts";
-import { type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { parseDurationMs } from "../../core/kubernetes-facts/index.ts";
 import { createHostShares, type HostShares } from "../attach/index.ts";
 import { translateBuffers } from "../buffers.ts";
 import { translateRouteDefaults } from "../routes/index.ts";

@@ -3,7 +3,8 @@
 // depend on the result, so this reads the stored routes directly. It runs only for such listeners, so only their
 // Gateways depend on routes.
 import type { BackendObjectReference, HTTPRouteFilter, ParentReference } from "@gatewright/crd-types/gateway/v1";
-import { type Graph, namespaceOf, objectKey, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { namespaceOf, objectKey } from "../../core/kubernetes-facts/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import {
   allowsNamespace,

@@ -18,7 +18,8 @@ import {
   resourceUseKey,
   type Route,
 } from "../../core/ir/index.ts";
-import { formatMebibytes, type Graph, type Table } from "../../core/lib/index.ts";
+import { formatMebibytes } from "../../core/kubernetes-facts/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { traitsOf } from "../../filters/index.ts";
 import { clusterBufferBytes, isLargeBuffer, parseClusterVariant } from "../backends/index.ts";
 import type { TranslationInputs } from "../inputs.ts";

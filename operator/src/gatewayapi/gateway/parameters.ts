@@ -8,7 +8,8 @@ import type {
 } from "@gatewright/crd-types/config/v1";
 import { type Gateway, GatewayReasonInvalidParameters } from "@gatewright/crd-types/gateway/v1";
 import { concurrencyOf, defaultTargetCPUPercent, type ProxyDeployment } from "../../core/ir/index.ts";
-import { deepEqual, type Graph, parseQuantity, type Table } from "../../core/lib/index.ts";
+import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
+import { parseQuantity } from "../../core/kubernetes-facts/index.ts";
 import { objectKey, storedKinds, storeKeyOf } from "../../core/store/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { lastGoodGateway } from "../last-known-good.ts";

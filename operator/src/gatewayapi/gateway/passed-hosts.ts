@@ -3,7 +3,8 @@
 // Later steps treat a copy like any listener with a more specific hostname, and no status shows it.
 import { HTTPProtocolType, UDPProtocolType } from "@gatewright/crd-types/gateway/v1";
 import { configurationOf, routeTableKey } from "../../core/ir/index.ts";
-import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { anyHost, compareSpecificity, type HostShares, isHttp, isWildcard, widerHostnames } from "../attach/index.ts";
 import { parentKey } from "../listener-parents.ts";
 import type { GatewayView, ListenerSetView, ListenerView } from "../views.ts";

@@ -14,7 +14,8 @@ import {
   resourceUseKey,
   type TlsCertificate,
 } from "../../core/ir/index.ts";
-import { type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { parseDurationMs } from "../../core/kubernetes-facts/index.ts";
 import { hasGeoIpDatabases } from "../databases.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { asksForAgents } from "../../stored/index.ts";

@@ -2,7 +2,8 @@
 // hostname: docs/reference/isolation.md#a-listener-for-one-host
 import { acknowledgedBy } from "@gatewright/crd-types/internal";
 import { TLSProtocolType } from "@gatewright/crd-types/gateway/v1";
-import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { coversHostname, type HostShares, isHttp, isWildcard, widerHostnames } from "../attach/index.ts";
 import { parseParentKey } from "../listener-parents.ts";

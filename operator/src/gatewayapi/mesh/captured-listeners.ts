@@ -14,7 +14,8 @@ import {
   type Telemetry,
   withTelemetry,
 } from "../../core/ir/index.ts";
-import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { slashHandlingOf } from "../gateway/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { parseRouteKey, type RouteObject } from "../route-objects.ts";

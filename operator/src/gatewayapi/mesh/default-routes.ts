@@ -1,7 +1,8 @@
 // Gives a Service port in the mesh a default route if it has filters or mTLS ("enrolled"), but no route of its own.
 import type { ServicePort } from "@gatewright/crd-types/core/v1";
 import type { MtlsPayload } from "../../core/ir/index.ts";
-import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { type Store, storeKeyOf } from "../../core/store/index.ts";
 import type { EnrolledPort } from "../enrolment.ts";
 import { targetedServices } from "../refs/index.ts";

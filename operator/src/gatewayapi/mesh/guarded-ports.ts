@@ -4,7 +4,8 @@
 import type { TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
 import { acknowledgedBy } from "@gatewright/crd-types/internal";
 import type { CapturedPort } from "../../core/ir/index.ts";
-import { type Graph, namespaceOf, objectKey, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { namespaceOf, objectKey } from "../../core/kubernetes-facts/index.ts";
 import { type FilterTargets, isMeantToRestrict } from "../filters/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { targetedServices } from "../refs/index.ts";

@@ -9,7 +9,8 @@ import {
   RouteReasonUnsupportedValue,
 } from "@gatewright/crd-types/gateway/v1";
 import { capturedRouteTableKey, gatewayOf, nodesConfiguration } from "../../core/ir/index.ts";
-import { namespaceOf, type Table } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
+import type { Table } from "../../core/lib/index.ts";
 import type { TranslationInputs } from "../inputs.ts";
 import { unwatchedNamespaceReason } from "../unwatched.ts";
 import { anyHost, type RouteName, type ServiceParents } from "../attach/index.ts";

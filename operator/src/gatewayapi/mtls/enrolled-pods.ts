@@ -1,7 +1,8 @@
 // Finds the "enrolled" pods, those that a Service with mTLS selects, and resolves the target ports of each.
 import type { Pod } from "@gatewright/crd-types/core/v1";
 import { type EnrolledPodPort, nodesConfiguration, serverNameOf } from "../../core/ir/index.ts";
-import { compareText, type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { createSelectorMatcher, type PodSelector, selectorKey } from "../backends/index.ts";
 import type { EnrolledPort } from "../enrolment.ts";

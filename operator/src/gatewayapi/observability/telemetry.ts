@@ -10,7 +10,7 @@
 // cannot reach an Envoy in the host's network.
 import type { LoggedRoute, MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { XTelemetryPolicy } from "@gatewright/crd-types/gateway-x/v1alpha1";
-import { objectKey } from "../../core/lib/index.ts";
+import { objectKey } from "../../core/kubernetes-facts/index.ts";
 import { configurationTraits, type GatewayKey, type Telemetry } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { type Store, storedKinds, storeKeyOf } from "../../core/store/index.ts";

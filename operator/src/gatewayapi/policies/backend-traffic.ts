@@ -2,7 +2,8 @@
 import type { RetryConstraint, XBackendTrafficPolicy } from "@gatewright/crd-types/gateway-x/v1alpha1";
 import { PolicyConditionAccepted, PolicyReasonInvalid } from "@gatewright/crd-types/gateway/v1";
 import type { RetryBudget, SessionPersistence } from "../../core/ir/index.ts";
-import { type Graph, parseDurationMs, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { parseDurationMs } from "../../core/kubernetes-facts/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { describeBackend, parseBackendName } from "../backend-objects.ts";
 import { conditionFor } from "../conditions.ts";

@@ -2,7 +2,8 @@
 import { createHash } from "node:crypto";
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import type { SessionPersistence } from "../../core/ir/index.ts";
-import { isFramingHeader, isToken, parseDurationMs } from "../../core/lib/index.ts";
+import { isFramingHeader, isToken } from "../../core/envoy-facts/index.ts";
+import { parseDurationMs } from "../../core/kubernetes-facts/index.ts";
 import type { Problem } from "../problem.ts";
 
 /** Makes the problem for a field, whose path is relative to `sessionPersistence`. */

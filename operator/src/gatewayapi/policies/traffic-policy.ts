@@ -1,6 +1,6 @@
 import type * as api from "@gatewright/crd-types/config/v1";
 import type { Cluster, HashSource, HealthCheck, Shedding, TrafficPolicy } from "../../core/ir/index.ts";
-import { parseDurationMs } from "../../core/lib/index.ts";
+import { parseDurationMs } from "../../core/kubernetes-facts/index.ts";
 import { translateBuffers } from "../buffers.ts";
 
 /** Parses a duration, which the schema has already validated. */

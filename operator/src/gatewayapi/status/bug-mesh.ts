@@ -1,7 +1,8 @@
 // Closes the mesh for a bug. A node lets a connection to a Service pass unless Envoy has a listener for it, and the
 // step that has failed may be the one that makes the listener. So these listeners come from the store alone.
 import { type Listener, nodesConfiguration } from "../../core/ir/index.ts";
-import { type Fields, fieldsOf, listOf, namespaceOf, objectKey, textOf } from "../../core/lib/index.ts";
+import { type Fields, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
+import { namespaceOf, objectKey } from "../../core/kubernetes-facts/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { clusterIPsOf, tcpPortsOf } from "../mesh/index.ts";
 import { routeKinds } from "./bug-stand-ins.ts";

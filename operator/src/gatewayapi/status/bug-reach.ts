@@ -1,6 +1,7 @@
 // Says which Gateways an object can affect. It reads only the store, since it is asked when translation has failed.
 import { nodesConfiguration } from "../../core/ir/index.ts";
-import { type Fields, fieldsOf, listOf, namespaceOf, objectKey, textOf } from "../../core/lib/index.ts";
+import { type Fields, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
+import { namespaceOf, objectKey } from "../../core/kubernetes-facts/index.ts";
 import type { Store } from "../../core/store/index.ts";
 import { type ObjectName, routeKinds } from "./bug-stand-ins.ts";
 

@@ -2,7 +2,8 @@
 // fields that we cannot read (docs/adr/0046), and each has less of the object than the one before it.
 import { hash } from "node:crypto";
 import { kinds } from "@gatewright/crd-types";
-import { type Fields, fieldsOf, listOf, objectKey, textOf } from "../../core/lib/index.ts";
+import { type Fields, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
+import { objectKey } from "../../core/kubernetes-facts/index.ts";
 import { backendKinds, type Change, type StoredKind, storedKinds, type UnreadField } from "../../core/store/index.ts";
 import { backendDefinitionOf } from "../backends/index.ts";
 

@@ -1,6 +1,7 @@
 // Makes a status say that a step of translation has thrown. The status that translation has computed may be missing
 // or outdated then.
-import { type Fields, fieldsOf, listOf, namespaceOf } from "../../core/lib/index.ts";
+import { type Fields, fieldsOf, listOf } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { type BackendKind, isBackendKind, type StoredKind } from "../../core/store/index.ts";
 import { backendDefinitionOf } from "../backends/index.ts";
 import { cutMessage } from "../messages.ts";

@@ -1,6 +1,7 @@
 // Builds a Gateway's condition `CostlyNamespaces`: how much of its budget, a quota of Envoy configuration, each
 // namespace uses. Percentages are rounded, so that few edits change the status.
-import { compareText, formatMebibytes, type Graph, type Table } from "../../core/lib/index.ts";
+import { compareText, type Graph, type Table } from "../../core/lib/index.ts";
+import { formatMebibytes } from "../../core/kubernetes-facts/index.ts";
 import type { NamespaceCost } from "../budgets/index.ts";
 import { trueCondition } from "../conditions.ts";
 import { formatList } from "../messages.ts";

@@ -4,7 +4,8 @@ import {
   HTTPFilterReasonFetched,
   HTTPFilterReasonFetchFailed,
 } from "@gatewright/crd-types/config/v1";
-import { type DatabaseKind, type Table } from "../../core/lib/index.ts";
+import type { DatabaseKind } from "../../core/envoy-facts/index.ts";
+import type { Table } from "../../core/lib/index.ts";
 import { databaseKey } from "../../modules/index.ts";
 import { falseCondition, trueCondition } from "../conditions.ts";
 import { databaseField, geoIpDatabasesOf } from "../databases.ts";

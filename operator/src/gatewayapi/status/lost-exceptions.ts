@@ -4,7 +4,8 @@ import { type HTTPFilter, HTTPFilterReasonTargetNotFound } from "@gatewright/crd
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import { commonPathPrefix } from "../../access/index.ts";
 import { filtersOfHost, isSameRule, keyOfOrigin, type PathMatch, type VirtualHost } from "../../core/ir/index.ts";
-import { type Graph, parseRegex, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { parseRegex } from "../../core/regex/index.ts";
 import { objectKey, type Store, storeKeyOf } from "../../core/store/index.ts";
 import { exceptedRouteKindsOf } from "../filters/index.ts";
 import { formatList } from "../messages.ts";

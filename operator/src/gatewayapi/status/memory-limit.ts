@@ -10,7 +10,8 @@ import {
   memoryCosts,
   type Proxy,
 } from "../../core/ir/index.ts";
-import { formatMebibytes, type Graph, parseQuantity, sumOf } from "../../core/lib/index.ts";
+import { formatMebibytes, parseQuantity } from "../../core/kubernetes-facts/index.ts";
+import { type Graph, sumOf } from "../../core/lib/index.ts";
 import { connectionBufferBytes, storedBytesIn, trackedClientCountsOf, traitsOf } from "../../filters/index.ts";
 import { whyNoCgroupWatch } from "../gateway/index.ts";
 import { formatList } from "../messages.ts";

@@ -1,7 +1,8 @@
 // Warnings about the `callers` of a ServicePolicy. A caller that the list lacks gets 403, and no other status says why.
 import type { Caller, ServicePolicy } from "@gatewright/crd-types/config/v1";
 import { gatewaySpiffeId, nodesConfiguration } from "../../core/ir/index.ts";
-import { type Graph, namespaceOf } from "../../core/lib/index.ts";
+import type { Graph } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { objectKey, storeKeyOf } from "../../core/store/index.ts";
 import { describeBackend } from "../backend-objects.ts";
 import type { Enrolment } from "../enrolment.ts";

@@ -5,7 +5,8 @@ import {
   HTTPFilterReasonTargetNotFound,
 } from "@gatewright/crd-types/config/v1";
 import { configurationTraits } from "../../core/ir/index.ts";
-import { type Graph, namespaceOf, objectKey } from "../../core/lib/index.ts";
+import type { Graph } from "../../core/lib/index.ts";
+import { namespaceOf, objectKey } from "../../core/kubernetes-facts/index.ts";
 import { storeKeyOf } from "../../core/store/index.ts";
 import {
   connectionRoleOf,

@@ -1,7 +1,8 @@
 // Computes the desired status of every object, with a table for each kind, and merges these tables into one.
 import { MeshConfigConditionAccepted, MeshConfigReasonAccepted } from "@gatewright/crd-types/config/v1";
 import { configurationOf, gatewayOf, nodesConfiguration, preferredListenersKey } from "../../core/ir/index.ts";
-import { databaseKinds, fieldsOf, type Graph, listOf, type Table, textOf } from "../../core/lib/index.ts";
+import { databaseKinds } from "../../core/envoy-facts/index.ts";
+import { fieldsOf, type Graph, listOf, type Table, textOf } from "../../core/lib/index.ts";
 import {
   kindsWithGuardFields,
   type OptionalField,

@@ -1,5 +1,5 @@
 import type { ConfigMap, Secret } from "@gatewright/crd-types/core/v1";
-import { readTrustBundle } from "../../core/lib/index.ts";
+import { readTrustBundle } from "../../core/kubernetes-facts/index.ts";
 import { objectKey, type Store, type StoredKind, storedKinds } from "../../core/store/index.ts";
 import { entryNames, entryText } from "../entry-text.ts";
 import { formatKind, formatList } from "../messages.ts";

@@ -2,7 +2,8 @@
 // limits). A host passes only the filters of its most specific listener: docs/reference/isolation.md
 import { isNonRefusingScript } from "../../access/index.ts";
 import { keyOfOrigin, type Origin, type RequestFilter } from "../../core/ir/index.ts";
-import { type Graph, namespaceOf, type Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { refuseAll, restrictsAccess, shortNameOf, traitsOf } from "../../filters/index.ts";
 import { anyHost, coversHostname, isWildcard, type ServedHosts, widerHostnames } from "../attach/index.ts";
 import { parseParentKey } from "../listener-parents.ts";

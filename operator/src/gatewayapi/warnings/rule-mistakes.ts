@@ -1,7 +1,8 @@
 // Rules that are valid, but cannot do what their authors intended.
 import type { GRPCRouteRule, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import { type Cause, failClosedCausesOf } from "../../core/ir/index.ts";
-import { type Graph, namespaceOf } from "../../core/lib/index.ts";
+import type { Graph } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
 import { directResponseFilters } from "../../filters/index.ts";
 import { type Problem, warningOf } from "../problem.ts";

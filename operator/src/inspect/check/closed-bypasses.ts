@@ -1,7 +1,7 @@
 // Finds what our protections do to requests that another proxy would serve, and how to undo it, for `doctor` and `import`.
 import { createRegexBypassFinder, hostRulesOf } from "../../access/index.ts";
 import { gatewayOf, keyOfOrigin, type Route, type VirtualHost } from "../../core/ir/index.ts";
-import { namespaceOf } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { parseRouteKey } from "../../gatewayapi/index.ts";
 import { admittedProxiesOn } from "./bypasses/admitted-proxies.ts";
 import { type ClosedBypass, hostsOf, objectOf, waivable } from "./bypasses/closed-bypass.ts";

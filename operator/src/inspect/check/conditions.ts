@@ -3,7 +3,8 @@
 import { PolicyReasonTargetNotFound } from "@gatewright/crd-types/gateway/v1";
 import type { LabelSelector } from "@gatewright/crd-types/meta/v1";
 import { ruleOfReason } from "../../core/ir/index.ts";
-import { deepEqual, objectKey } from "../../core/lib/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
+import { objectKey } from "../../core/kubernetes-facts/index.ts";
 import type { StoredKind } from "../../core/store/index.ts";
 import {
   dataRefsOf,

@@ -1,5 +1,5 @@
 // Turns a problem from translation into a finding of `check`, with a file position, a rule and a severity.
-import { isImpossibleKey } from "../../core/lib/index.ts";
+import { isImpossibleKey } from "../../core/kubernetes-facts/index.ts";
 import { type CauseSubject, type Problem, ruleOfWarning } from "../../gatewayapi/index.ts";
 import { parseFieldPath, type WrittenObject } from "./documents.ts";
 import type { ObjectIdentity } from "./finding.ts";

@@ -1,6 +1,7 @@
 // Lists the backends and filters that a request reaches according to `explain`, as data for programs.
 import { backendOfCluster, isSameDestination, ruleLabelOf } from "../../gatewayapi/index.ts";
-import { fieldOf, listOf, objectKey, textOf } from "../../core/lib/index.ts";
+import { fieldOf, listOf, textOf } from "../../core/lib/index.ts";
+import { objectKey } from "../../core/kubernetes-facts/index.ts";
 import { getStoredObject } from "../overview/index.ts";
 import { namespaceOf, type ObjectFieldRef, parseRef, type TranslationTables } from "./context.ts";
 import type { RequestExplanation } from "./explanation.ts";

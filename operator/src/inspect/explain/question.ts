@@ -1,6 +1,7 @@
 // Parses and validates what a user asks `gatewright explain` about: a request, or a Kubernetes object.
 import { isIP } from "node:net";
-import { type Fields, fieldsOf, isFields, isHeaderValue, isToken, listOf, textOf } from "../../core/lib/index.ts";
+import { type Fields, fieldsOf, isFields, listOf, textOf } from "../../core/lib/index.ts";
+import { isHeaderValue, isToken } from "../../core/envoy-facts/index.ts";
 import { isStoredKind, type StoredKind, storedKinds } from "../../core/store/index.ts";
 import { parseCurl } from "./curl.ts";
 import { invalidInput, type InvalidInput, isHttpUrl, isTlsUrl, type ParsedUrl, parseRequestUrl } from "./target.ts";

@@ -13,7 +13,8 @@ import {
   sliceLabelsByKind,
   targetedBackend,
 } from "../../gatewayapi/index.ts";
-import { createGraph, fieldOf, namespaceOf, objectKey, type Table } from "../../core/lib/index.ts";
+import { createGraph, fieldOf, type Table } from "../../core/lib/index.ts";
+import { namespaceOf, objectKey } from "../../core/kubernetes-facts/index.ts";
 import {
   type BackendKind,
   backendKinds,

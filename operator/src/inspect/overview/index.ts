@@ -1,4 +1,4 @@
-export { namespaceOf } from "../../core/lib/index.ts";
+export { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 export { withDefaultClass } from "./default-class.ts";
 export {
   createListenerLookup,

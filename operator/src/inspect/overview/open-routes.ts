@@ -2,7 +2,8 @@
 // Gateway SecurityPolicy. A guard is an authentication or other fail-closed filter; a route without one is open.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { ForeignPolicy, PolicyTarget, Substitute } from "../../cluster/source/index.ts";
-import { type Fields, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../../core/lib/index.ts";
+import { type Fields, fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { isStoredKind, type Store } from "../../core/store/index.ts";
 import { matchesSelector, parseParentKey, parseRouteKey, type Translation } from "../../gatewayapi/index.ts";
 

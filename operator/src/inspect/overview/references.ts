@@ -1,5 +1,6 @@
 // Finds the references between Kubernetes objects, such as from a route to its Services, for offline analysis.
-import { fieldOf, type Fields, isFields, namespaceOf, objectKey, textOf } from "../../core/lib/index.ts";
+import { fieldOf, type Fields, isFields, textOf } from "../../core/lib/index.ts";
+import { namespaceOf, objectKey } from "../../core/kubernetes-facts/index.ts";
 import { isStoredKind, type Store, storedKinds } from "../../core/store/index.ts";
 import { defaultRateLimitService, selectsLabels, sliceLabelsByKind } from "../../gatewayapi/index.ts";
 

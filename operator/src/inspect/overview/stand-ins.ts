@@ -2,7 +2,8 @@
 import { createPrivateKey, createPublicKey, hash } from "node:crypto";
 import { kinds } from "@gatewright/crd-types";
 import { readObjects } from "../../cluster/source/index.ts";
-import { fieldOf, type Fields, namespaceOf, textOf } from "../../core/lib/index.ts";
+import { fieldOf, type Fields, textOf } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { type BackendKind, type Change, isBackendKind, isStoredKind, storedKinds } from "../../core/store/index.ts";
 import { backendDefinitionOf, placeholderUid } from "../../gatewayapi/index.ts";
 import { findReferences, type ObjectFieldRef, type ObjectReference } from "./references.ts";

@@ -1,5 +1,5 @@
 // Describes a request class (a set of requests that are routed alike) as a URL with conditions and exceptions.
-import { literalPrefix } from "../../core/lib/index.ts";
+import { literalPrefix } from "../../core/regex/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import {
   all,

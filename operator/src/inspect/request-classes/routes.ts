@@ -16,7 +16,7 @@ import {
   type Route as Rule,
   type RouteTable,
 } from "../../core/ir/index.ts";
-import { literalPrefix } from "../../core/lib/index.ts";
+import { literalPrefix } from "../../core/regex/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import {
   patternIgnoringParameters,

@@ -1,5 +1,5 @@
 // Defines the requests that can reach a host's routes after Envoy's normalization: the search space of `diff`.
-import { escapeRegex } from "../../core/lib/index.ts";
+import { escapeRegex } from "../../core/regex/index.ts";
 import { escapedSlash, hasPathParametersPattern } from "../../filters/index.ts";
 import { not, type PartTest, type RequestCondition, type RequestSpace, test } from "./condition.ts";
 import { anyPathTest } from "./matchers.ts";

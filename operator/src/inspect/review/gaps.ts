@@ -2,7 +2,8 @@
 // routes. If these were not reported, an empty report would be read as "no change".
 import { hash } from "node:crypto";
 import { dirname } from "node:path";
-import { deepEqual, fieldAt, fieldOf, fieldsOf, listOf, namespaceOf, textOf } from "../../core/lib/index.ts";
+import { deepEqual, fieldAt, fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { isStoredKind, storeKeyOf } from "../../core/store/index.ts";
 import { disallowedFilterProblems } from "../../gatewayapi/index.ts";
 import type { Finding, Input } from "../check/index.ts";

@@ -10,15 +10,8 @@ import {
   ownIdentitySecretName,
   spiffeIdsAllowedOnNode,
 } from "../../core/ir/index.ts";
-import {
-  type Clock,
-  isRenewalDue,
-  type Logger,
-  messageOf,
-  onEachTick,
-  type TimePeriod,
-  type XdsResource,
-} from "../../core/lib/index.ts";
+import { type Clock, isRenewalDue, type Logger, messageOf, onEachTick, type TimePeriod } from "../../core/lib/index.ts";
+import type { XdsResource } from "../../core/envoy-facts/index.ts";
 import type { PerClientSecrets, SecretsClient } from "../../serve/ads/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";
 import { buildSecret } from "../../xds/index.ts";

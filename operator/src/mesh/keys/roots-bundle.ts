@@ -5,7 +5,8 @@ import {
   resourcePath,
   type ServedKind,
 } from "../../cluster/kubernetes/index.ts";
-import { type Clock, controllerAnnotation, type Logger, messageOf } from "../../core/lib/index.ts";
+import { type Clock, type Logger, messageOf } from "../../core/lib/index.ts";
+import { controllerAnnotation } from "../../core/kubernetes-facts/index.ts";
 import type { Change } from "../../core/store/index.ts";
 
 export type RootsBundleOptions = {

@@ -1,7 +1,8 @@
 // The entry point of `gatewright node`, which runs the mesh's Envoy and nftables rules on one Kubernetes node.
 import { isIP } from "node:net";
 import { resolveEnvoy } from "../../serve/envoy/index.ts";
-import { absoluteName, findClusterDomain, type Logger, messageOf } from "../../core/lib/index.ts";
+import { absoluteName, findClusterDomain } from "../../core/kubernetes-facts/index.ts";
+import { type Logger, messageOf } from "../../core/lib/index.ts";
 import type { SocketLocation } from "../../xds/index.ts";
 import { followTestService } from "./capture-test.ts";
 import { marks } from "./ruleset.ts";

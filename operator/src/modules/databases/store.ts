@@ -2,14 +2,8 @@
 import { hash } from "node:crypto";
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import {
-  createFetchStore,
-  type DatabaseKind,
-  type FetchJob,
-  messageOf,
-  type Sensitive,
-  systemClock,
-} from "../../core/lib/index.ts";
+import { createFetchStore, type FetchJob, messageOf, type Sensitive, systemClock } from "../../core/lib/index.ts";
+import type { DatabaseKind } from "../../core/envoy-facts/index.ts";
 import { createModuleCache, type ModuleCache } from "../cache/module-cache.ts";
 import type { ModuleStoreOptions } from "../create-store.ts";
 import { ModuleFault } from "../fault.ts";

@@ -6,7 +6,7 @@
 // for lookups hide the encoding.
 import { readFile } from "node:fs/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { DatabaseKind } from "../../core/lib/index.ts";
+import type { DatabaseKind } from "../../core/envoy-facts/index.ts";
 import type { CachedModule } from "../cache/module-cache.ts";
 import { ModuleFault } from "../fault.ts";
 import { invalidDatabase, MmdbDecoder, type MmdbField, mmdbTypes } from "./decoder.ts";

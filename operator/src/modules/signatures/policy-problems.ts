@@ -1,5 +1,6 @@
 import { createPublicKey, X509Certificate } from "node:crypto";
-import { fieldOf, fieldsOf, isFields, listOf, parseJson, parseRegex, textOf } from "../../core/lib/index.ts";
+import { fieldOf, fieldsOf, isFields, listOf, parseJson, textOf } from "../../core/lib/index.ts";
+import { parseRegex } from "../../core/regex/index.ts";
 import type { SignaturePolicy } from "../types.ts";
 import { parsePublicKey } from "./signer.ts";
 

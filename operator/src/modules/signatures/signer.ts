@@ -1,6 +1,7 @@
 // Who has signed a module, and whether a policy accepts them. It needs none of Sigstore's libraries.
 import { createPublicKey, hash, type KeyObject } from "node:crypto";
-import { deepEqual, fieldsOf, parseRegex, textOf } from "../../core/lib/index.ts";
+import { deepEqual, fieldsOf, textOf } from "../../core/lib/index.ts";
+import { parseRegex } from "../../core/regex/index.ts";
 import type { SignaturePolicy } from "../types.ts";
 
 /** The author of a signature that was verified. */

@@ -1,13 +1,7 @@
 // Finds the Envoys that lack the current xDS configuration, because they are disconnected, refused or do not ACK.
 import type { ExchangeReports } from "../../cluster/lease/index.ts";
-import {
-  type Clock,
-  compareText,
-  type Logger,
-  messageOf,
-  otherGenerationMessage,
-  tooOldMessage,
-} from "../../core/lib/index.ts";
+import { type Clock, compareText, type Logger, messageOf } from "../../core/lib/index.ts";
+import { otherGenerationMessage, tooOldMessage } from "../../core/envoy-facts/index.ts";
 import type { BehindReason } from "../../gatewayapi/index.ts";
 import type { ConnectedEnvoy } from "../../serve/ads/index.ts";
 import { type EnvoyAckReport, envoyId, formatAckReport, groupByAckState, parseAckReport } from "./report.ts";

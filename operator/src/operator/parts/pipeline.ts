@@ -1,6 +1,7 @@
 // Creates the operator's core: the reconciler, its xDS server, and the fetchers of modules and JWKS.
 import { nodeClusterOf } from "../../core/ir/index.ts";
-import { findClusterDomain, findOutbound, systemClock } from "../../core/lib/index.ts";
+import { findClusterDomain } from "../../core/kubernetes-facts/index.ts";
+import { findOutbound, systemClock } from "../../core/lib/index.ts";
 import { createMeshKeyIssuer, type MeshKeyIssuer } from "../../mesh/keys/index.ts";
 import { authorizeNode, certificateMethods } from "../../mesh/node-identity/kubernetes/index.ts";
 import type { MeshNodeManager } from "../../mesh/nodes/index.ts";

@@ -1,6 +1,7 @@
 import { isIP } from "node:net";
 import { imageUser } from "../../cluster/infra/index.ts";
-import { absoluteName, systemClock } from "../../core/lib/index.ts";
+import { absoluteName } from "../../core/kubernetes-facts/index.ts";
+import { systemClock } from "../../core/lib/index.ts";
 import type { TryModule } from "../../serve/delivery/index.ts";
 import { createHeldRuntimes } from "../held-runtimes.ts";
 import { createMeshNodeManager, type MeshNodeManager } from "../../mesh/nodes/index.ts";

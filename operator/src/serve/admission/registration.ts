@@ -11,16 +11,8 @@ import {
   type RawObject,
   resourcePath,
 } from "../../cluster/kubernetes/index.ts";
-import {
-  type Clock,
-  createRevertBackoff,
-  deepEqual,
-  fieldOf,
-  fieldsOf,
-  listOf,
-  type Logger,
-  textOf,
-} from "../../core/lib/index.ts";
+import { type Clock, deepEqual, fieldOf, fieldsOf, listOf, type Logger, textOf } from "../../core/lib/index.ts";
+import { createRevertBackoff } from "../../core/kubernetes-facts/index.ts";
 import type { Change, StoredKinds } from "../../core/store/index.ts";
 import { buildWebhookSpec, mergeForeignAdditions, webhookConfigurationName, webhookService } from "./webhook.ts";
 

@@ -1,4 +1,4 @@
-import type { Adaptation } from "../../core/lib/index.ts";
+import type { Adaptation } from "../../core/envoy-facts/index.ts";
 import type { XdsResource } from "./resource.ts";
 import type { ResourceType } from "./resource-types.ts";
 

@@ -1,4 +1,5 @@
-import { errorMentionsName, splitInHalves } from "../../core/lib/index.ts";
+import { errorMentionsName } from "../../core/envoy-facts/index.ts";
+import { splitInHalves } from "../../core/lib/index.ts";
 import type { XdsResource } from "./resource.ts";
 
 /** An error that mentions more names than this does not say which resource is bad. */

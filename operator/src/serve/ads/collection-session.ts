@@ -1,7 +1,8 @@
 // Serves scoped routes (SRDS) to one Envoy, and switches a listener between two layouts of its routes: one whole route
 // table, or several tables that each have a part. An xdstp collection holds the listener's scopes (its members). A
 // loader is a temporary scope whose only job is to make Envoy fetch a route table in advance.
-import type { CollectionLayout, Collections, Logger } from "../../core/lib/index.ts";
+import type { CollectionLayout, Collections } from "../../core/envoy-facts/index.ts";
+import type { Logger } from "../../core/lib/index.ts";
 import type { DeltaRequest } from "./request.ts";
 import type { AppliedChange, XdsResource } from "./resource.ts";
 

@@ -1,4 +1,5 @@
-import { type Clock, isEnvoyTooOld, otherGenerationMessage, tooOldMessage } from "../../core/lib/index.ts";
+import type { Clock } from "../../core/lib/index.ts";
+import { isEnvoyTooOld, otherGenerationMessage, tooOldMessage } from "../../core/envoy-facts/index.ts";
 import type { ClientNode } from "./request-decoding.ts";
 
 /** Why an authorized Envoy gets no configuration. */

@@ -1,6 +1,7 @@
 // A listener can have a `preferred` variant that uses split route tables. That variant needs a dynamic module, which an
 // Envoy may still lack.
-import { backoffDelay, type Clock, type Logger, rejectionMessage } from "../../core/lib/index.ts";
+import { backoffDelay, type Clock, type Logger } from "../../core/lib/index.ts";
+import { rejectionMessage } from "../../core/envoy-facts/index.ts";
 import type { XdsResource } from "./resource.ts";
 import type { ResponseContent } from "./type-session.ts";
 

@@ -1,4 +1,4 @@
-import type { ResourceType } from "../../core/lib/index.ts";
+import type { ResourceType } from "../../core/envoy-facts/index.ts";
 
 export type { ResourceType };
 

@@ -1,6 +1,6 @@
-import type { ResourceType, XdsResource } from "../../core/lib/index.ts";
+import type { ResourceType, XdsResource } from "../../core/envoy-facts/index.ts";
 
-export type { ResourceChange, XdsAck, XdsResource } from "../../core/lib/index.ts";
+export type { ResourceChange, XdsAck, XdsResource } from "../../core/envoy-facts/index.ts";
 
 /** A change of an xDS resource's version in the server's snapshot. */
 export type AppliedChange = {

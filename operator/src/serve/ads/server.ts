@@ -2,14 +2,12 @@
 // changes of resources for single clients, and a rollout sends an edit to a client in make-before-break order.
 import {
   type Adaptation,
-  type Clock,
   type Collections,
   type ListenerFallback,
-  type Logger,
   rejectionMessage,
-  systemClock,
   type TableSubscriptions,
-} from "../../core/lib/index.ts";
+} from "../../core/envoy-facts/index.ts";
+import { type Clock, type Logger, systemClock } from "../../core/lib/index.ts";
 import { adapt, Adaptations, adaptationsForProxy } from "./adaptations.ts";
 import { type ConnectedEnvoy, formatRefusal, refusalOf, RefusedEnvoys } from "./connected-envoys.ts";
 import { type AdsConnection, type ClientAdmission, createConnection } from "./connection.ts";

@@ -5,7 +5,8 @@
 // - `Rollouts`: the make-before-break order. A published change stays hidden in the view until its step reveals it.
 // - `StreamPolicy`, `SharedFilterLists`, `PreferredListeners` and `CollectionSession`: parts that delay
 //   resources or send variants of them.
-import type { Adaptation, Clock, Logger } from "../../core/lib/index.ts";
+import type { Adaptation } from "../../core/envoy-facts/index.ts";
+import type { Clock, Logger } from "../../core/lib/index.ts";
 import { adapt } from "./adaptations.ts";
 import { type CollectionOptions, CollectionSession } from "./collection-session.ts";
 import { applySubscriptions } from "./subscriptions.ts";

@@ -13,7 +13,8 @@
 // them, we notice only crashes and hangs. Load reports and the metrics service would need a new bootstrap, and load
 // reports omit a module's local replies. A Gateway's owner can make a build look bad, but the previous build then
 // stays, so no guard is lost.
-import { compareText, namespaceOf, sumOf } from "../../core/lib/index.ts";
+import { compareText, sumOf } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import type { ModuleFailure } from "../../modules/index.ts";
 import { type EnvoyRuntime, isSameRuntime } from "./crash-attribution.ts";
 

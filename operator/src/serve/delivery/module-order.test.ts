@@ -4,7 +4,7 @@ import {
   type ResourceChange,
   type ResourceType,
   type XdsResource,
-} from "../../core/lib/index.ts";
+} from "../../core/envoy-facts/index.ts";
 import { ScriptedProxy, ScriptedStream, set } from "../ads/testing/index.ts";
 import { createModuleOrderPolicy } from "./module-order.ts";
 

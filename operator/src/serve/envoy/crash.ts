@@ -1,6 +1,6 @@
 // Tells from the exit code and the log of an Envoy process whether it crashed, and why.
 import { constants } from "node:os";
-import { rejectionMessage } from "../../core/lib/index.ts";
+import { rejectionMessage } from "../../core/envoy-facts/index.ts";
 
 /** The signals that a process gets for its own faults. Envoy's watchdog also sends SIGABRT if a thread hangs. */
 const faultSignals = ["SIGSEGV", "SIGABRT", "SIGBUS", "SIGILL", "SIGFPE", "SIGTRAP"] as const;

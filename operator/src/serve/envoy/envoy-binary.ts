@@ -1,7 +1,8 @@
 import { execFile, type ExecFileException } from "node:child_process";
 import { delimiter, join, resolve } from "node:path";
 import { existsSync } from "node:fs";
-import { isEnvoyTooOld, tooOldMessage, userCacheFolder } from "../../core/lib/index.ts";
+import { isEnvoyTooOld, tooOldMessage } from "../../core/envoy-facts/index.ts";
+import { userCacheFolder } from "../../core/lib/index.ts";
 import { envoyVersion } from "./envoy-pin.ts";
 import { fetchEnvoy } from "./envoy-fetch.ts";
 

@@ -1,5 +1,5 @@
 // The Envoy version that Gatewright is tested with, as Python wheels. A wheel with another hash is rejected.
-import { testedEnvoy } from "../../core/lib/index.ts";
+import { testedEnvoy } from "../../core/envoy-facts/index.ts";
 
 export const envoyVersion = testedEnvoy;
 

@@ -4,7 +4,8 @@ import { statSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Clock, missingLibraryMessage, rejectionMessage, systemClock } from "../../core/lib/index.ts";
+import { type Clock, systemClock } from "../../core/lib/index.ts";
+import { missingLibraryMessage, rejectionMessage } from "../../core/envoy-facts/index.ts";
 import { describeCrash, exitCodeOf, godebugSetting, isCgoCheckPanic } from "./crash.ts";
 import type { Watchdog } from "./watchdog.ts";
 

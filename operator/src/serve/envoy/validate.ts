@@ -3,7 +3,8 @@ import { existsSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { devNull, tmpdir } from "node:os";
 import { join } from "node:path";
-import { defaultCaFile, isFields, rejectionMessage, systemCaBundle } from "../../core/lib/index.ts";
+import { defaultCaFile, isFields, systemCaBundle } from "../../core/lib/index.ts";
+import { rejectionMessage } from "../../core/envoy-facts/index.ts";
 
 const timeoutMs = 300_000;
 

@@ -2,14 +2,8 @@
 // quarantine: translation leaves it out until it changes. A round is one pass of the reconcile loop.
 import { parseQuarantineKey } from "../../gatewayapi/index.ts";
 import { type ConfigurationKey, configurationTraits, resourceUseKey } from "../../core/ir/index.ts";
-import {
-  type Clock,
-  type Graph,
-  isScriptOverLimit,
-  type Logger,
-  type ResourceType,
-  type XdsAck,
-} from "../../core/lib/index.ts";
+import type { Clock, Graph, Logger } from "../../core/lib/index.ts";
+import { isScriptOverLimit, type ResourceType, type XdsAck } from "../../core/envoy-facts/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { findRejectedChains } from "./chain-search.ts";
 import { createDryRuns, type DryRunSearch } from "./dry-runs.ts";

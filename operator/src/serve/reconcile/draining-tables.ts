@@ -28,7 +28,8 @@ import {
   type VirtualHost,
   virtualHostName,
 } from "../../core/ir/index.ts";
-import type { Graph, ResourceType, Table, XdsResource } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import type { ResourceType, XdsResource } from "../../core/envoy-facts/index.ts";
 import {
   buildDrainingTable,
   buildRouteTable,

@@ -2,7 +2,8 @@
 // with a random marker. Envoy never serves it, and a NACK that names the marker shows that the rest is valid.
 import { randomBytes } from "node:crypto";
 import type { ConfigurationKey } from "../../core/ir/index.ts";
-import { errorOfListener, splitInHalves, type XdsAck, type XdsResource } from "../../core/lib/index.ts";
+import { errorOfListener, type XdsAck, type XdsResource } from "../../core/envoy-facts/index.ts";
+import { splitInHalves } from "../../core/lib/index.ts";
 import { dryRunName } from "../../xds/index.ts";
 import type { Publisher } from "./publisher.ts";
 

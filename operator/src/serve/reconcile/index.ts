@@ -1,4 +1,4 @@
-export type { ResourceChange, XdsAck } from "../../core/lib/index.ts";
+export type { ResourceChange, XdsAck } from "../../core/envoy-facts/index.ts";
 export type { Publisher } from "./publisher.ts";
 export type { SharedRejection } from "./rejections.ts";
 export { createReconciler } from "./reconciler.ts";

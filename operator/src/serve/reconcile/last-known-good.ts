@@ -11,7 +11,8 @@ import {
   withRevision,
 } from "../../gatewayapi/index.ts";
 import { secretOfCertificate } from "../../core/ir/index.ts";
-import { type Clock, deepEqual, type Graph, systemClock, type Table, type XdsAck } from "../../core/lib/index.ts";
+import { type Clock, deepEqual, type Graph, systemClock, type Table } from "../../core/lib/index.ts";
+import type { XdsAck } from "../../core/envoy-facts/index.ts";
 import {
   type Change,
   changeOf,

@@ -2,14 +2,8 @@
 // when a port is in use, and otherwise searches for the object to quarantine (leave out until it changes).
 import { ownerQuarantineKey, quarantineKey, type RejectedConfig } from "../../gatewayapi/index.ts";
 import type { ConfigurationKey, Listener } from "../../core/ir/index.ts";
-import {
-  backoffDelay,
-  type Clock,
-  isBindFailure,
-  isFileOpenError,
-  type SourceTable,
-  type XdsAck,
-} from "../../core/lib/index.ts";
+import { backoffDelay, type Clock, type SourceTable } from "../../core/lib/index.ts";
+import { isBindFailure, isFileOpenError, type XdsAck } from "../../core/envoy-facts/index.ts";
 import type { Publisher } from "./publisher.ts";
 import { noCulpritMessage } from "./unexplained.ts";
 

@@ -9,11 +9,10 @@ import {
 import {
   appendAdaptation,
   type EnvoyLocation,
-  type Graph,
   type ResourceChange,
-  type Table,
   topologyAdaptation,
-} from "../../core/lib/index.ts";
+} from "../../core/envoy-facts/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
 import { objectKey, type Store } from "../../core/store/index.ts";
 import { buildAmendments, xdsResourceTypes } from "../../xds/index.ts";
 import type { DrainingTables } from "./draining-tables.ts";

@@ -6,7 +6,7 @@ import type {
   ResourceType,
   TableSubscriptions,
   XdsAck,
-} from "../../core/lib/index.ts";
+} from "../../core/envoy-facts/index.ts";
 
 /** What the reconcile loop needs of the xDS server. `ads` implements it without depending on this folder. */
 export type Publisher = {

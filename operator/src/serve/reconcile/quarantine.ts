@@ -2,7 +2,8 @@
 // Translation leaves them out, so that everything else is served. A suspect is the key of an object that may be the
 // cause, and a dry run is a test copy of the resource without some suspects, which Envoy checks but never serves.
 import { parseQuarantineKey, type RejectedConfig } from "../../gatewayapi/index.ts";
-import type { Logger, ResourceChange, SourceTable, XdsAck } from "../../core/lib/index.ts";
+import type { Logger, SourceTable } from "../../core/lib/index.ts";
+import type { ResourceChange, XdsAck } from "../../core/envoy-facts/index.ts";
 import {
   createCulpritSearch,
   type CulpritSearch,

@@ -11,7 +11,8 @@ import {
   resourceUseKey,
   routeTableKeyOf,
 } from "../../core/ir/index.ts";
-import type { Clock, Graph, Table, TableSubscriptions } from "../../core/lib/index.ts";
+import type { Clock, Graph, Table } from "../../core/lib/index.ts";
+import type { TableSubscriptions } from "../../core/envoy-facts/index.ts";
 import type { XdsTables } from "../../xds/index.ts";
 
 /** `chain` is the filter chain that used the table. Undefined if it was removed before this replica started. */

@@ -2,7 +2,8 @@
 // It searches with dry runs, test resources that Envoy checks but never serves.
 import { quarantineKey } from "../../gatewayapi/index.ts";
 import { type ConfigurationKey, filtersOfHost, type Ir, type Listener } from "../../core/ir/index.ts";
-import { backoffDelay, type Clock, type Table, type XdsAck } from "../../core/lib/index.ts";
+import { backoffDelay, type Clock, type Table } from "../../core/lib/index.ts";
+import type { XdsAck } from "../../core/envoy-facts/index.ts";
 import { filterSecretsOf } from "../../filters/index.ts";
 import { credentialsOfCollectors } from "../../xds/index.ts";
 import { findRejectedChains } from "./chain-search.ts";

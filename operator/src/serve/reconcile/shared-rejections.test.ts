@@ -10,7 +10,8 @@ import {
 import { allowingClass } from "../../../../test/e2e/support/filters.ts";
 import { checkExtension, controllerName, placed, rootNamespace } from "../../../../test/support/translation.ts";
 import { listenerKey } from "../../core/ir/index.ts";
-import { type ListenerFallback, silentLogger } from "../../core/lib/index.ts";
+import type { ListenerFallback } from "../../core/envoy-facts/index.ts";
+import { silentLogger } from "../../core/lib/index.ts";
 import type { ResourceType } from "../../xds/index.ts";
 import { createReconciler, type Publisher, type XdsAck } from "./index.ts";
 

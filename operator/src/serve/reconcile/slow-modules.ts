@@ -1,6 +1,7 @@
 // Limits how long a TrafficExtension's pending Wasm or dynamic module delays other xDS updates.
 import type { ExtensionPlans } from "../../gatewayapi/index.ts";
-import { type Clock, namespaceOf, type SourceTable } from "../../core/lib/index.ts";
+import type { Clock, SourceTable } from "../../core/lib/index.ts";
+import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import type { ModuleState, ModuleStore } from "../../modules/index.ts";
 import { createFeed, type Feed, moduleFeedSource } from "./feeds.ts";
 

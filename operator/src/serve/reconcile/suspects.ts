@@ -11,7 +11,7 @@ import {
   type VirtualHost,
   virtualHostKeyOf,
 } from "../../core/ir/index.ts";
-import { failedScriptOf, type XdsAck, type XdsResource } from "../../core/lib/index.ts";
+import { failedScriptOf, type XdsAck, type XdsResource } from "../../core/envoy-facts/index.ts";
 import {
   buildDryRunHost,
   buildDryRunStage,

@@ -6,7 +6,8 @@ import { create, fromBinary } from "@bufbuild/protobuf";
 import { anyPack } from "@bufbuild/protobuf/wkt";
 import { DynamicModuleFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/dynamic_modules/v3/dynamic_modules_pb";
 import { DeltaDiscoveryRequestSchema } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
-import { type Clock, isModuleNotFoundError, lacksModuleFunction } from "../../core/lib/index.ts";
+import type { Clock } from "../../core/lib/index.ts";
+import { isModuleNotFoundError, lacksModuleFunction } from "../../core/envoy-facts/index.ts";
 import { Probes } from "./probes.ts";
 import { readResponseField, typeUrls } from "./response.ts";
 

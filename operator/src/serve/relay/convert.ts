@@ -7,7 +7,8 @@ import {
   DeltaDiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
 import { frameMessage, grpcStatus, substitutedSuffix, unframeMessage } from "../ads/index.ts";
-import { type DatabaseKind, messageOf, moduleDownloadPendingError } from "../../core/lib/index.ts";
+import { type DatabaseKind, moduleDownloadPendingError } from "../../core/envoy-facts/index.ts";
+import { messageOf } from "../../core/lib/index.ts";
 import { mayHavePlaceholders } from "./geoip.ts";
 import type { ModuleReference } from "./reference.ts";
 import type { ModuleResolution } from "./resolution.ts";

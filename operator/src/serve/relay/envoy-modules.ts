@@ -11,15 +11,13 @@
 // Envoys would let one full disk delay a guard everywhere. The xDS server knows nothing of modules: `module-order.ts`
 // gives it the order. A relay in an agent gets only encoded resources, so it reads their protobuf fields.
 import type { DeltaDiscoveryRequest } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
+import { backoffDelay, type Clock, sleep } from "../../core/lib/index.ts";
 import {
-  backoffDelay,
-  type Clock,
   isModuleNotFoundError,
   missingLibraryMessage,
   pendingModuleHashes,
   rejectionMessage,
-  sleep,
-} from "../../core/lib/index.ts";
+} from "../../core/envoy-facts/index.ts";
 import type { ModuleFailure } from "../../modules/index.ts";
 import { type NativeBuild, nativeBuildOf } from "./build.ts";
 import type { Assignment, AssignmentFailure } from "./assignment.ts";

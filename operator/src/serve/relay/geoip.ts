@@ -5,7 +5,8 @@ import { type Any, anyPack } from "@bufbuild/protobuf/wkt";
 import { GeoipSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/geoip/v3/geoip_pb";
 import { LuaSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/lua/v3/lua_pb";
 import { MaxMindConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/geoip_providers/maxmind/v3/maxmind_pb";
-import { type DatabaseKind, databaseKinds, fieldsOf, lookupScript, textOf } from "../../core/lib/index.ts";
+import { type DatabaseKind, databaseKinds, lookupScript } from "../../core/envoy-facts/index.ts";
+import { fieldsOf, textOf } from "../../core/lib/index.ts";
 
 export type DatabasePathLookup = (kind: DatabaseKind) => string | undefined;
 

@@ -6,7 +6,7 @@ import {
   type DeltaDiscoveryRequest,
   DeltaDiscoveryResponseSchema,
 } from "@gatewright/crd-types/proto/envoy/service/discovery/v3/discovery_pb";
-import { errorOfListener } from "../../core/lib/index.ts";
+import { errorOfListener } from "../../core/envoy-facts/index.ts";
 import { frameMessage } from "../ads/index.ts";
 
 const probeName = "gatewright-download-probe";

@@ -1,7 +1,8 @@
 // The relay sits between the xDS server and one Envoy. It rewrites (converts) responses to name the modules and GeoIP
 // databases that this Envoy has. For a missing module it NACKs for a while, and then sends a substitute.
 import type { RelayClient, Relayed } from "../ads/index.ts";
-import { type DatabaseKind, deepEqual } from "../../core/lib/index.ts";
+import type { DatabaseKind } from "../../core/envoy-facts/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
 import {
   type Conversion,
   convertResponse,

@@ -8,7 +8,8 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import { UpstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import type { Cluster, UpstreamTls } from "../../core/ir/index.ts";
-import { defaultCaFile, escapeRegex } from "../../core/lib/index.ts";
+import { defaultCaFile } from "../../core/lib/index.ts";
+import { escapeRegex } from "../../core/regex/index.ts";
 import { adsConfigSource, type Init, packAny } from "../../core/proto/index.ts";
 import { tlsParams } from "../listeners/downstream-tls.ts";
 import { callerSocket } from "../mesh/index.ts";

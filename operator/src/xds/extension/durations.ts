@@ -2,7 +2,8 @@
 // them.
 import type { DescMessage, JsonValue } from "@bufbuild/protobuf";
 import { AnySchema, DurationSchema } from "@bufbuild/protobuf/wkt";
-import { parseDurationMs, textOf } from "../../core/lib/index.ts";
+import { parseDurationMs } from "../../core/kubernetes-facts/index.ts";
+import { textOf } from "../../core/lib/index.ts";
 import { protoRegistry, typeNameOf } from "../../core/proto/index.ts";
 import { isPlainObject } from "./json.ts";
 import { jsonKeysOf } from "./config-path.ts";

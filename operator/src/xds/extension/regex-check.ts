@@ -7,7 +7,7 @@ import {
 } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/regex_pb";
 import { RegexMatcherSchema as XdsRegexMatcherSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/regex_pb";
 import { maxRegexProgramSize } from "../../core/ir/index.ts";
-import { maxStepsOfObject, parseRegex, type Regex, regexSteps } from "../../core/lib/index.ts";
+import { maxStepsOfObject, parseRegex, type Regex, regexSteps } from "../../core/regex/index.ts";
 import { checkEach, type MessageCheck, type ReportField } from "../../filters/index.ts";
 import { visitMessages } from "./visit.ts";
 

@@ -2,7 +2,7 @@
 import type { HeaderMutation } from "@gatewright/crd-types/proto/envoy/config/common/mutation_rules/v3/mutation_rules_pb";
 import { MutationsSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/header_mutation/v3/header_mutation_pb";
 import type { StringMatcher } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
-import { framingHeaders } from "../../core/lib/index.ts";
+import { framingHeaders } from "../../core/envoy-facts/index.ts";
 import { checkEach, type MessageCheck } from "../../filters/index.ts";
 import type { ReadRegex } from "./regex-check.ts";
 

@@ -22,7 +22,7 @@ import {
 import { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import { CidrRangeSchema as XdsCidrRangeSchema } from "@gatewright/crd-types/proto/xds/core/v3/cidr_pb";
 import { StringMatcherSchema as XdsStringMatcherSchema } from "@gatewright/crd-types/proto/xds/type/matcher/v3/string_pb";
-import { type FormatContext, isHeaderValue } from "../../core/lib/index.ts";
+import { type FormatContext, isHeaderValue } from "../../core/envoy-facts/index.ts";
 import {
   checkEach,
   checkFormatString,

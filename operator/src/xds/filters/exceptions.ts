@@ -12,7 +12,7 @@ import {
   type RequestFilter,
   type Route,
 } from "../../core/ir/index.ts";
-import { escapeRegex } from "../../core/lib/index.ts";
+import { escapeRegex } from "../../core/regex/index.ts";
 import {
   buildRequestHeaderMutation,
   buildRespond,

@@ -14,7 +14,8 @@ import {
   passthroughChainName,
   type PodAddress,
 } from "../../core/ir/index.ts";
-import { type Adaptation, memoize, type XdsResource } from "../../core/lib/index.ts";
+import type { Adaptation, XdsResource } from "../../core/envoy-facts/index.ts";
+import { memoize } from "../../core/lib/index.ts";
 import { boundAddress } from "../listeners/bound-address.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { exactOrPrefixMatcher, matcherAction, type OnMatch } from "../filters/index.ts";

@@ -23,7 +23,8 @@ import {
   resourceUseKey,
   spiffeIdsAllowedOnNode,
 } from "../../core/ir/index.ts";
-import type { Graph, ResourceSuffix, Table } from "../../core/lib/index.ts";
+import type { Graph, Table } from "../../core/lib/index.ts";
+import type { ResourceSuffix } from "../../core/envoy-facts/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { exactOrPrefixMatcher, nestedMatcher, type OnMatch } from "../filters/index.ts";
 import { type EncodedResource, encodeResource } from "../resource.ts";

@@ -3,7 +3,7 @@ import {
   type HeaderValueOptionSchema,
 } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { Header, HeaderChange } from "../../core/ir/index.ts";
-import { isFramingHeader } from "../../core/lib/index.ts";
+import { isFramingHeader } from "../../core/envoy-facts/index.ts";
 import type { Init } from "../../core/proto/index.ts";
 
 export type HeaderOptionInit = Init<typeof HeaderValueOptionSchema>;

@@ -11,7 +11,7 @@ import {
   type ValueMatch,
   withEncodedForms,
 } from "../../core/ir/index.ts";
-import { regexProblem } from "../../core/lib/index.ts";
+import { regexProblem } from "../../core/regex/index.ts";
 import {
   hasHexLetterInEscape,
   regexStringMatcher,

@@ -2,7 +2,7 @@
 // narrow, which may refuse requests that could bypass an auth filter.
 import { refusals, type PlannedRoute } from "../../access/index.ts";
 import { type HeaderTest, maxRegexProgramSize, type Route } from "../../core/ir/index.ts";
-import { regexProblem } from "../../core/lib/index.ts";
+import { regexProblem } from "../../core/regex/index.ts";
 import { regexHeaderMatcher } from "../../filters/index.ts";
 import { otherSpellings } from "./headers.ts";
 import { buildMatch, matchViolations } from "./match.ts";

@@ -3,7 +3,7 @@
 // connection that uses them.
 import { ScopedRouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/scoped_route_pb";
 import { allHostsPartKey, parsePartName, partKeys, routeTablePartName } from "../../core/ir/index.ts";
-import type { CollectionLayout, Collections } from "../../core/lib/index.ts";
+import type { CollectionLayout, Collections } from "../../core/envoy-facts/index.ts";
 import { typeUrl } from "../../core/proto/index.ts";
 import { encodeResource } from "../resource.ts";
 

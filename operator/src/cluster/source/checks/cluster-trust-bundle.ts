@@ -1,4 +1,5 @@
-import { type Fields, fieldsOf, maxTrustBundleBytes, readTrustBundle, textOf } from "../../../core/lib/index.ts";
+import { type Fields, fieldsOf, textOf } from "../../../core/lib/index.ts";
+import { maxTrustBundleBytes, readTrustBundle } from "../../../core/kubernetes-facts/index.ts";
 import { type ApiViolation, invalid, tooLong, violationAt } from "./violation.ts";
 import { labelViolations, subdomainViolations } from "./names.ts";
 

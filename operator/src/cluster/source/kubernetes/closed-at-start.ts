@@ -3,7 +3,8 @@
 // that still says that an HTTPFilter affects them. They get an entry in `unread`, as objects with an unreadable field
 // do, for which translation fails closed.
 import type { ApiServer } from "../../kubernetes/index.ts";
-import { fieldOf, fieldsOf, listOf, type Logger, namespaceOf, textOf } from "../../../core/lib/index.ts";
+import { fieldOf, fieldsOf, listOf, type Logger, textOf } from "../../../core/lib/index.ts";
+import { namespaceOf } from "../../../core/kubernetes-facts/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
 import { deletedGuardsMessage, isFilterAffectedType, mentionsDeletedGuards } from "../../../stored/index.ts";
 import type { ChangeOrder } from "./change-order.ts";

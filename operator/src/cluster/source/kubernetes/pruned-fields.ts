@@ -8,7 +8,8 @@ import {
   resourcePath,
   type ServedKind,
 } from "../../kubernetes/index.ts";
-import { deepEqual, fieldOf, listOf, namespaceOf } from "../../../core/lib/index.ts";
+import { deepEqual, fieldOf, listOf } from "../../../core/lib/index.ts";
+import { namespaceOf } from "../../../core/kubernetes-facts/index.ts";
 import {
   type Change,
   findPrunedFields,

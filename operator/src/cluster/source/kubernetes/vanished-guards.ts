@@ -1,7 +1,8 @@
 // Keeps a guard (an auth or other fail-closed filter) in force when it is deleted along with its namespace or CRD.
 // Kubernetes deletes such objects in any order, so its routes could otherwise be served unprotected.
 import type { ApiServer } from "../../kubernetes/index.ts";
-import { type Clock, type Logger, namespaceOf } from "../../../core/lib/index.ts";
+import type { Clock, Logger } from "../../../core/lib/index.ts";
+import { namespaceOf } from "../../../core/kubernetes-facts/index.ts";
 import { type Change, type KeptCause, retentionCauseOf, type StoredKind } from "../../../core/store/index.ts";
 import type { DelayedChange } from "./change-order.ts";
 import { crdPath, type DeletionState, goneState, namespacePath, readDeletionState } from "./lifetimes.ts";

@@ -1,6 +1,6 @@
 import type { HTTPRouteRetry, HTTPRouteTimeouts } from "@gatewright/crd-types/gateway/v1";
 import type { RetryPolicy } from "../../../core/ir/index.ts";
-import { parseDurationMs } from "../../../core/lib/index.ts";
+import { parseDurationMs } from "../../../core/kubernetes-facts/index.ts";
 import type { RuleReport } from "../report.ts";
 
 export type Timeouts = { readonly requestTimeoutMs?: number; readonly backendTimeoutMs?: number };

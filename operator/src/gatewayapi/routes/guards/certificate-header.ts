@@ -10,7 +10,8 @@ import {
   type VirtualHost,
   withBackendFilterLists,
 } from "../../../core/ir/index.ts";
-import { type Graph, namespaceOf, type Table } from "../../../core/lib/index.ts";
+import type { Graph, Table } from "../../../core/lib/index.ts";
+import { namespaceOf } from "../../../core/kubernetes-facts/index.ts";
 import { headerModifier, isEnvoyFilter, withoutCertificateTrust } from "../../../filters/index.ts";
 import { backendOfCluster } from "../../backends/index.ts";
 import { parseParentKey } from "../../listener-parents.ts";

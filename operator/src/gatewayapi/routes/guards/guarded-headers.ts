@@ -14,7 +14,7 @@ import {
   type VirtualHost,
   withBackendFilterLists,
 } from "../../../core/ir/index.ts";
-import { namespaceOf } from "../../../core/lib/index.ts";
+import { namespaceOf } from "../../../core/kubernetes-facts/index.ts";
 import {
   claimsNamespace,
   decidesByClaims,

@@ -10,7 +10,8 @@ import {
   type Route,
   routeBackendsOf,
 } from "../../../core/ir/index.ts";
-import { type Graph, namespaceOf, type Table } from "../../../core/lib/index.ts";
+import type { Graph, Table } from "../../../core/lib/index.ts";
+import { namespaceOf } from "../../../core/kubernetes-facts/index.ts";
 import { asksForCredentials, isFilterOf, lua, traitsOf } from "../../../filters/index.ts";
 import { anyHost, intersectHostnames } from "../../attach/index.ts";
 import { backendOfCluster } from "../../backends/index.ts";

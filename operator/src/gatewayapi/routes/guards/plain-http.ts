@@ -14,7 +14,7 @@ import {
   type VirtualHost,
   withRuleFilters,
 } from "../../../core/ir/index.ts";
-import { namespaceOf } from "../../../core/lib/index.ts";
+import { namespaceOf } from "../../../core/kubernetes-facts/index.ts";
 import { refuseAll } from "../../../filters/index.ts";
 import { coversHostname } from "../../attach/index.ts";
 import { publicLabel, routeKey } from "../../route-objects.ts";

@@ -16,16 +16,9 @@ import {
   routeBackendsOf,
   destinationOf,
 } from "../../../core/ir/index.ts";
-import {
-  fieldAt,
-  fieldOf,
-  type Graph,
-  isFramingHeader,
-  isToken,
-  listOf,
-  namespaceOf,
-  type Table,
-} from "../../../core/lib/index.ts";
+import { fieldAt, fieldOf, type Graph, listOf, type Table } from "../../../core/lib/index.ts";
+import { isFramingHeader, isToken } from "../../../core/envoy-facts/index.ts";
+import { namespaceOf } from "../../../core/kubernetes-facts/index.ts";
 import { isStoredKind, objectKey, type Store } from "../../../core/store/index.ts";
 import {
   callsAuthServer,

@@ -1,7 +1,8 @@
 // Finds the listener filters of each virtual host. Listeners can share a route table, and a host belongs to the one
 // with the most specific hostname.
 import { type RequestFilter, virtualHostKey } from "../../../core/ir/index.ts";
-import { type Graph, namespaceOf, type Table } from "../../../core/lib/index.ts";
+import type { Graph, Table } from "../../../core/lib/index.ts";
+import { namespaceOf } from "../../../core/kubernetes-facts/index.ts";
 import { anyHost, isHttp, widerHostnames } from "../../attach/index.ts";
 import { parseParentKey } from "../../listener-parents.ts";
 import { withRepeatedChecks } from "../../order/index.ts";

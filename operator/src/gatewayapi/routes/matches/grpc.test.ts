@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { GRPCMethodMatch } from "@gatewright/crd-types/gateway/v1";
-import { parseRegex } from "../../../core/lib/index.ts";
+import { parseRegex } from "../../../core/regex/index.ts";
 import { translateGrpcMethod } from "./grpc.ts";
 import { createRuleReport } from "../report.ts";
 import { describeProblem } from "../../problem.ts";

@@ -7,7 +7,7 @@ import type {
   HTTPRouteRule,
 } from "@gatewright/crd-types/gateway/v1";
 import { maxRegexProgramSize, type PathMatch } from "../../../core/ir/index.ts";
-import { embedRegex, regexProblem } from "../../../core/lib/index.ts";
+import { embedRegex, regexProblem } from "../../../core/regex/index.ts";
 import type { MatchRank } from "../../views.ts";
 import type { RuleReport } from "../report.ts";
 

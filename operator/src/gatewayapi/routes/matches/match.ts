@@ -1,6 +1,8 @@
 import type { HTTPHeaderMatch, HTTPPathMatch, HTTPQueryParamMatch } from "@gatewright/crd-types/gateway/v1";
 import { maxRegexProgramSize, type PathMatch, type RouteMatch, type ValueMatch } from "../../../core/ir/index.ts";
-import { isHeaderValue, isToken, normalPath, normalPathRegex, regexProblem } from "../../../core/lib/index.ts";
+import { isHeaderValue, isToken } from "../../../core/envoy-facts/index.ts";
+import { normalPath, normalPathRegex } from "../../normal-path.ts";
+import { regexProblem } from "../../../core/regex/index.ts";
 import type { MatchRank } from "../../views.ts";
 import { type RequestMatch, translateGrpcMethod } from "./grpc.ts";
 import type { RuleReport } from "../report.ts";

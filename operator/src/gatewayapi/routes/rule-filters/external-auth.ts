@@ -1,7 +1,7 @@
 // Translates the Gateway API's `ExternalAuth` filter into the configuration of Envoy's ext_authz filter.
 import type { HTTPExternalAuthFilter } from "@gatewright/crd-types/gateway/v1";
 import type { RequestFilter } from "../../../core/ir/index.ts";
-import { controlHeaders, isToken } from "../../../core/lib/index.ts";
+import { controlHeaders, isToken } from "../../../core/envoy-facts/index.ts";
 import { externalAuth, type ExternalAuth } from "../../../filters/index.ts";
 import { serverAt } from "../../filters/index.ts";
 import { type References, transportOfAuth, type UnresolvedBackendRef } from "../references.ts";

@@ -25,7 +25,7 @@ import { modifiedHeaderNames } from "../added-headers.ts";
 import { translateCors, translateMirror } from "./mirror.ts";
 import { translateExternalAuth } from "./external-auth.ts";
 import { translateHeaderChange } from "./header-change.ts";
-import { isPreciseHostname } from "../../../core/lib/index.ts";
+import { isPreciseHostname } from "../../../core/envoy-facts/index.ts";
 import { translatePathChange } from "./path-change.ts";
 import { translateRedirect } from "./redirect.ts";
 import type { References, ResolvedFilterRef, ResolvedRuleSetting, UnresolvedBackendRef } from "../references.ts";

@@ -6,7 +6,7 @@ import {
   isHeaderValue,
   isToken,
   literalGroupWarning,
-} from "../../../core/lib/index.ts";
+} from "../../../core/envoy-facts/index.ts";
 import type { RuleReport } from "../report.ts";
 
 /** A host, with a port or without. */

@@ -1,6 +1,6 @@
 import type { HTTPCORSFilter, HTTPRequestMirrorFilter } from "@gatewright/crd-types/gateway/v1";
 import type { CorsPolicy, Mirror } from "../../../core/ir/index.ts";
-import { isToken } from "../../../core/lib/index.ts";
+import { isToken } from "../../../core/envoy-facts/index.ts";
 import { anyOriginWarning } from "../../../filters/index.ts";
 import { methods } from "../matches/match.ts";
 import type { References } from "../references.ts";

@@ -1,6 +1,6 @@
 import type { HTTPPathModifier, HTTPRouteMatch } from "@gatewright/crd-types/gateway/v1";
 import type { PathChange } from "../../../core/ir/index.ts";
-import { isAbsolutePath } from "../../../core/lib/index.ts";
+import { isAbsolutePath } from "../../../core/envoy-facts/index.ts";
 import type { RuleReport } from "../report.ts";
 
 /** The new path of a rewrite or redirect. Undefined if it is invalid; `report` gets the reason. */

@@ -1,6 +1,6 @@
 import type { HTTPPathModifier, HTTPRequestRedirectFilter, HTTPRouteMatch } from "@gatewright/crd-types/gateway/v1";
 import type { ClientSettings, RedirectAction, Route } from "../../../core/ir/index.ts";
-import { isHeaderValue, isPreciseHostname } from "../../../core/lib/index.ts";
+import { isHeaderValue, isPreciseHostname } from "../../../core/envoy-facts/index.ts";
 import { encodedForUrl, translatePathChange } from "./path-change.ts";
 import type { RuleReport } from "../report.ts";
 

@@ -4,7 +4,8 @@ import type { HTTPRouteFilter, HTTPRouteRule } from "@gatewright/crd-types/gatew
 import { isNonRefusingScript } from "../../../access/index.ts";
 import { all, conditionOfRule, hostRequestSpace, tryFindRequest } from "../../../core/conditions/index.ts";
 import { type RouteMatch, routeBackendsOf, serviceChecksOf } from "../../../core/ir/index.ts";
-import { deepEqual, objectKey } from "../../../core/lib/index.ts";
+import { deepEqual } from "../../../core/lib/index.ts";
+import { objectKey } from "../../../core/kubernetes-facts/index.ts";
 import { decidesWhoMayPass, hasOrderNeed, traitsOf } from "../../../filters/index.ts";
 import { formatList } from "../../messages.ts";
 import type { RankedRoute, TargetingFilter } from "../../views.ts";

@@ -13,7 +13,8 @@ import {
   type SessionPersistence,
   withRuleFilters,
 } from "../../../core/ir/index.ts";
-import { objectKey, withoutSpareCapacity } from "../../../core/lib/index.ts";
+import { objectKey } from "../../../core/kubernetes-facts/index.ts";
+import { withoutSpareCapacity } from "../../../core/lib/index.ts";
 import { directResponseHeaders, restrictsAccess, sessionPersistence, traitsOf } from "../../../filters/index.ts";
 import { backendKeyOf } from "../../backends/index.ts";
 import type { RankedRoute, RuleView, TargetingFilter, WeightedCluster } from "../../views.ts";

@@ -2,7 +2,8 @@
 import type { HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import { acknowledgedBy } from "@gatewright/crd-types/internal";
 import { ruleLabelOf } from "../../route-prefixes.ts";
-import { expressionsProblem, withoutSpareCapacity } from "../../../core/lib/index.ts";
+import { expressionsProblem } from "../../../core/regex/index.ts";
+import { withoutSpareCapacity } from "../../../core/lib/index.ts";
 import { createdAt } from "../../created-at.ts";
 import { deriveClusterVariant } from "../../backends/index.ts";
 import type { RulesView, RuleView, TargetingFilter } from "../../views.ts";

@@ -1,7 +1,7 @@
 // Builds stubs: cheap routes that return 500 in place of a route that is rejected for its size, so that no other rule
 // gets its requests. docs/reference/budgets.md#refused-routes
 import { type Cause, destinationsOf, type PathMatch, type ValueMatch } from "../../../core/ir/index.ts";
-import { literalPrefix, regexSteps, withoutCountedRepeats } from "../../../core/lib/index.ts";
+import { literalPrefix, regexSteps, withoutCountedRepeats } from "../../../core/regex/index.ts";
 import type { RankedRoute, RulesView } from "../../views.ts";
 import type { RequestMatch } from "../matches/grpc.ts";
 import { catchAllMatch } from "../matches/match.ts";

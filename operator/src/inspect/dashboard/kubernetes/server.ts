@@ -5,13 +5,8 @@ import { TLSSocket } from "node:tls";
 import { isProxyCertificate, isReplicaCertificate, type OperatorIdentity } from "../../../cluster/identity/index.ts";
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import { parseRouteTableKey } from "../../../core/ir/index.ts";
-import {
-  awaitResponse,
-  controllerAnnotation,
-  type Logger,
-  messageOf,
-  trustAnchorsOf,
-} from "../../../core/lib/index.ts";
+import { awaitResponse, type Logger, messageOf, trustAnchorsOf } from "../../../core/lib/index.ts";
+import { controllerAnnotation } from "../../../core/kubernetes-facts/index.ts";
 import { objectKey, type Store } from "../../../core/store/index.ts";
 import type { Translation } from "../../../gatewayapi/index.ts";
 import type { AdsClient, LogService } from "../../../serve/ads/index.ts";

@@ -33,7 +33,8 @@ import { uncoveredHosts } from "./certificates.ts";
 import type { FailingClusters } from "./connections.ts";
 import { describeFilters, describeUserFilters, extensionsByPort } from "./filters.ts";
 import { backendId, listenerId, parseObjectName, toObjectName } from "./names.ts";
-import { objectKey, sumOf } from "../../../core/lib/index.ts";
+import { objectKey } from "../../../core/kubernetes-facts/index.ts";
+import { sumOf } from "../../../core/lib/index.ts";
 
 type RuleSpec = { readonly name?: string; readonly backendRefs?: readonly BackendRef[] };
 

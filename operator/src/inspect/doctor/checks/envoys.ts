@@ -1,6 +1,6 @@
 import { kinds } from "@gatewright/crd-types";
 import type { XMesh } from "@gatewright/crd-types/gateway-x/v1alpha1";
-import { oldestEnvoy } from "../../../core/lib/index.ts";
+import { oldestEnvoy } from "../../../core/envoy-facts/index.ts";
 import { type BehindReason, type EnvoyFaults, envoyFaultsIn } from "../../../gatewayapi/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
-import { controllerAnnotation } from "../../../core/lib/index.ts";
+import { controllerAnnotation } from "../../../core/kubernetes-facts/index.ts";
 import { createClusterFacts } from "../cluster-facts.ts";
 import { createClusterReader } from "../reader.ts";
 import { checkGuards } from "./guards.ts";

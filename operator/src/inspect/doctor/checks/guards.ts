@@ -1,6 +1,7 @@
 import { kinds } from "@gatewright/crd-types";
 import type { ConfigMap } from "@gatewright/crd-types/core/v1";
-import { controllerAnnotation, fieldsOf, ownLabels, parseJson, textOf } from "../../../core/lib/index.ts";
+import { controllerAnnotation, ownLabels } from "../../../core/kubernetes-facts/index.ts";
+import { fieldsOf, parseJson, textOf } from "../../../core/lib/index.ts";
 import { prunedFieldsOf } from "../../../core/store/index.ts";
 import { describePruned, parseHolds, prunedAdvice, removedGuardsAnnotation } from "../../../gatewayapi/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";

@@ -1,7 +1,8 @@
 // Checks of `doctor`: the operator's Deployment must have ready replicas, and one of them must hold the leader's Lease.
 import { kinds } from "@gatewright/crd-types";
 import type { Lease } from "@gatewright/crd-types/coordination/v1";
-import { controllerAnnotation, counted } from "../../../core/lib/index.ts";
+import { controllerAnnotation } from "../../../core/kubernetes-facts/index.ts";
+import { counted } from "../../../core/lib/index.ts";
 import { type ClusterFacts, type DoctorCheck, readServedGateways } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";
 import { type DoctorResult, error, ok, warning } from "../result.ts";

@@ -1,6 +1,6 @@
 import { kinds } from "@gatewright/crd-types";
 import type { Pod, Service } from "@gatewright/crd-types/core/v1";
-import { ownLabels, selectorMismatch } from "../../../core/lib/index.ts";
+import { ownLabels, selectorMismatch } from "../../../core/kubernetes-facts/index.ts";
 import { storeKeyOf } from "../../../core/store/index.ts";
 import type { DoctorCheck } from "../cluster-facts.ts";
 import { resourcePathOf } from "../reader.ts";

@@ -10,7 +10,8 @@ import {
 import { makeSigningKey } from "../../../../../test/support/key-provider.ts";
 import { bareManifest } from "../../../../../test/support/manifest.ts";
 import { createFakeApiServer } from "../../../cluster/kubernetes/testing/index.ts";
-import { fieldAt, fieldsOf, mergePatch } from "../../../core/lib/index.ts";
+import { fieldAt, fieldsOf } from "../../../core/lib/index.ts";
+import { mergePatch } from "../../../core/kubernetes-facts/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";
 import { savedNamePrefix, splitText } from "../../../stored/index.ts";
 import { createClusterFacts } from "../cluster-facts.ts";

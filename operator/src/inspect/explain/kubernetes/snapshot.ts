@@ -8,7 +8,8 @@ import {
   resourcePath,
   type ResourcePath,
 } from "../../../cluster/kubernetes/index.ts";
-import { fieldOf, type Fields, fieldsOf, listOf, ownLabels, silentLogger, textOf } from "../../../core/lib/index.ts";
+import { fieldOf, type Fields, fieldsOf, listOf, silentLogger, textOf } from "../../../core/lib/index.ts";
+import { ownLabels } from "../../../core/kubernetes-facts/index.ts";
 import { readClusterObject } from "../../../cluster/source/kubernetes/index.ts";
 import { type Change, isStoredKind, podLabelsOf, type StoredKind, storedKinds } from "../../../core/store/index.ts";
 import { namespaceOf } from "../context.ts";

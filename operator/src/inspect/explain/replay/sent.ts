@@ -19,7 +19,7 @@ import type {
   HttpFilter,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { virtualHostName } from "../../../core/ir/index.ts";
-import type { ResourceType } from "../../../core/lib/index.ts";
+import type { ResourceType } from "../../../core/envoy-facts/index.ts";
 import { CannotSay, withKnownFields } from "../../../core/replay/index.ts";
 
 /** Looks up an encoded resource. The simulation reads nothing else. */

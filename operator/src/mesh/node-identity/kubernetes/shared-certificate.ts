@@ -4,8 +4,8 @@ import { type OperatorIdentity, proxyRenewalPeriod, type SecretData } from "../.
 import { nodesConfiguration } from "../../../core/ir/index.ts";
 import { apiFailure, type ApiServer, isSuccess, resourcePath } from "../../../cluster/kubernetes/index.ts";
 import type { LeaderElection } from "../../../cluster/lease/index.ts";
+import { controllerAnnotation } from "../../../core/kubernetes-facts/index.ts";
 import {
-  controllerAnnotation,
   deepEqual,
   isRenewalDue,
   type Logger,

@@ -1,6 +1,7 @@
 // Converts the backends of Ingresses to backendRefs, and their nginx annotations to ServicePolicies and TLS policies.
 import type { ServicePolicySpec } from "@gatewright/crd-types/config/v1";
-import { fieldsOf, listOf, parseDurationMs, textOf } from "../../../core/lib/index.ts";
+import { fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
+import { parseDurationMs } from "../../../core/kubernetes-facts/index.ts";
 import { dig, namespacedName } from "../input/objects.ts";
 import type { IngressBackend } from "../nginx/ingress.ts";
 import { findLocation, statementsAt } from "../nginx/locations.ts";

@@ -1,6 +1,8 @@
 // Converts the canary annotations of ingress-nginx to header matches and weighted backends.
 import type { HTTPBackendRef, HTTPHeaderMatch } from "@gatewright/crd-types/gateway/v1";
-import { deepEqual, escapeRegex, isToken } from "../../../core/lib/index.ts";
+import { deepEqual } from "../../../core/lib/index.ts";
+import { escapeRegex } from "../../../core/regex/index.ts";
+import { isToken } from "../../../core/envoy-facts/index.ts";
 import { namespacedName } from "../input/objects.ts";
 import type { IngressBackend } from "../nginx/ingress.ts";
 import { re2GroupCount, toFullMatchRegex } from "../nginx/patterns.ts";

@@ -1,6 +1,6 @@
 // Converts request headers whose whole value is a variable of ingress-nginx's GeoIP2 module.
 import type { GeoIP, GeoIPPolicy } from "@gatewright/crd-types/config/v1";
-import { type DatabaseKind, databaseKinds } from "../../../core/lib/index.ts";
+import { type DatabaseKind, databaseKinds } from "../../../core/envoy-facts/index.ts";
 import { typedForms } from "../../../filters/index.ts";
 import { isConfigEnabled } from "../nginx/controller.ts";
 import { statementsAt } from "../nginx/locations.ts";

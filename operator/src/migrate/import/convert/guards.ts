@@ -1,6 +1,6 @@
 // Converts the basic, external and client certificate authentication of ingress-nginx. A location whose guard (a
 // setting that refuses requests) cannot be imported fails closed: it returns 403.
-import { normalizeHtpasswd } from "../../../core/lib/index.ts";
+import { normalizeHtpasswd } from "../../../core/envoy-facts/index.ts";
 import { dataOf, namespacedName } from "../input/objects.ts";
 import { isConfigEnabled, realIpRanges } from "../nginx/controller.ts";
 import { addressRulesAt, skipsAuthentication, statementsAt } from "../nginx/locations.ts";

@@ -1,7 +1,7 @@
 // Converts the request and response headers that ingress-nginx sets. Literal values use the filters of the Gateway API,
 // and values with variables share one HTTPFilter.
 import { clientVerificationMode } from "../nginx/settings.ts";
-import { isFramingHeader } from "../../../core/lib/index.ts";
+import { isFramingHeader } from "../../../core/envoy-facts/index.ts";
 import { hstsOf, isConfigEnabled } from "../nginx/controller.ts";
 import { type HttpScheme, skipsAuthentication, statementsAt } from "../nginx/locations.ts";
 import { oldestWithAnnotation } from "../nginx/servers.ts";

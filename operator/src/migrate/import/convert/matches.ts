@@ -1,6 +1,6 @@
 // Converts locations to path matches. nginx and the Gateway API try matches in different orders, so the matches are
 // shaped to make both select the same rule.
-import { escapeRegex } from "../../../core/lib/index.ts";
+import { escapeRegex } from "../../../core/regex/index.ts";
 import { isLocationGuarded, locationRegex } from "../nginx/locations.ts";
 import { literalPathPrefix, re2GroupCount, toFullMatchRegex } from "../nginx/patterns.ts";
 import { blockLocation, type LocationScope, noteSubject } from "./scope.ts";

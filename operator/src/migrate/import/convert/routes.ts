@@ -1,7 +1,7 @@
 // Packs the rules that were converted from an nginx host into HTTPRoutes: one for each Ingress and listener, and more
 // if a route reaches the API's limits.
 import type { HTTPRouteMatch, HTTPRouteRule, ParentReference } from "@gatewright/crd-types/gateway/v1";
-import { escapeRegex } from "../../../core/lib/index.ts";
+import { escapeRegex } from "../../../core/regex/index.ts";
 import { readObjects } from "../../../cluster/source/index.ts";
 import { namespacedName } from "../input/objects.ts";
 import { isConfigEnabled } from "../nginx/controller.ts";

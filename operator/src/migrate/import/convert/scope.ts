@@ -1,7 +1,7 @@
 // The state that all steps of converting ingress-nginx share, and how they report a setting in the import's notes.
 import type { HTTPFilterSpec, LoggedRoute } from "@gatewright/crd-types/config/v1";
 import type { HTTPRouteFilter, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
-import type { DatabaseKind } from "../../../core/lib/index.ts";
+import type { DatabaseKind } from "../../../core/envoy-facts/index.ts";
 import type { Channel } from "../../../inspect/check/index.ts";
 import { type NginxConfig, type NginxLocation, type NginxServer, oldestWithAnnotation } from "../nginx/servers.ts";
 import {

@@ -1,6 +1,7 @@
 // Converts `authorization` of Envoy Gateway's SecurityPolicy to rbac filters. There, the first matching rule decides.
 // rbac policies have no order, so each excludes the requests of earlier rules with the opposite action.
-import { escapeRegex, parseCidr } from "../../../core/lib/index.ts";
+import { escapeRegex } from "../../../core/regex/index.ts";
+import { parseCidr } from "../../../core/lib/index.ts";
 import { createPolicyFilter, type EnvoyGatewayConversion, opaqueFilterSpec, type PolicyFilter } from "./conversion.ts";
 import { type SpecField, undefinedIfEmpty } from "./field.ts";
 import { authFeatures, headersOverlap, headersReadBy, headersSetBy } from "./guard-headers.ts";

@@ -1,6 +1,7 @@
 // Converts Envoy Gateway's Backends to Services, and its settings for upstream connections to ServicePolicies.
 import { isIP } from "node:net";
-import { deepEqual, type Fields, fieldsOf, listOf, namespaceOf, parseDurationMs } from "../../../core/lib/index.ts";
+import { deepEqual, type Fields, fieldsOf, listOf } from "../../../core/lib/index.ts";
+import { namespaceOf, parseDurationMs } from "../../../core/kubernetes-facts/index.ts";
 import { createManifest, joinObjectName } from "../convert/output.ts";
 import { dig, namespacedName, type SourceObject } from "../input/objects.ts";
 import {

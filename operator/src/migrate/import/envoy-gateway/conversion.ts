@@ -2,7 +2,8 @@
 // questions to the user. `verdicts` tracks the features that cannot be converted.
 import type { Channel } from "../../../inspect/check/index.ts";
 import { readObjects } from "../../../cluster/source/index.ts";
-import { compareText, type Fields, fieldOf, fieldsOf, isFields, parseDurationMs } from "../../../core/lib/index.ts";
+import { compareText, type Fields, fieldOf, fieldsOf, isFields } from "../../../core/lib/index.ts";
+import { parseDurationMs } from "../../../core/kubernetes-facts/index.ts";
 import { validateFilter, validateMeshConfig } from "../../../gatewayapi/index.ts";
 import { checkExtension } from "../../../xds/index.ts";
 import {

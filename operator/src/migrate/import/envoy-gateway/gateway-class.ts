@@ -1,5 +1,6 @@
 // Writes the GatewayClass and MeshConfig for the Gateways imported from Envoy Gateway, with the permissions they need.
-import { compareText, databaseKinds } from "../../../core/lib/index.ts";
+import { compareText } from "../../../core/lib/index.ts";
+import { databaseKinds } from "../../../core/envoy-facts/index.ts";
 import { defaultExtensionFilters } from "../../../filters/index.ts";
 import { describeMaxMind, maxMindDatabase } from "../convert/geoip.ts";
 import { configGroup, createManifest, gatewayFile } from "../convert/output.ts";

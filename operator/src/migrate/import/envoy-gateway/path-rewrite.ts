@@ -1,6 +1,6 @@
 // Envoy Gateway replaces the part of a path that a pattern matches. `pathRewrite` replaces the whole path, by a
 // replacement that begins with a slash.
-import { regexTokens } from "../../../core/lib/index.ts";
+import { regexTokens } from "../../../core/regex/index.ts";
 
 const maxGroups = 9;
 const isQuantifier = (token = ""): boolean => /^[*+?{]/.test(token);

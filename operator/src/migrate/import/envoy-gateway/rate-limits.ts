@@ -1,6 +1,6 @@
 // Converts `rateLimit` of Envoy Gateway's BackendTrafficPolicy. A rule for all requests, or for each client, becomes a
 // typed limit (`localRateLimit` or `globalRateLimit`). Other rules become Envoy's rate limit descriptors.
-import { escapeRegex } from "../../../core/lib/index.ts";
+import { escapeRegex } from "../../../core/regex/index.ts";
 import { defaultRateLimitService } from "../../../gatewayapi/index.ts";
 import { checkExtensionOrder, cidrRange } from "./authorization.ts";
 import { createPolicyFilter, type EnvoyGatewayConversion, opaqueFilterSpec, type PolicyFilter } from "./conversion.ts";

@@ -1,6 +1,7 @@
 // Converts the timeouts and retries of Envoy Gateway's BackendTrafficPolicies to `routeDefaults` of a Gateway's
 // MeshConfig. The import does not edit rules for them.
-import { type Fields, parseDurationMs } from "../../../core/lib/index.ts";
+import type { Fields } from "../../../core/lib/index.ts";
+import { parseDurationMs } from "../../../core/kubernetes-facts/index.ts";
 import { namespacedName, type SourceObject } from "../input/objects.ts";
 import { describeObject } from "./conversion.ts";
 import { type SpecField, specFieldOf, undefinedIfEmpty } from "./field.ts";

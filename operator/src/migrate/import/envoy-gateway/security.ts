@@ -1,6 +1,7 @@
 // Converts Envoy Gateway's SecurityPolicy to HTTPFilters: in the typed form (a short field such as `jwt`) where that
 // does the same, and otherwise in the opaque form (Envoy's own configuration).
-import { escapeRegex, parseDurationMs } from "../../../core/lib/index.ts";
+import { escapeRegex } from "../../../core/regex/index.ts";
+import { parseDurationMs } from "../../../core/kubernetes-facts/index.ts";
 import { claimsKey } from "../../../filters/index.ts";
 import { createManifest, joinObjectName } from "../convert/output.ts";
 import { dataOf, namespacedName } from "../input/objects.ts";

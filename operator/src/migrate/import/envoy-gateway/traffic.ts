@@ -1,6 +1,6 @@
 // Converts the fields of Envoy Gateway's BackendTrafficPolicy, ClientTrafficPolicy and EnvoyExtensionPolicy to
 // HTTPFilters and TrafficExtensions, for `gatewright import`.
-import { parseQuantity } from "../../../core/lib/index.ts";
+import { parseQuantity } from "../../../core/kubernetes-facts/index.ts";
 import { maxFixedBytes } from "../../../filters/index.ts";
 import { createManifest, joinObjectName } from "../convert/output.ts";
 import { convertServerRef } from "./backends.ts";

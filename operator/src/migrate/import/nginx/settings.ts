@@ -1,6 +1,6 @@
 // What the annotations of an Ingress and the controller's ConfigMap mean for its paths.
 // https://kubernetes.github.io/ingress-nginx/user-guide/nginx-configuration/annotations/
-import { escapeRegex } from "../../../core/lib/index.ts";
+import { escapeRegex } from "../../../core/regex/index.ts";
 import { dataOf, namespacedName } from "../input/objects.ts";
 import type { NginxController } from "./controller.ts";
 import type { Ingress } from "./ingress.ts";

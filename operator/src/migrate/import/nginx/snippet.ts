@@ -1,6 +1,7 @@
 // Parses the common directives of ingress-nginx's snippet annotations into statements that the import can convert.
 // Snippets are never run or copied. `mayGuard` marks an unknown directive that may restrict access.
-import { escapeRegex, isFramingHeader, isToken } from "../../../core/lib/index.ts";
+import { escapeRegex } from "../../../core/regex/index.ts";
+import { isFramingHeader, isToken } from "../../../core/envoy-facts/index.ts";
 import { type Directive, parseDirectives } from "./directives.ts";
 import { re2GroupCount } from "./patterns.ts";
 import { headerOfVariable, hostVariables, normalizeCidr, parseBytes, parseCount, schemeVariables } from "./values.ts";

@@ -9,7 +9,7 @@ import {
 } from "node:http2";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import type { Writable } from "node:stream";
-import { isToken } from "../../../core/lib/index.ts";
+import { isToken } from "../../../core/envoy-facts/index.ts";
 import { parseList } from "../nginx/values.ts";
 import { testLogin } from "./proof.ts";
 

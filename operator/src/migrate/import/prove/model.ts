@@ -2,7 +2,8 @@
 // only the Ingresses, never the converted objects.
 import { BlockList, isIP } from "node:net";
 import { posix } from "node:path";
-import { escapeRegex, parseCidr } from "../../../core/lib/index.ts";
+import { escapeRegex } from "../../../core/regex/index.ts";
+import { parseCidr } from "../../../core/lib/index.ts";
 import { namespacedName } from "../input/objects.ts";
 import { hstsOf, isConfigEnabled, type NginxController, realIpRanges, redirectStatusOf } from "../nginx/controller.ts";
 import type { IngressBackend } from "../nginx/ingress.ts";

@@ -1,5 +1,5 @@
 // Derives the probes (test requests) of `import --prove` from the Ingresses, never from the converted objects.
-import { isToken } from "../../../core/lib/index.ts";
+import { isToken } from "../../../core/envoy-facts/index.ts";
 import { isConfigEnabled } from "../nginx/controller.ts";
 import { anyHost } from "../nginx/ingress.ts";
 import { addressRulesAt, findLocation, redirectsToHttps, statementsAt } from "../nginx/locations.ts";

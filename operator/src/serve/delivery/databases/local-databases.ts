@@ -4,13 +4,13 @@ import { mkdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import {
   createFetchStore,
-  type DatabaseKind,
   type FetchJob,
   type Logger,
   messageOf,
   sleep,
   systemClock,
 } from "../../../core/lib/index.ts";
+import type { DatabaseKind } from "../../../core/envoy-facts/index.ts";
 import type { DatabaseOffer } from "../../../modules/index.ts";
 import type { EnvoyDatabases } from "../../relay/index.ts";
 

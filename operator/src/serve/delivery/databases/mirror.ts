@@ -3,7 +3,8 @@
 // `offer`.
 import { chmod } from "node:fs/promises";
 import { gatewayOf } from "../../../core/ir/index.ts";
-import { type DatabaseKind, databaseKinds, fieldsOf, parseJson, textOf } from "../../../core/lib/index.ts";
+import { type DatabaseKind, databaseKinds } from "../../../core/envoy-facts/index.ts";
+import { fieldsOf, parseJson, textOf } from "../../../core/lib/index.ts";
 import {
   downloadToFile,
   expectOk,

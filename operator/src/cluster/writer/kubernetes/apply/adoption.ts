@@ -7,7 +7,8 @@
 // `managedFields` once. An ownerless object that seems unneeded stays: its Gateway may not be restored yet, or it may
 // be a user's copy.
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
-import { type DesiredObject, fieldOf, fieldsOf } from "../../../../core/lib/index.ts";
+import type { DesiredObject } from "../../../../core/kubernetes-facts/index.ts";
+import { fieldOf, fieldsOf } from "../../../../core/lib/index.ts";
 import { fieldManager, gatewayLabel, isAppliedByUs, managedBy, type ManagedObject } from "./object.ts";
 
 /**

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { failure, failureOfEndingNamespace, isRecord, type JsonObject } from "../../../kubernetes/testing/index.ts";
-import type { DesiredObject } from "../../../../core/lib/index.ts";
+import type { DesiredObject } from "../../../../core/kubernetes-facts/index.ts";
 import {
   autoscaler,
   createCluster,

@@ -11,14 +11,8 @@ import {
   resourcePath,
   type WatchedNamespaces,
 } from "../../../kubernetes/index.ts";
-import {
-  type Clock,
-  createRevertBackoff,
-  deepEqual,
-  type DesiredObject,
-  type Logger,
-  systemClock,
-} from "../../../../core/lib/index.ts";
+import { type Clock, deepEqual, type Logger, systemClock } from "../../../../core/lib/index.ts";
+import { createRevertBackoff, type DesiredObject } from "../../../../core/kubernetes-facts/index.ts";
 import { isOrphanOf, managedFieldsPatch } from "./adoption.ts";
 import { driftedPaths } from "./drift.ts";
 import {

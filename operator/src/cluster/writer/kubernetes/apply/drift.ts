@@ -1,4 +1,4 @@
-import { parseQuantity } from "../../../../core/lib/index.ts";
+import { parseQuantity } from "../../../../core/kubernetes-facts/index.ts";
 
 /**
  * Returns the paths at which an object lacks a desired value or has another one. Additional fields are ignored. List

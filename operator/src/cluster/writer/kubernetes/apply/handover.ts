@@ -1,4 +1,5 @@
-import { type DesiredObject, fieldOf } from "../../../../core/lib/index.ts";
+import type { DesiredObject } from "../../../../core/kubernetes-facts/index.ts";
+import { fieldOf } from "../../../../core/lib/index.ts";
 import { isWorkloadKind, type Workload } from "../observed/workload.ts";
 
 /**

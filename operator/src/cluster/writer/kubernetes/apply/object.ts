@@ -2,7 +2,8 @@
 import { createHash } from "node:crypto";
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import { resourcePath } from "../../../kubernetes/index.ts";
-import { compareText, controllerAnnotation, type DesiredObject, fieldOf } from "../../../../core/lib/index.ts";
+import { compareText, fieldOf } from "../../../../core/lib/index.ts";
+import { controllerAnnotation, type DesiredObject } from "../../../../core/kubernetes-facts/index.ts";
 
 /** A kind of object that we create. */
 export type ManagedObjectKind = {

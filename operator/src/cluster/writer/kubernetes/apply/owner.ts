@@ -1,6 +1,7 @@
 import type { ObjectMeta } from "@gatewright/crd-types/meta/v1";
 import { type ApiServer, resourcePath } from "../../../kubernetes/index.ts";
-import { type DesiredObject, fieldOf } from "../../../../core/lib/index.ts";
+import type { DesiredObject } from "../../../../core/kubernetes-facts/index.ts";
+import { fieldOf } from "../../../../core/lib/index.ts";
 import { classifyResponse, type RequestResult } from "../status/outcome.ts";
 
 /** Whether the Gateway that owns an object still exists. */

@@ -1,4 +1,4 @@
-import type { DesiredObject } from "../../../../core/lib/index.ts";
+import type { DesiredObject } from "../../../../core/kubernetes-facts/index.ts";
 import type { RequestResult } from "../status/outcome.ts";
 
 /** The result of applying or deleting one Kubernetes object of a Gateway's proxies. */

@@ -2,7 +2,8 @@
 import type { DaemonSet, Deployment } from "@gatewright/crd-types/apps/v1";
 import type { Pod, PodSpec, Secret, Service } from "@gatewright/crd-types/core/v1";
 import { isOlderVersion, type ObjectEvent, type RawObject } from "../../../kubernetes/index.ts";
-import { compareText, deepEqual, selectorMismatch } from "../../../../core/lib/index.ts";
+import { compareText, deepEqual } from "../../../../core/lib/index.ts";
+import { selectorMismatch } from "../../../../core/kubernetes-facts/index.ts";
 import {
   creatingController,
   gatewayLabel,

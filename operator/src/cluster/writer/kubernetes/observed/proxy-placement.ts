@@ -1,7 +1,7 @@
 // Derives a Gateway's placement from its Services, pods and nodes: its addresses, and where its Envoys bind.
 import { isIP } from "node:net";
 import type { Service } from "@gatewright/crd-types/core/v1";
-import { awsProblemsOf } from "../../../../core/lib/index.ts";
+import { awsProblemsOf } from "../../../../core/kubernetes-facts/index.ts";
 import type { PlacedAddress, Placement } from "../../../../gatewayapi/index.ts";
 import type { ReadyPod } from "./proxy-parts.ts";
 

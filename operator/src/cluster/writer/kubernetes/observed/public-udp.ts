@@ -1,6 +1,6 @@
 import type { Service } from "@gatewright/crd-types/core/v1";
 import type { PublicUdp } from "../../../../gatewayapi/index.ts";
-import { awsUdpProblem, http3RefusedAnnotation } from "../../../../core/lib/index.ts";
+import { awsUdpProblem, http3RefusedAnnotation } from "../../../../core/kubernetes-facts/index.ts";
 
 const loadBalancerHostsOf = ({ status }: Service): readonly string[] =>
   (status?.loadBalancer?.ingress ?? []).flatMap(({ ip = "", hostname = "" }) => ip || hostname || []);

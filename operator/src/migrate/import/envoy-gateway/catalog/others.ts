@@ -1,7 +1,8 @@
 // What the import does with each field of Envoy Gateway's EnvoyProxy, HTTPRouteFilter and Backend. In paths, `{a,b}` is
 // either, `[]` each item, `.*` all below, and `=x|y` these values. A catalog's regex selects its guards: top-level
 // fields for which `failClosedOrDrop` makes the targets return 403. It drops any other top-level field as a whole.
-import { listOf, parseDurationMs } from "../../../../core/lib/index.ts";
+import { listOf } from "../../../../core/lib/index.ts";
+import { parseDurationMs } from "../../../../core/kubernetes-facts/index.ts";
 import { dig } from "../../input/objects.ts";
 import type { SpecField } from "../field.ts";
 import {

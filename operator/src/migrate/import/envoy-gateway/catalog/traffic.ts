@@ -1,7 +1,7 @@
 // What the import does with each field of Envoy Gateway's BackendTrafficPolicy and ClientTrafficPolicy. In paths,
 // `{a,b}` is either, `[]` each item, `.*` all below, and `=x|y` these values. A catalog's regex selects its guards:
 // top-level fields for which `failClosedOrDrop` makes the targets return 403. It drops any other one as a whole.
-import { parseDurationMs, parseQuantity } from "../../../../core/lib/index.ts";
+import { parseDurationMs, parseQuantity } from "../../../../core/kubernetes-facts/index.ts";
 import { type SpecField, specFieldOf } from "../field.ts";
 import {
   createFieldCatalog,

@@ -10,7 +10,8 @@ import {
   isRecord,
   type JsonObject,
 } from "../../../../kubernetes/testing/index.ts";
-import { type DesiredObject, silentLogger } from "../../../../../core/lib/index.ts";
+import type { DesiredObject } from "../../../../../core/kubernetes-facts/index.ts";
+import { silentLogger } from "../../../../../core/lib/index.ts";
 import { type Applier, createApplier } from "../applier.ts";
 import type { ManagedObjectKind } from "../object.ts";
 

@@ -1,4 +1,4 @@
-import { backoffDelay } from "./retry.ts";
+import { backoffDelay } from "../lib/index.ts";
 
 /** How long to wait before reverting a change that we have already reverted before. */
 const delays = { firstMs: 1_000, maxMs: 300_000 };

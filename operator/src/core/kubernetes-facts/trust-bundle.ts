@@ -1,7 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { x509ExtensionsOf } from "./certificates.ts";
-import { derElements } from "./der.ts";
-import { parsePem } from "./pem.ts";
+import { derElements, parsePem, x509ExtensionsOf } from "../lib/index.ts";
 
 export type ParsedTrustBundle =
   | { readonly kind: "certificates"; readonly certificates: readonly X509Certificate[] }

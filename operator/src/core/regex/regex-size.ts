@@ -1,6 +1,6 @@
 // A short regex can compile to a huge program, since RE2 expands each counted repetition. These functions read only the
 // text, in linear time and even if it is invalid, so they can estimate the size before compiling.
-import { sumOf } from "./lists.ts";
+import { sumOf } from "../lib/index.ts";
 
 /** A quotation, an escape, a character class, the start of a group, a counted repetition, or a single character. */
 const token =

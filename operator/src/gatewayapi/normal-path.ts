@@ -1,4 +1,4 @@
-import { mapPercentEscapes } from "./regex-text.ts";
+import { mapPercentEscapes } from "../core/regex/index.ts";
 
 /**
  * The normal form for comparing paths: unreserved characters are decoded, and hexadecimal digits are in upper case.

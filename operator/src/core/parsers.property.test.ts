@@ -1,16 +1,16 @@
 // Any text in an object is parsed or rejected, in time proportional to its length.
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { damaged, fuzz, patternTokens, repeated, textOf } from "../../../../test/support/fuzz.ts";
-import { makeCertificate } from "../../../../test/support/certificates.ts";
-import { derElements } from "./der.ts";
-import { parsePem } from "./pem.ts";
-import { printable, printableLines } from "./printable.ts";
-import { parseQuantity } from "./quantity.ts";
-import { embedRegex, mapPercentEscapes } from "./regex-text.ts";
-import { parseRegex } from "./regex.ts";
-import { formatProblem } from "./substitution.ts";
-import { readTrustBundle } from "./trust-bundle.ts";
+import { damaged, fuzz, patternTokens, repeated, textOf } from "../../../test/support/fuzz.ts";
+import { makeCertificate } from "../../../test/support/certificates.ts";
+import { derElements } from "./lib/der.ts";
+import { parsePem } from "./lib/pem.ts";
+import { printable, printableLines } from "./lib/printable.ts";
+import { parseQuantity } from "./kubernetes-facts/quantity.ts";
+import { embedRegex, mapPercentEscapes } from "./regex/regex-text.ts";
+import { parseRegex } from "./regex/regex.ts";
+import { formatProblem } from "./envoy-facts/substitution.ts";
+import { readTrustBundle } from "./kubernetes-facts/trust-bundle.ts";
 
 const { certificate } = makeCertificate({ dnsNames: ["ca"], authority: true });
 

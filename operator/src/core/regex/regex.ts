@@ -1,5 +1,5 @@
 import { RE2JS } from "re2js";
-import { messageOf } from "./text.ts";
+import { messageOf } from "../lib/index.ts";
 import { maxCompiledSteps, regexSteps } from "./regex-size.ts";
 import { regexTokens } from "./regex-text.ts";
 

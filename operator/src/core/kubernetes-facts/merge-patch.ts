@@ -1,6 +1,6 @@
 // Applies JSON merge patches and Kubernetes' strategic merge patches:
 // https://kubernetes.io/docs/tasks/manage-kubernetes-objects/update-api-object-kubectl-patch/
-import { fieldOf, fieldsOf, isFields, listOf } from "./fields.ts";
+import { fieldOf, fieldsOf, isFields, listOf } from "../lib/index.ts";
 
 /** Returns the fields that identify the items of a list, by the list's name. A list without such fields is replaced. */
 export type ListKeys = (list: string) => readonly string[] | undefined;

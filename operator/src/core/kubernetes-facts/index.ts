@@ -1,0 +1,11 @@
+export { awsProblemsOf, awsUdpProblem } from "./aws-balancer.ts";
+export { absoluteName, findClusterDomain } from "./cluster-domain.ts";
+export type { DesiredObject } from "./desired-object.ts";
+export { parseDurationMs } from "./duration.ts";
+export { mergePatch } from "./merge-patch.ts";
+export { isImpossibleKey, namespaceOf, objectKey } from "./object-key.ts";
+export { controllerAnnotation, http3RefusedAnnotation, ownLabels } from "./own-labels.ts";
+export { formatMebibytes, parseQuantity } from "./quantity.ts";
+export { createRevertBackoff } from "./revert-backoff.ts";
+export { selectorMismatch } from "./selector-mismatch.ts";
+export { maxTrustBundleBytes, readTrustBundle } from "./trust-bundle.ts";
