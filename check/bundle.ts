@@ -73,7 +73,7 @@ writeFileSync(
 );
 
 // The package loads the bundle at the first call, so that a cdk8s app that has switched its checks off never does.
-const functions = ["checkObjects", "translateObjects", "exposeObjects", "diffObjects"];
+const functions = ["analyzeObjects", "checkObjects", "translateObjects", "exposeObjects", "diffObjects"];
 const lines = functions.map((name) => `exports.${name} = (...args) => require("./engine.js").${name}(...args);`);
 const head = ['"use strict";', 'Object.defineProperty(exports, "__esModule", { value: true });'];
 writeFileSync(path.join(import.meta.dirname, "dist/index.js"), [...head, ...lines, ""].join("\n"));

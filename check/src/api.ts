@@ -184,6 +184,21 @@ export declare const exposeObjects: (
   options?: CheckOptions & { readonly allowed?: readonly Allowed[] },
 ) => Exposure;
 
+/** The answers of `checkObjects`, `translateObjects` and `exposeObjects`. */
+export type Analysis = {
+  readonly findings: () => readonly Finding[];
+  readonly configuration: () => Configuration;
+  readonly exposure: (
+    options?: Pick<CheckOptions, "accept" | "samples"> & { readonly allowed?: readonly Allowed[] },
+  ) => Exposure;
+};
+
+/**
+ * Answers several questions about the same objects. Each answer is computed on demand, and builds on the work of the
+ * earlier ones, so do not change the objects or the options afterwards.
+ */
+export declare const analyzeObjects: (objects: readonly NamedObject[], options?: CheckOptions) => Analysis;
+
 /** docs/reference/commands/diff.md describes each kind. */
 export type ChangeKind =
   | "lost-guard"

@@ -21,15 +21,20 @@ const stubGatewayNotes = (outside: Iterable<string>): readonly string[] =>
     (key) => `Gateway ${key} is not among the objects, and is assumed to serve ports 80 and 443 without guards.`,
   );
 
+/** Translates the objects for any number of allow-lists. */
+export function reviewObjects(inputObjects: readonly api.NamedObject[], options: review.ReviewOptions) {
+  const { objects, outside } = withOutsideGateways(inputObjects, options.gatewayClass);
+  const version = withoutStubSecret(review.translateVersion(review.readSource(inputsOf(objects), options), options));
+  return { version, outside };
+}
+
 export function exposureOf(
-  inputObjects: readonly api.NamedObject[],
-  options: review.ReviewOptions,
+  reviewed: () => ReturnType<typeof reviewObjects>,
   allowed?: readonly api.Allowed[],
 ): api.Exposure {
   const list = review.parseAllowList(allowed);
   if (list.kind === "invalid") throw new TypeError(`the list of what may be open: ${list.message}`);
-  const { objects, outside } = withOutsideGateways(inputObjects, options.gatewayClass);
-  const version = withoutStubSecret(review.translateVersion(review.readSource(inputsOf(objects), options), options));
+  const { version, outside } = reviewed();
   const found = review.computeExposure(version, Infinity, allowed && list.entries);
   const { lines, partlyGuarded, sharedHosts, notAllowed = [], notes } = found;
   const text = review.exposureAsText({

@@ -1,8 +1,9 @@
 // Warns if a route is also attached to another controller's Gateway, as during a migration, and lacks its guards (auth
 // filters) there. Neither controller applies the other's filters; `check` finds those that only the other has.
-import { checkObjects, exposeObjects, type Finding } from "@gatewright/check";
+import { checkObjects, type Finding } from "@gatewright/check";
 import { findKind } from "@gatewright/crd-types";
 import { entriesIn, listAt, textAt, valueAt } from "./json.ts";
+import { analyzeOnce } from "./last-check.ts";
 import { isTargetOf, type SharedRoute } from "./other-controllers.ts";
 import { idOf, type Input, type Rendered } from "./rendered.ts";
 
@@ -11,7 +12,9 @@ const rule = "shared-route";
 /** The objects must be valid. */
 export function gapsOfSharedRoutes(shared: readonly SharedRoute[], input: Input): readonly Finding[] {
   if (shared.length === 0) return [];
-  const guarded = exposeObjects(input.rendered, input.options).lines.filter(({ access }) => access === "guarded");
+  const guarded = analyzeOnce(input.rendered, input.options)
+    .exposure()
+    .lines.filter(({ access }) => access === "guarded");
   const otherGuards = guardsOfOthers(input);
   return shared.flatMap(({ route, others }): readonly Finding[] => {
     const at = { severity: "warning", name: route.name, rule } as const;

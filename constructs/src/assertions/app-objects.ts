@@ -56,9 +56,11 @@ export function describeObject(object: NamedObject): string {
   return own ? ownerOf(own).node.path : `${kind} ${namespace === undefined ? "" : `${namespace}/`}${name}`;
 }
 
-/** The `namespace/name` by which the checks know an object. */
-export function keyOf(origin: Origin, rendered: readonly Rendered[] = []): string {
-  const own = rendered.find((each) => each.name === origin.object?.node.path);
-  const { namespace = "default", name } = own?.object.metadata ?? origin;
-  return `${namespace}/${name}`;
+/** Returns a function that gives the `namespace/name` by which the checks know an object. */
+export function indexKeys(rendered: readonly Rendered[] = []): (origin: Origin) => string {
+  const byPath = new Map<string | undefined, Rendered>(rendered.toReversed().map((each) => [each.name, each]));
+  return (origin) => {
+    const { namespace = "default", name } = byPath.get(origin.object?.node.path)?.object.metadata ?? origin;
+    return `${namespace}/${name}`;
+  };
 }

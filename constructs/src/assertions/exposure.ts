@@ -1,11 +1,12 @@
-import { type Allowed, type Exposure as Answer, exposeObjects } from "@gatewright/check";
+import type { Allowed, Exposure as Answer } from "@gatewright/check";
 import type { IConstruct } from "constructs";
+import { analyzeOnce } from "../last-check.ts";
 import { requireList } from "../options.ts";
 import { isNamedObject } from "../origins.ts";
 import { requireKind } from "../references.ts";
-import type { Rendered } from "../rendered.ts";
 import type { Referable } from "../shapes.ts";
-import { keyOf } from "./app-objects.ts";
+import { whileUnchanged } from "../unchanged.ts";
+import { indexKeys } from "./app-objects.ts";
 import { examineValidApp, withLateValues } from "./valid-app.ts";
 
 const routeKinds = ["HTTPRoute", "GRPCRoute", "TCPRoute", "TLSRoute", "UDPRoute"] as const;
@@ -14,9 +15,9 @@ type Route = Referable<(typeof routeKinds)[number]>;
 
 const isRoute = (entry: Allowed | Route): entry is Route => isNamedObject(entry);
 
-function entryForRoute(route: Route, rendered: readonly Rendered[]): Allowed {
+function entryForRoute(route: Route, keyOf: ReturnType<typeof indexKeys>): Allowed {
   const origin = requireKind("expectOnlyOpen", route, routeKinds);
-  return { route: `${origin.kind} ${keyOf(origin, rendered)}` };
+  return { route: `${origin.kind} ${keyOf(origin)}` };
 }
 
 /**
@@ -35,14 +36,19 @@ export class Exposure {
    * errors in that cluster.
    */
   static of(scope: IConstruct): Exposure {
-    const examination = examineValidApp("Exposure.of", scope);
-    const { rendered, options } = examination.unsettled;
-    const ask: Exposure["ask"] = (allowed) => {
-      const entries = allowed?.map((each) => (isRoute(each) ? entryForRoute(each, rendered) : each));
-      const answer = exposeObjects(rendered, { ...options, ...(entries && { allowed: entries }) });
-      return { ...answer, text: withLateValues(answer.text, examination) };
-    };
-    return new Exposure(ask, examination.assumptions());
+    return whileUnchanged(() => {
+      const examination = examineValidApp("Exposure.of", scope);
+      const { rendered, options } = examination.unsettled;
+      const { accept = [], samples = {}, ...checkOptions } = options;
+      const analysis = analyzeOnce(rendered, checkOptions);
+      const keyOf = indexKeys(rendered);
+      const ask: Exposure["ask"] = (allowed) => {
+        const entries = allowed?.map((each) => (isRoute(each) ? entryForRoute(each, keyOf) : each));
+        const answer = analysis.exposure({ accept, samples, ...(entries && { allowed: entries }) });
+        return { ...answer, text: withLateValues(answer.text, examination) };
+      };
+      return new Exposure(ask, examination.assumptions());
+    });
   }
 
   /** One line for each class of requests, with its `url`, `rule`, `backends` and `guards`. */

@@ -1,13 +1,15 @@
-import { type Configuration, type Request, translateObjects } from "@gatewright/check";
+import type { Configuration, Request } from "@gatewright/check";
 import { formatPlaceholder, usesIn } from "@gatewright/crd-types/internal";
 import type { IConstruct } from "constructs";
 import type { Examination } from "../examine.ts";
+import { analyzeOnce } from "../last-check.ts";
 import { knownOptions } from "../options.ts";
 import { requireKind } from "../references.ts";
 import { render } from "../rendered.ts";
 import { objectsIn } from "../settings.ts";
 import type { Referable } from "../shapes.ts";
-import { type AppObjects, indexObjects, keyOf } from "./app-objects.ts";
+import { whileUnchanged } from "../unchanged.ts";
+import { type AppObjects, indexKeys, indexObjects } from "./app-objects.ts";
 import { RoutedRequest } from "./routed-request.ts";
 import { examineValidApp, withLateValues } from "./valid-app.ts";
 
@@ -38,12 +40,19 @@ export class Routing {
    * errors in that cluster that would fail its synthesis.
    */
   static of(scope: IConstruct): Routing {
-    const examination = examineValidApp("Routing.of", scope);
-    const { cluster, rendered, options } = examination;
-    const snapshot = () => JSON.stringify(objectsIn(scope.node.root).map(render));
-    const first = snapshot();
-    const objects = indexObjects(cluster.objects, rendered);
-    return new Routing(translateObjects(rendered, options), objects, () => snapshot() !== first, examination);
+    return whileUnchanged(() => {
+      const examination = examineValidApp("Routing.of", scope);
+      const { cluster, rendered, options } = examination;
+      const snapshot = () => JSON.stringify(objectsIn(scope.node.root).map(render));
+      const first = snapshot();
+      const objects = indexObjects(cluster.objects, rendered);
+      return new Routing(
+        analyzeOnce(rendered, options).configuration(),
+        objects,
+        () => snapshot() !== first,
+        examination,
+      );
+    });
   }
 
   /** The assumptions that were made where the app and its surroundings give no information. */
@@ -77,7 +86,7 @@ export class Routing {
     const chosen = gateway && requireKind("Routing.request: gateway", gateway, ["Gateway"]);
     const outcome = this.configuration.request({
       ...request,
-      ...(chosen && { gateway: keyOf(chosen, this.examination?.rendered) }),
+      ...(chosen && { gateway: indexKeys(this.examination?.rendered)(chosen) }),
       url,
     });
     const title = [request.grpc ?? request.method ?? (/^http/i.test(url) ? "GET" : []), url].flat().join(" ");

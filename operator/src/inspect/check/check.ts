@@ -19,7 +19,7 @@ import { reportDanglingReferences } from "./dangling-references.ts";
 import { checkForeignPolicies } from "./foreign-policies.ts";
 import { withEachCauseOnce } from "./causes.ts";
 import { secretGeneratedBy, secretsIssuedFor } from "./generated-secrets.ts";
-import { type Input, readInputs } from "./read.ts";
+import { type Input, readInputs, type ReadOptions } from "./read.ts";
 import { createFindingReporter } from "./reporter.ts";
 import { createFindingCollector } from "./collector.ts";
 import { memoryProblem } from "../../cluster/source/index.ts";
@@ -80,8 +80,10 @@ export async function checkWithEnvoy(
  * Translates the objects in these files, so that requests can be followed through them. Stubs take the place of missing
  * objects, and modules are assumed to load. Throws if the files are too large, or if a step fails.
  */
-export function translateInputs(inputs: readonly Input[], options: CheckOptions) {
-  const { result, rendered: translationRun, written } = runChecks(inputs, options, true);
+export const translateInputs = (inputs: readonly Input[], options: CheckOptions & ReadOptions) =>
+  translationOf(runChecks(inputs, options, true));
+
+export function translationOf({ result, rendered: translationRun, written }: CheckRun) {
   if (translationRun === undefined)
     throw new RangeError(result().findings.find(({ rule }) => rule === "file")?.message);
   const { findings, objects } = result();
@@ -92,14 +94,16 @@ export function translateInputs(inputs: readonly Input[], options: CheckOptions)
   return { translated, objects, fileOf: (kind: string, key: string) => written.get(`${kind} ${key}`)?.document.file };
 }
 
-function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModules = false) {
+export type CheckRun = ReturnType<typeof runChecks>;
+
+export function runChecks(inputs: readonly Input[], options: CheckOptions & ReadOptions, assumesModules = false) {
   const { controllerName, gatewayClass, rootNamespace, nowMs, isComplete } = options;
   const clusterKinds = {
     ...createClusterKinds(options.channel, options.kubernetesMinor),
     hasOverlay: options.hasOverlay === true,
   };
   const collector = createFindingCollector();
-  const { objects, changes, written, passedOver, skipped, foreign } = readInputs(
+  const { objects, changes, written, faultless, passedOver, skipped, foreign } = readInputs(
     inputs,
     clusterKinds,
     collector,
@@ -127,7 +131,7 @@ function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModul
     const [first, ...others] = inputs.map(({ name }) => name);
     const file = others.length === 0 && first !== undefined ? first : `${inputs.length} files`;
     collector.add({ ...unlocatedError, file, rule: "file", message: limitExceeded });
-    return { result, written };
+    return { result, written, faultless };
   }
   const mayHaveMeshConfig = !isComplete && !hasClassMeshConfig(changes, controllerName);
   const reporter = createFindingReporter({
@@ -176,7 +180,7 @@ function runChecks(inputs: readonly Input[], options: CheckOptions, assumesModul
   const translationRun = { changes: [...allObjects, ...stubs], translated, translate, reporter };
   for (const finding of checkForeignPolicies({ foreign, objects }, translated, assumed.names)) collector.add(finding);
   reportDanglingReferences(presentObjects, { reporter, controllerName, isComplete });
-  return { result, written, rendered: translationRun };
+  return { result, written, faultless, rendered: translationRun };
 }
 
 /** A Gateway of an unknown class whose parameters are no MeshConfig belongs to another controller, which reads them. */

@@ -1,5 +1,6 @@
 export { compareWithCluster } from "./compare.ts";
 export { check, checkWithEnvoy, type CheckOptions, type CheckResult, translateInputs } from "./check.ts";
+export { createSharedRuns, type EarlierWork } from "./shared-runs.ts";
 export { closedBypassesOf } from "./closed-bypasses.ts";
 export { type Finding, sortAndDeduplicate } from "./finding.ts";
 export { formatCheckSummary, formatFindings, type OutputFormat, outputFormats } from "./formats/index.ts";
@@ -9,7 +10,7 @@ export { withRenderedText } from "./rendered.ts";
 export { secretGeneratedBy } from "./generated-secrets.ts";
 export { checkRunning, type ServedFiles } from "./running.ts";
 export { createDocument, parseFieldPath } from "./documents.ts";
-export { type Input, objectsInDocument } from "./read.ts";
+export { type Input, objectsInDocument, type ReadOptions } from "./read.ts";
 export { type Channel, channels } from "./cluster-kinds.ts";
 export { assumeMissingParents } from "./assumed.ts";
 export { type Manifests, readManifests } from "./manifests.ts";

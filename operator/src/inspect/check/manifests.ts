@@ -1,8 +1,7 @@
 import type { Change } from "../../core/store/index.ts";
-import type { PlaceholderValues } from "./as-applied.ts";
 import { parseFieldPath } from "./documents.ts";
 import type { Finding } from "./finding.ts";
-import { type Input, type ReadObjects, readInputs } from "./read.ts";
+import { type Input, type ReadObjects, type ReadOptions, readInputs } from "./read.ts";
 import { createAnyChannelKinds } from "./cluster-kinds.ts";
 import { createFindingCollector } from "./collector.ts";
 
@@ -18,9 +17,9 @@ export type Manifests = Pick<ReadObjects, "objects" | "written"> & {
   readonly place: (kind: string, key: string, field?: string) => string | undefined;
 };
 
-export function readManifests(inputs: readonly Input[], placeholders?: PlaceholderValues): Manifests {
+export function readManifests(inputs: readonly Input[], options?: ReadOptions): Manifests {
   const collector = createFindingCollector();
-  const { objects, changes, written, foreign } = readInputs(inputs, createAnyChannelKinds(), collector, placeholders);
+  const { objects, changes, written, foreign } = readInputs(inputs, createAnyChannelKinds(), collector, options);
   const inMemory = new Set(inputs.flatMap((input) => ("values" in input ? input.name : [])));
   function place(kind: string, key: string, field = ""): string | undefined {
     const { document, path = [] } = written.get(`${kind} ${key}`) ?? {};

@@ -1,5 +1,6 @@
 // Parses the files of `gatewright check` into objects, and validates each by itself, as the API server would.
 import { dirname } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { groupOf, versionOf } from "@gatewright/crd-types";
 import { formatPath, type Path } from "@gatewright/crd-types/schema";
 import {
@@ -43,6 +44,14 @@ import type { FindingCollector } from "./collector.ts";
 
 export type { Input };
 
+/** What the validation has made of each object in which it found no problem, by `kind key`. */
+type Faultless = ReadonlyMap<string, { readonly value: Fields; readonly result: ReturnType<typeof readObjects> }>;
+
+export type ReadOptions = PlaceholderValues & {
+  /** From an earlier reading whose schemas are at least as strict. Equal objects are not validated again. */
+  readonly faultless?: Faultless | undefined;
+};
+
 export type ReadObjects = {
   /** All objects, including invalid ones. */
   readonly objects: readonly (WrittenObject & ObjectIdentity)[];
@@ -50,6 +59,7 @@ export type ReadObjects = {
   readonly changes: readonly Change[];
   /** The objects of translated kinds, invalid ones included, by `kind key`, such as `HTTPRoute team-a/x`. */
   readonly written: ReadonlyMap<string, WrittenObject & ObjectIdentity>;
+  readonly faultless: Faultless;
   /** The number of objects of unknown kinds. */
   readonly passedOver: number;
   /** The number of files that are not manifests. */
@@ -65,11 +75,11 @@ export function readInputs(
   inputs: readonly Input[],
   clusterKinds: ClusterKinds,
   collector: FindingCollector,
-  placeholders: PlaceholderValues = {},
+  options: ReadOptions = {},
 ): ReadObjects {
   const files = classifyFiles(inputs);
   for (const warning of files.warnings) collector.add(warning);
-  const reader = createReader(files, clusterKinds, collector, placeholders);
+  const reader = createReader(files, clusterKinds, collector, options);
   for (const input of files.manifests) reader.readFile(input);
   return reader.finish();
 }
@@ -80,12 +90,13 @@ function createReader(
   { manifests, skipped, isKustomized }: ClassifiedFiles,
   clusterKinds: ClusterKinds,
   { add: report, isUnderLimit }: FindingCollector,
-  placeholders: PlaceholderValues,
+  { faultless: earlier, ...placeholders }: ReadOptions,
 ) {
   const objects: IdentifiedObject[] = [];
   const crdsByKind = new Map<string, Extract<ParsedCrd, { kind: "definition" }>>();
   const changes: Change[] = [];
   const written = new Map<string, IdentifiedObject>();
+  const faultless = new Map(earlier);
   const firstByIdentity = new Map<string, IdentifiedObject>();
   const foreign: ReadObjects["foreign"][number][] = [];
   const filesFromFolders = new Set(manifests.flatMap(({ name, isFound }) => (isFound ? name : [])));
@@ -215,15 +226,19 @@ function createReader(
 
   function validateStored(object: IdentifiedObject): void {
     const { document, path, value } = object;
-    const { objects: read, problems } = readObjects(value, path, clusterKinds);
+    const key = object.namespace === "" ? object.name : `${object.namespace}/${object.name}`;
+    const name = `${object.kind} ${key}`;
+    const known = earlier?.get(name);
+    const result =
+      known && isDeepStrictEqual(known.value, value) ? known.result : readObjects(value, path, clusterKinds);
+    const { objects: read, problems } = result;
+    if (problems.length === 0) faultless.set(name, { value, result });
     for (const problem of problems) reportAt(document, object, [], problem);
     for (const at of read.length === 0 || clusterKinds.hasOverlay ? [] : overlaidFieldsOf(read[0]?.kind, value)) {
       const message = "the released CRDs have no such field, so a cluster with these rejects the object";
       const problem = { severity: "warning", rule: "overlay", field: formatPath(at), path: at, message } as const;
       reportAt(document, object, path, problem, overlayAdvice);
     }
-    const key = object.namespace === "" ? object.name : `${object.namespace}/${object.name}`;
-    const name = `${object.kind} ${key}`;
     if (written.has(name) || object.isUnrendered) return;
     written.set(name, object);
     // The object exists, and a stub supplies its data.
@@ -276,7 +291,7 @@ function createReader(
       checkDuplicate(object);
       validate(object);
     }
-    return { objects: all, changes, written, passedOver, skipped, foreign };
+    return { objects: all, changes, written, faultless, passedOver, skipped, foreign };
   }
 
   return { readFile, finish };

@@ -28,6 +28,8 @@ export type Translated = Translation & {
 /** A translation to which more objects can be added. */
 export type ExtendableTranslation = Translated & {
   readonly guardMemory: GuardMemory;
+  /** Whether added objects have taken a guard away, so that a translation of all objects at once would differ. */
+  readonly hasLosses: () => boolean;
   readonly add: (changes: readonly Change[]) => void;
 };
 
@@ -114,7 +116,7 @@ export function translateOnce(changes: readonly Change[], options: TranslateOnce
   }
 
   add(changes);
-  return { ...translation, store, settings, xds, guardMemory, add };
+  return { ...translation, store, settings, xds, guardMemory, hasLosses: () => losses.size() > 0, add };
 }
 
 /**

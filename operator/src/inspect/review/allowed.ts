@@ -64,7 +64,21 @@ export function formatAllowListEntry({ url, gateway, pathType, when }: ExposureL
 
 const withRootPath = (url: string): string => (/^https?:\/\/[^/]*$/.test(url) ? `${url}/` : url);
 
-export function entryAllowsLine(
+const routeOf = ({ rule }: ExposureLine) => rule.split(",")[0];
+
+/** The scheme, host and port of a URL. */
+const originOf = (url: string): string => url.split("/", 3).join("/");
+
+/** Returns a function that finds the entries that allow a line. It tries only those for the line's route or origin. */
+export function indexAllowList(entries: readonly AllowListEntry[]): (line: ExposureLine) => readonly AllowListEntry[] {
+  const index = Map.groupBy(entries, ({ route, url }) => route ?? originOf(url ?? ""));
+  return (line) =>
+    [routeOf(line) ?? "", originOf(line.url)]
+      .flatMap((key) => index.get(key) ?? [])
+      .filter((entry) => entryAllowsLine(entry, line));
+}
+
+function entryAllowsLine(
   { url: entryValue, route, gateway, pathType, when = [], backends }: AllowListEntry,
   line: ExposureLine,
 ): boolean {
@@ -73,7 +87,7 @@ export function entryAllowsLine(
   return (
     (entryValue === undefined ||
       (isPattern ? `${line.url}/`.startsWith(url.slice(0, -1)) && !mayMatchOutside(line, url) : line.url === url)) &&
-    (route === undefined || route === line.rule.split(",")[0]) &&
+    (route === undefined || route === routeOf(line)) &&
     (gateway ?? line.gateway) === line.gateway &&
     (pathType ?? line.pathType) === line.pathType &&
     when.every((condition) => line.when.includes(condition)) &&

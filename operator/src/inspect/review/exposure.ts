@@ -10,7 +10,7 @@ import {
   type RequestClass,
   type UndecidedClass,
 } from "../request-classes/index.ts";
-import { type AllowListEntry, entryAllowsLine } from "./allowed.ts";
+import { type AllowListEntry, indexAllowList } from "./allowed.ts";
 import { kindAndKey } from "./assumptions.ts";
 import { assumptionNotes, forbiddenKindGaps, isDetached, unknownEffectGaps } from "./gaps.ts";
 import type { Exposure, ExposureLine } from "./results.ts";
@@ -171,6 +171,9 @@ export function translateVersion(source: ReviewSource, options: ReviewOptions): 
   return version;
 }
 
+/** A version never changes, and a test may hold it against several allow-lists. */
+const entriesOfVersions = new WeakMap<ReviewVersion, readonly ExposureEntry[]>();
+
 /**
  * Returns the exposure report. `allowList` has the requests that may be open. If `isStrict` and several Gateways are
  * served, only its entries that name their Gateway count.
@@ -181,16 +184,15 @@ export function computeExposure(
   allowList?: readonly AllowListEntry[],
   isStrict = false,
 ): Exposure {
-  const served = listExposureEntries(version.configuration);
+  const served = entriesOfVersions.getOrInsertComputed(version, () => listExposureEntries(version.configuration));
   const routes = [...version.objects.values()].filter((each) => routeKeyOf(each) !== "" || each.kind === "Gateway");
   const { gateways } = version.configuration;
   const servedGateways = [...gateways.keys()].filter((key) => gateways.get(key)?.served).length;
   const servesNothing = servedGateways === 0;
   const entriesWithoutGateway =
     servedGateways > 1 ? (allowList ?? []).filter(({ gateway }) => gateway === undefined) : [];
-  const effectiveAllowList = isStrict
-    ? allowList?.filter((entry) => !entriesWithoutGateway.includes(entry))
-    : allowList;
+  const effectiveAllowList =
+    isStrict && servedGateways > 1 ? allowList?.filter(({ gateway }) => gateway !== undefined) : allowList;
   const missingGatewayEffect = isStrict ? "so they allow nothing" : "so a route may move to a public one unnoticed";
   // A route of ours that only a MeshConfig could admit may be unprotected, so it counts as a gap. If nothing is served,
   // our Gateways that are not accepted count as gaps too; otherwise an empty table would pass the check.
@@ -201,12 +203,12 @@ export function computeExposure(
   );
   const unseen = findExposureGaps(version);
   const unguardedEntries = served.filter(isUnguarded);
+  const entriesAllowing = indexAllowList(effectiveAllowList ?? []);
+  const used = new Set(unguardedEntries.flatMap(({ line }) => entriesAllowing(line)));
   const unusedAllowedUrls = (effectiveAllowList ?? [])
-    .filter((entry) => !unguardedEntries.some(({ line }) => entryAllowsLine(entry, line)))
+    .filter((entry) => !used.has(entry))
     .flatMap(({ url, route }) => url ?? route ?? []);
-  const notAllowed = unguardedEntries.filter(
-    ({ line }) => effectiveAllowList?.some((entry) => entryAllowsLine(entry, line)) === false,
-  );
+  const notAllowed = unguardedEntries.filter(({ line }) => entriesAllowing(line).length === 0);
   return {
     ...buildExposureTable(served, maxLines),
     ...(effectiveAllowList && {

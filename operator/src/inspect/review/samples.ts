@@ -53,13 +53,14 @@ function createSourceReader(
   options: ReviewOptions,
 ): (inputs: readonly Input[]) => ReviewSource {
   const { values = {} } = options;
+  const faultless = options.earlierWork?.faultless;
   const sourcesWithoutSamples = new Map(
-    options.samples ? [] : sides.map((inputs) => [inputs, sourceFromInputs(inputs, { values })]),
+    options.samples ? [] : sides.map((inputs) => [inputs, sourceFromInputs(inputs, { values, faultless })]),
   );
   const samples = options.samples ?? chooseSampleValues([...sourcesWithoutSamples.values()], options);
   return (inputs) =>
     (Object.keys(samples).length === 0 && sourcesWithoutSamples.get(inputs)) || {
-      ...sourceFromInputs(inputs, { values, samples }),
+      ...sourceFromInputs(inputs, { values, samples, faultless }),
       samples,
     };
 }

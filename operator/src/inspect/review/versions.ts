@@ -4,7 +4,15 @@ import { memoryProblem } from "../../cluster/source/index.ts";
 import type { Fields } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { type GuardMemory, locateBug } from "../../gatewayapi/index.ts";
-import { type Input, type Manifests, type PlaceholderValues, readManifests, translateOnce } from "../check/index.ts";
+import {
+  type EarlierWork,
+  type Input,
+  type Manifests,
+  type PlaceholderValues,
+  type ReadOptions,
+  readManifests,
+  translateOnce,
+} from "../check/index.ts";
 import { type ObjectFieldRef, withDefaultClass } from "../overview/index.ts";
 import type { Configuration } from "../request-classes/index.ts";
 import { kindAndKey, stubMissingObjects } from "./assumptions.ts";
@@ -26,6 +34,7 @@ export type ReviewOptions = PlaceholderValues & {
   readonly accepted?: readonly string[] | undefined;
   /** If true, the versions are those of different clusters, so none loses the guards that another has. */
   readonly areSeparateClusters?: boolean | undefined;
+  readonly earlierWork?: EarlierWork | undefined;
 };
 
 /** A workload, or data that it reads. It lacks `value` if the user may not read it in the cluster. */
@@ -68,8 +77,8 @@ export type ReviewVersion = ReviewSource & {
   readonly foreignParameters: readonly string[];
 };
 
-export function sourceFromInputs(inputs: readonly Input[], placeholderValues?: PlaceholderValues): ReviewSource {
-  const manifests = readManifests(inputs, placeholderValues);
+export function sourceFromInputs(inputs: readonly Input[], options?: ReadOptions): ReviewSource {
+  const manifests = readManifests(inputs, options);
   const sizeProblem = memoryProblem(manifests.changes);
   if (sizeProblem !== undefined) throw new ReviewError(sizeProblem);
   return { changes: manifests.changes, manifests };
@@ -124,17 +133,21 @@ function createTranslator(sources: readonly ReviewSource[], options: ReviewOptio
       (each) => !withUnknownData.has(kindAndKey(each)) || source.manifests?.written.get(kindAndKey(each))?.unknownData,
     );
     const own = withoutForeignParameters(source.changes, controllerName);
-    const translated = translateOnce([...defaultClass, ...stubsForSource, ...own.changes], {
-      controllerName,
-      rootNamespace,
-      nowMs: Date.now(),
-      absent: [],
-      assumesModules: true,
-      earlier: options.areSeparateClusters ? undefined : earlier?.guardMemory,
-      onBug: (bug) => {
-        throw new ReviewError(locateBug(bug, source.manifests?.place));
-      },
-    });
+    const changes = [...defaultClass, ...stubsForSource, ...own.changes];
+    const known = earlier === undefined ? options.earlierWork?.translationFor(changes) : undefined;
+    const translated =
+      known ??
+      translateOnce(changes, {
+        controllerName,
+        rootNamespace,
+        nowMs: Date.now(),
+        absent: [],
+        assumesModules: true,
+        earlier: options.areSeparateClusters ? undefined : earlier?.guardMemory,
+        onBug: (bug) => {
+          throw new ReviewError(locateBug(bug, source.manifests?.place));
+        },
+      });
     return {
       ...source,
       configuration: { ...translated, isAssumed: (ref: ObjectFieldRef) => assumed.has(kindAndKey(ref)) },
