@@ -30,7 +30,6 @@ function parseRuleId(route = ""): { readonly rule?: string | number } {
 const options: ExplainOptions = {
   // Only a cluster has pods and their EndpointSlices. What cannot be read is assumed to be ready.
   isUnread: (kind) => kind === "EndpointSlice" || kind === "Pod",
-  maxLost: Number.POSITIVE_INFINITY,
 };
 
 export function outcomeOf(
@@ -42,10 +41,14 @@ export function outcomeOf(
   if (!/^[a-z]+:\/\//i.test(url)) throw new TypeError(`${url} is no URL such as https://shop.example.com/cart`);
   const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}`);
   const question = parseQuestion(url, { ...request, headers: lines });
-  const explanation =
-    question.kind === "invalid" ? question : explain(tables, question, { ...options, place: locateObject });
-  if (explanation.kind !== "request")
-    throw new TypeError(`${url}: ${explanation.kind === "invalid" ? explanation.message : "no URL"}`);
+  function explainWith(maxLost: number) {
+    const result =
+      question.kind === "invalid" ? question : explain(tables, question, { ...options, maxLost, place: locateObject });
+    if (result.kind === "request") return result;
+    throw new TypeError(`${url}: ${result.kind === "invalid" ? result.message : "no URL"}`);
+  }
+  const explanation = explainWith(0);
+  let lost: Outcome["lost"] | undefined;
   const { object = "", route, response, backends, path, certainty } = explanation;
   const [status, ...otherStatuses] = new Set((response ? [response] : backends).map((each) => each.status));
   return {
@@ -57,11 +60,14 @@ export function outcomeOf(
     ...(response?.location !== undefined && { location: response.location }),
     ...(path !== undefined && { path }),
     alternatives: explanation.branches.map(({ text }) => text),
-    lost: explanation.lost.map((each) => ({
-      route: parseId(each.object ?? ""),
-      ...parseRuleId(each.route),
-      reason: each.text,
-    })),
-    text: formatExplanation({ ...explanation, lost: [], moreLost: 0, notes: [...explanation.notes, ...notes] }),
+    // This takes a look at every route, and only a failed expectation needs it.
+    get lost() {
+      return (lost ??= explainWith(Infinity).lost.map((each) => ({
+        route: parseId(each.object ?? ""),
+        ...parseRuleId(each.route),
+        reason: each.text,
+      })));
+    },
+    text: formatExplanation({ ...explanation, notes: [...explanation.notes, ...notes] }),
   };
 }

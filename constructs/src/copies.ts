@@ -63,6 +63,9 @@ function applyEdits<Copy extends object>(copy: Copy): { readonly edit: Edit | un
   return { edit: "filled", value: withOriginOf(copy, value) as Copy };
 }
 
+const isAsCopied = (part: unknown): boolean =>
+  !isOption(part) || (applyEdits(part).value === part && Object.values(part).every(isAsCopied));
+
 /**
  * A spec with everything that the app has added to its originals since. Returns the spec itself if there is nothing.
  * Late values stay as they are.
@@ -70,6 +73,7 @@ function applyEdits<Copy extends object>(copy: Copy): { readonly edit: Edit | un
 export function filledIn(spec: unknown): unknown {
   if (!isOption(spec)) return spec;
   const { value } = applyEdits(spec);
+  if (value === spec && Object.values(spec).every(isAsCopied)) return spec;
   const filled = mapParts(value, filledIn);
   return isSame(Object.entries(filled), Object.entries(spec)) ? spec : withOriginOf(spec, filled);
 }

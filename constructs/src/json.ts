@@ -26,10 +26,14 @@ type Part = { readonly field: string; readonly value: unknown };
 
 /** The value at `field`, and all that its lists and object literals contain. */
 export function partsOf(value: unknown, field: string): readonly Part[] {
-  const parts = Array.isArray(value)
-    ? [...value].flatMap((item, index) => partsOf(item, `${field}[${index}]`))
-    : Object.entries(isPlain(value) ? value : {}).flatMap(([key, part]) => partsOf(part, `${field}.${key}`));
-  return [{ field, value }, ...parts];
+  const parts: Part[] = [];
+  function visit(inner: unknown, at: string): void {
+    parts.push({ field: at, value: inner });
+    if (Array.isArray(inner)) for (const [index, item] of inner.entries()) visit(item, `${at}[${index}]`);
+    else if (isPlain(inner)) for (const [key, part] of Object.entries(inner)) visit(part, `${at}.${key}`);
+  }
+  visit(value, field);
+  return parts;
 }
 
 /** Converts a field name to camelCase. Envoy accepts both snake_case and camelCase. */

@@ -122,7 +122,7 @@ const findingKey = (finding: Finding): string => contentOf(finding).replace(/\S+
 /** A Secret or ConfigMap whose data are filled in later is treated as if it were outside of the app. */
 function withoutLateData({ rendered, options }: Input) {
   const late = rendered.filter(({ object }) => hasLateData(object));
-  const others = rendered.filter((each) => !late.includes(each));
+  const others = [...new Set(rendered).difference(new Set(late))];
   const existing = late.map((each) => ({
     ...each.object.metadata,
     kind: each.object.kind,

@@ -6,6 +6,7 @@ import { type Manifest, ownerOf, productOf } from "./origins.ts";
 import { namespaceOf, type Rendered } from "./rendered.ts";
 import type { Use } from "./resolve.ts";
 import { type Cluster, clusterNameOf } from "./settings.ts";
+import { onceWhileUnchanged } from "./unchanged.ts";
 
 /**
  * The objects that the cluster will have although the app does not define them: those that controllers create for the
@@ -25,14 +26,25 @@ export function existingOf({ root, objects, settings }: Cluster, manifests: read
 
 const isProduct = ({ origin }: Use): boolean => origin?.isProduct === true;
 
+/** The objects with their positions, by kind and namespace, and by kind and name. */
+const indexOf = onceWhileUnchanged((objects: readonly ApiObject[]) => {
+  const all = objects.map((object, position) => ({ object, position }));
+  return new Map([
+    ...Map.groupBy(all, ({ object }) => `${object.kind} in ${object.metadata.namespace}`),
+    ...Map.groupBy(all, ({ object }) => `${object.kind} named ${object.name}`),
+  ]);
+});
+
 /** An object of the app that a reference to a missing one probably means. */
 function likelyMeant({ kind, name, namespace, origin }: Use, objects: readonly ApiObject[]): ApiObject | undefined {
-  return objects.find((object) => {
-    if (object.kind !== kind) return false;
+  const isMeant = ({ object }: { readonly object: ApiObject }) => {
     // If the author wrote a different namespace explicitly, that namespace is intended.
     if (object.metadata.namespace !== namespace) return object.name === name && origin?.namespace === undefined;
     return object.name !== name && (ownerOf(object).node.id === name || isTypo(name, object.name));
-  });
+  };
+  const keys = [`${kind} in ${namespace}`, ...(origin?.namespace === undefined ? [`${kind} named ${name}`] : [])];
+  const found = keys.flatMap((key) => indexOf(objects).get(key)?.find(isMeant) ?? []);
+  return found.toSorted((one, other) => one.position - other.position)[0]?.object;
 }
 
 /** Whether one name is the other with a letter left out, or with two neighbouring letters swapped. */

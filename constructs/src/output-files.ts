@@ -1,5 +1,5 @@
 // Finds mistakes in cdk8s's output: files that overwrite each other, and auth filters applied after their targets.
-import { type ApiObject, App, Chart, Names, YamlOutputType } from "cdk8s";
+import { App, Chart, Names, YamlOutputType } from "cdk8s";
 import type { IConstruct } from "constructs";
 import type { ConstructProblem } from "./app-mistakes.ts";
 import { mayGuard } from "./guard-order.ts";
@@ -50,8 +50,9 @@ function guardsInLaterFiles(app: App): readonly ConstructProblem[] {
       }),
     );
   if (apart.length === 0 || app.yamlOutputType === YamlOutputType.FILE_PER_RESOURCE) return [];
+  const isAppliedBefore = orderOfCharts(app);
   return apart
-    .filter(({ filter, target }) => !isAppliedBefore(app, filter, target))
+    .filter(({ filter, target }) => !isAppliedBefore(filter.chart, target.chart))
     .map(({ filter, field, target }) => ({
       construct: filter,
       severity: "warning",
@@ -61,7 +62,8 @@ function guardsInLaterFiles(app: App): readonly ConstructProblem[] {
     }));
 }
 
-function isAppliedBefore(app: App, { chart: first }: ApiObject, { chart: second }: ApiObject): boolean {
+/** Returns a function that says whether one chart is applied before another. */
+function orderOfCharts(app: App): (first: Chart, second: Chart) => boolean {
   // cdk8s derives these dependencies of charts only after it has validated the app.
   const all = app.node.findAll();
   const edges = all
@@ -70,14 +72,18 @@ function isAppliedBefore(app: App, { chart: first }: ApiObject, { chart: second 
       return [...source.node.dependencies, ...nested].map((target) => [Chart.of(source), Chart.of(target)] as const);
     })
     .filter(([from, to]) => from !== to);
+  const edgesFrom = Map.groupBy(edges, ([from]) => from);
+  const places = new Map(all.map((construct, index) => [construct, index]));
   const needs = (chart: Chart, other: Chart) => {
     const needed = new Set([chart]);
-    for (const each of needed) for (const [from, to] of edges) if (from === each) needed.add(to);
+    for (const each of needed) for (const [, to] of edgesFrom.get(each) ?? []) needed.add(to);
     return needed.has(other);
   };
-  if (needs(second, first) || needs(first, second)) return needs(second, first);
-  // With dependencies, cdk8s numbers the files. Without them, kubectl takes the files in the order of their names.
-  if (edges.length > 0 || app.yamlOutputType === YamlOutputType.FILE_PER_APP)
-    return all.indexOf(first) < all.indexOf(second);
-  return Names.toDnsLabel(first) + app.outputFileExtension < Names.toDnsLabel(second) + app.outputFileExtension;
+  return (first, second) => {
+    if (needs(second, first) || needs(first, second)) return needs(second, first);
+    // With dependencies, cdk8s numbers the files. Without them, kubectl takes the files in the order of their names.
+    if (edges.length > 0 || app.yamlOutputType === YamlOutputType.FILE_PER_APP)
+      return (places.get(first) ?? -1) < (places.get(second) ?? -1);
+    return Names.toDnsLabel(first) + app.outputFileExtension < Names.toDnsLabel(second) + app.outputFileExtension;
+  };
 }

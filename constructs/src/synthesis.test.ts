@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { Lazy, Testing } from "cdk8s";
+import { ApiObject, Chart, Lazy, Testing, Yaml } from "cdk8s";
 import * as gw from "./index.ts";
 import { checkOnce } from "./last-check.ts";
-import { chartIn } from "./testing/apps.ts";
+import { chartIn, login, printedBy, serve } from "./testing/apps.ts";
 
 /** How often a synthesis of so many charts reads the spec of one route. */
 function readsWith(charts: number, settings: gw.ClusterSettings | false): number {
@@ -26,6 +26,23 @@ describe("synthesis", () => {
   });
 
   it("reads each spec once for all checks", () => assert.equal(readsWith(2, {}), readsWith(2, false) + 1));
+
+  it("writes each chart as cdk8s writes it by itself", () => {
+    const create = () => {
+      const app = Testing.app();
+      const charts = ["a", "b", "c"].map((name) => chartIn(app, name));
+      for (const [index, chart] of charts.entries()) {
+        const [service, nested] = [serve(chart, "app"), new Chart(chart, "nested")];
+        new gw.HttpFilter(chart, "login", { filter: login, targets: [service] });
+        new ApiObject(nested, "data", { apiVersion: "v1", kind: "ConfigMap" });
+        if (index > 0) charts[0]?.addDependency(service);
+      }
+      return app;
+    };
+    const [whole, apart] = [create(), create()];
+    printedBy(apart);
+    assert.equal(whole.synthYaml(), Yaml.stringify(...apart.charts.flatMap((chart) => chart.toJson())));
+  });
 
   it("checks the same objects once, and changed ones again", () => {
     const named = (name: string) => [{ name: "a", object: { apiVersion: "v1", kind: "Secret", metadata: { name } } }];

@@ -6,7 +6,7 @@ import type { ConstructProblem } from "./app-mistakes.ts";
 import { idOf, type Rendered, render } from "./rendered.ts";
 import { type Cluster, objectsIn } from "./settings.ts";
 import { manifestsIn } from "./surroundings.ts";
-import { isInSynthesis } from "./synthesis.ts";
+import { hasOwnToJson, isInSynthesis } from "./synthesis.ts";
 
 /** The objects that a chart had when it was last written by itself, each as JSON. */
 const outputs = new WeakMap<Chart, ReadonlySet<string>>();
@@ -53,7 +53,7 @@ export const unwrittenObjects = (root: IConstruct): readonly ConstructProblem[] 
 
 /** The objects of a cluster as its charts write them. One that only a chart's `toJson` adds has the chart's path. */
 export function asWritten({ root, objects }: Cluster, own = objects.map(render)): readonly Rendered[] {
-  const hooked = new Set(objects.map(({ chart }) => chart).filter((chart) => chart.toJson !== Chart.prototype.toJson));
+  const hooked = new Set(objects.map(({ chart }) => chart).filter(hasOwnToJson));
   // For these folders, cdk8s asks the objects and not their charts.
   const skipsCharts = root instanceof App && root.yamlOutputType === YamlOutputType.FOLDER_PER_CHART_FILE_PER_RESOURCE;
   if (hooked.size === 0 || skipsCharts) return own;

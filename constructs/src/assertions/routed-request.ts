@@ -77,7 +77,13 @@ export class RoutedRequest {
   private readonly whyLost: (expected: Expected) => readonly string[];
 
   /** @hidden */
-  constructor(title: string, outcome: Outcome, objects: AppObjects, hasAppChanged: () => boolean) {
+  constructor(
+    title: string,
+    outcome: Outcome,
+    { alternatives, text }: Pick<Outcome, "alternatives" | "text">,
+    objects: AppObjects,
+    hasAppChanged: () => boolean,
+  ) {
     this.route = outcome.route && objects.find(outcome.route);
     this.rule = outcome.rule;
     this.destinations = outcome.backends.map(({ port, share, ...id }) => ({
@@ -92,8 +98,8 @@ export class RoutedRequest {
     this.status = outcome.status;
     this.location = outcome.location;
     this.path = outcome.path;
-    this.alternatives = outcome.alternatives;
-    this.explanation = outcome.text;
+    this.alternatives = alternatives;
+    this.explanation = text;
     this.title = title;
     this.requireOwn = (expected) => rejectNamesake(expected, objects);
     this.hasAppChanged = hasAppChanged;

@@ -2,6 +2,7 @@ import { type Change, type ChangeKind, type Diff, diffObjects } from "@gatewrigh
 import type { IConstruct } from "constructs";
 import { examine } from "../examine.ts";
 import { manifestsIn } from "../surroundings.ts";
+import { whileUnchanged } from "../unchanged.ts";
 import { asWritten } from "../written.ts";
 import { withNamesOf } from "./generated-names.ts";
 import { examineValidApp, withLateValues } from "./valid-app.ts";
@@ -40,20 +41,22 @@ export class RoutingDiff {
    * has errors.
    */
   static between(before: IConstruct | readonly object[], after: IConstruct): RoutingDiff {
-    const later = examineValidApp("RoutingDiff.between", after);
-    const { cluster } = isManifests(before) ? later : examineValidApp("RoutingDiff.between", before);
-    const objects = isManifests(before)
-      ? manifestsIn(before).map((object, index) => ({ name: `before[${index}]`, object }))
-      : asWritten(cluster);
-    const earlier = examine(cluster, objects, later.placeholders);
-    const [old, now] = [earlier.unsettled, later.unsettled];
-    const samples = { ...old.options.samples, ...now.options.samples };
-    // An app that only now names its cluster still replaces its earlier version.
-    const names = [cluster.name, later.cluster.name];
-    const areSeparateClusters = !names.includes(undefined) && names[0] !== names[1];
-    const options = { ...now.options, samples, areSeparateClusters };
-    const diff = diffObjects(withNamesOf(later.cluster, cluster, old.rendered), now.rendered, options);
-    return new RoutingDiff({ ...diff, text: withLateValues(diff.text, earlier, later) });
+    return whileUnchanged(() => {
+      const later = examineValidApp("RoutingDiff.between", after);
+      const { cluster } = isManifests(before) ? later : examineValidApp("RoutingDiff.between", before);
+      const objects = isManifests(before)
+        ? manifestsIn(before).map((object, index) => ({ name: `before[${index}]`, object }))
+        : asWritten(cluster);
+      const earlier = examine(cluster, objects, later.placeholders);
+      const [old, now] = [earlier.unsettled, later.unsettled];
+      const samples = { ...old.options.samples, ...now.options.samples };
+      // An app that only now names its cluster still replaces its earlier version.
+      const names = [cluster.name, later.cluster.name];
+      const areSeparateClusters = !names.includes(undefined) && names[0] !== names[1];
+      const options = { ...now.options, samples, areSeparateClusters };
+      const diff = diffObjects(withNamesOf(later.cluster, cluster, old.rendered), now.rendered, options);
+      return new RoutingDiff({ ...diff, text: withLateValues(diff.text, earlier, later) });
+    });
   }
 
   /** The classes of requests that change. Lost guards and moves to another namespace come first. */

@@ -60,6 +60,7 @@ export class Routing {
 
   private readonly configuration: Configuration;
   private readonly objects: AppObjects;
+  private readonly keyOf: ReturnType<typeof indexKeys>;
   private readonly hasChanged: () => boolean;
   private readonly examination: Examination | undefined;
 
@@ -74,6 +75,7 @@ export class Routing {
     this.objects = objects;
     this.hasChanged = hasChanged;
     this.examination = examination;
+    this.keyOf = indexKeys(examination?.rendered);
   }
 
   /**
@@ -86,7 +88,7 @@ export class Routing {
     const chosen = gateway && requireKind("Routing.request: gateway", gateway, ["Gateway"]);
     const outcome = this.configuration.request({
       ...request,
-      ...(chosen && { gateway: indexKeys(this.examination?.rendered)(chosen) }),
+      ...(chosen && { gateway: this.keyOf(chosen) }),
       url,
     });
     const title = [request.grpc ?? request.method ?? (/^http/i.test(url) ? "GET" : []), url].flat().join(" ");
@@ -100,7 +102,7 @@ export class Routing {
       throw new Error(
         `${title}\nCannot say: no rule takes the request, but these were not seen: ${unseen.join(", ")}. Add them to the setting \`values\`, \`surroundings\` or \`accept\`.\n\n${text}`,
       );
-    return new RoutedRequest(title, { ...outcome, alternatives, text }, this.objects, this.hasChanged);
+    return new RoutedRequest(title, outcome, { alternatives, text }, this.objects, this.hasChanged);
   }
 
   /** The placeholders and generators that could add a rule for a request. */

@@ -164,3 +164,21 @@ export const featureBudgets = {
     "the name of a list in the table, and the switches of three entries of the chain",
   ),
 };
+
+const calls = (figure: number, why: string): Budget => ({ figure, margin: 0, why });
+
+/** The calls of these functions, for an app of 25 objects in four charts. */
+export const synthesisBudgets = {
+  synthesis: {
+    translateOnce: calls(1, "one run of the checks"),
+    readObjects: calls(29, "each object, and the stubs of four Secrets"),
+    resolveDependencies: calls(2, "cdk8s does it before the charts, and for the first chart"),
+    "#write": calls(74, "each object for the checks and for the output, and each Service for the ports of its routes"),
+  },
+  assertions: {
+    translateOnce: calls(0, "they use the translation of the synthesis"),
+    readObjects: calls(4, "the stubs that exposure makes"),
+    listExposureEntries: calls(1, "all allow-lists share it"),
+    "#write": calls(75, "each object once for each kind of assertion, which is how they see edits"),
+  },
+};
