@@ -21,6 +21,12 @@ export type BuildOptions = {
 /** The number of cached versions of each program; another checkout may use an older one. */
 const keptVersions = 3;
 
+/** The linker drops debug information, so the compiler need not write it. A program's own -gcflags replace these. */
+export const defaultCompilerFlags: readonly string[] = ["-gcflags=all=-dwarf=false"];
+
+/** Go's tools collect their garbage less often, which costs memory and saves a quarter of their time. */
+export const lessGarbageCollection = { GOGC: "400" };
+
 export const defaultCacheFolder = (): string => sharedCacheFolder("lab");
 
 /** Returns a program's path in the cache, and whether it has been built. */
@@ -98,14 +104,12 @@ async function build(program: GoProgram, file: string, { report, pulseMs = 15_00
 async function runGo(program: GoProgram, output: string, onLine: (line: string) => void): Promise<number> {
   // `go test` would vet all dependencies of a suite first. `npm run check` vets our own code.
   const verb = program.test === true ? ["test", "-c", "-vet=off"] : ["build"];
-  // The linker drops debug information, so the compiler need not write it. A program's own -gcflags replace this flag.
-  const flags = ["-v", "-mod=readonly", "-gcflags=all=-dwarf=false", ...program.flags];
+  const flags = ["-v", "-mod=readonly", ...defaultCompilerFlags, ...program.flags];
   const args = [...verb, ...flags, "-o", output, program.package];
   // Building takes all cores for minutes; whatever else runs here goes first.
   const child = spawn("nice", ["-n", "10", "go", ...args], {
     cwd: program.module,
-    // The compiler collects its garbage less often, which costs memory and saves time.
-    env: { GOGC: "400", ...process.env, ...program.environment },
+    env: { ...lessGarbageCollection, ...process.env, ...program.environment },
     stdio: ["ignore", "inherit", "pipe"],
   });
   const lines = createInterface({ input: child.stderr }).on("line", onLine);

@@ -92,7 +92,8 @@ export const helmProgram = {
   name: "helm",
   module: folder("helm"),
   package: "helm.sh/helm/v4/cmd/helm",
-  flags: ["-ldflags=-s -w"],
+  // With the conformance suite's flags and versions of libraries, so that Go compiles Kubernetes' client once for both.
+  flags: ["-ldflags=-s -w", ...goBuildFlags],
   environment: goEnvironment,
   coldMinutes: 4,
 } as const satisfies GoProgram;

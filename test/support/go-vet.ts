@@ -3,6 +3,7 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { goBuildFlags, goEnvironment } from "../../codegen/src/go/go.ts";
+import { defaultCompilerFlags, lessGarbageCollection } from "../lab/build.ts";
 import { sharedCacheFolder } from "./cache-folders.ts";
 import { withProgress } from "./progress.ts";
 
@@ -14,6 +15,8 @@ type Module = {
   readonly tests?: true;
   /** Only its format is checked, because nothing else in the gate downloads and compiles its libraries. */
   readonly formatOnly?: true;
+  /** The flags that its programs are built with, if not codegen's. With any others, Go compiles all its libraries again. */
+  readonly flags?: readonly string[];
 };
 
 const root = path.resolve(import.meta.dirname, "../..");
@@ -31,14 +34,14 @@ const goModules: readonly Module[] = [
     light: ["./internal/addresses", "./internal/container", "./internal/images"],
     tests: true,
   },
-  { folder: "test/lab/kubernetes", light: [] },
+  { folder: "test/lab/kubernetes", light: [], flags: defaultCompilerFlags },
   { folder: "test/lab/flux", formatOnly: true },
   { folder: "test/conformance/suite", light: [] },
   { folder: "test/conformance/inference", formatOnly: true },
 ];
 
 // As codegen compiles Go, so that the two share the result.
-const env = { ...process.env, ...goEnvironment };
+const env = { ...lessGarbageCollection, ...process.env, ...goEnvironment };
 
 type Result = { readonly ok: boolean; readonly stdout: string; readonly output: string };
 
@@ -61,7 +64,7 @@ const fail = (line: string, details: string) => {
 };
 
 const partly: string[] = [];
-for (const { folder, light, tests, formatOnly } of goModules) {
+for (const { folder, light, tests, formatOnly, flags = goBuildFlags } of goModules) {
   const cwd = path.join(root, folder);
   // gofmt of the toolchain that the modules name: that of an older Go may differ.
   const goRoot = await run("go", ["env", "GOROOT"], cwd);
@@ -78,12 +81,12 @@ for (const { folder, light, tests, formatOnly } of goModules) {
   if (packages === light) partly.push(folder);
   if (packages.length === 0) continue;
   const vet = await withProgress(`vetting ${folder}; the first time, Go downloads and compiles its libraries`, () =>
-    run("go", ["vet", ...goBuildFlags, ...packages], cwd),
+    run("go", ["vet", ...flags, ...packages], cwd),
   );
   if (!vet.ok) fail(`${folder}: go vet found`, vet.output);
   if (tests !== true) continue;
   const test = await withProgress(`testing ${folder}`, () =>
-    run("go", ["test", "-vet=off", ...goBuildFlags, ...packages], cwd),
+    run("go", ["test", "-vet=off", ...flags, ...packages], cwd),
   );
   if (!test.ok) fail(`${folder}: these tests failed`, test.output);
 }
