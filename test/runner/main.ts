@@ -20,6 +20,7 @@ then the slowest files and the counts. The whole output is in .cache/tests.
   --jobs N       how many processes run at once (default on two cores: three, and up to six while CPU is idle)
   --grep TEXT    only the tests whose titles contain this
   --labs-only    only the files that need a lab
+  --prepare      only download and build what the tests use
   --help         show this
 
 GATEWRIGHT_LAB=auto implies --all, and adds the gate's share of the tests that need a lab. GATEWRIGHT_LAB=1 runs every test.
@@ -33,6 +34,7 @@ const { values, positionals } = parseArgs({
     jobs: { type: "string" },
     grep: { type: "string" },
     "labs-only": { type: "boolean" },
+    prepare: { type: "boolean" },
     help: { type: "boolean" },
   },
 });
@@ -47,6 +49,16 @@ if (values.help === true) {
   process.exit();
 }
 if (values.jobs !== undefined && !/^[1-9]\d*$/.test(values.jobs)) refuse(`--jobs ${values.jobs}: give a number from 1`);
+
+async function prepare(labs: typeof labMode): Promise<void> {
+  const { prepareTests } = await import("./prepare.ts");
+  await prepareTests(labs, (line) => console.error(`- ${line}`));
+}
+
+if (values.prepare === true) {
+  await prepare(labMode);
+  process.exit();
+}
 
 function scopeOfRun() {
   if (positionals.length > 0 || values.grep !== undefined) return "chosen";
@@ -87,8 +99,7 @@ if (scope === "quick") {
   for (const name of Object.keys(process.env)) if (/^(https?|all|no)_proxy$/i.test(name)) delete process.env[name];
 } else if (scope !== "chosen") {
   // Chosen tests build their own programs, so that the others are not built.
-  const { prepareTests } = await import("./prepare.ts");
-  await prepareTests(labs, (line) => console.error(`- ${line}`));
+  await prepare(labs);
 }
 
 let ended = 0;

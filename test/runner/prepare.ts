@@ -17,14 +17,18 @@ export async function prepareTests(labs: typeof labMode, report: (line: string) 
   await envoyBinary();
   await installAioquic();
   await pathWithReleaseTools();
-  await buildPrograms(Object.values(testPrograms), { report });
   // `buildPackages()` blocks its process while it compiles, so it runs in another one, and this one prints the progress.
   const packaging = path.resolve(import.meta.dirname, "../../packaging/src/main.ts");
   await withProgress("building the packages", () => mustRun([process.execPath, packaging, "build"]));
   process.env[builtVariable] = "1";
-  if (labs === "none") return;
+  if (labs !== "none") await prepareImages(labs, report);
+  // These are last, because they wait while another process compiles the lab's programs, as one does in the gate.
+  await buildPrograms(Object.values(testPrograms), { report });
+  if (labs === "all") await buildSlowPrograms(report);
+}
+
+async function prepareImages(labs: typeof labMode, report: (line: string) => void): Promise<void> {
   await unpackedImage(report);
   for (const commit of labs === "all" ? [firstRelease, lastRelease] : [lastRelease])
     await withProgress(`building the release ${commit.slice(0, 7)}, once`, () => buildReleasedVersion(commit));
-  if (labs === "all") await buildSlowPrograms(report);
 }

@@ -5,6 +5,9 @@
 // lab, and a test of a command its own process: sharing would gain about 3 %, and make results depend on each other.
 // V8's flags and CRDs without descriptions save little, and are not what users run. A test that is marked `slow` no
 // longer stops the change that breaks it.
+//
+// On a bare machine, Go also compiles for up to half an hour, while `.ci/run` prepares the rest. Programs and `go vet`
+// share a compiled package only if they have the same flags, and the same versions of all that the package imports.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
