@@ -118,7 +118,8 @@ function describeFaults(): void {
         assert.ok(deletions <= names.length * 6, `${deletions} writes`);
       }));
 
-    it("deleting namespaces with all their objects causes no errors", () =>
+    // The gate deletes namespaces in cases/lives.ts.
+    slow.it("deleting namespaces with all their objects causes no errors", () =>
       faults.steadily(async () => {
         const names = Array.from({ length: 4 }, (_, i) => `doomed-${i}`);
         for (const name of names) {
@@ -135,7 +136,8 @@ function describeFaults(): void {
         const errors = (await faults.log()).match(/^.*(doomed.*(cannot|reverted)|(WARN|ERROR).*doomed).*$/gm);
         assert.deepEqual(errors, null);
         assert.equal(await faults.metric("gatewright_infra_troubled"), 0);
-      }));
+      }),
+    );
   });
 
   slow.describe("at the API server", () => {

@@ -33,7 +33,8 @@ const releasedImage = "gatewright/released:0.1.0";
 describeInLab("an upgrade", function () {
   this.timeout(30 * 60_000);
   describe("from the last release", () => describeUpgrade(lastRelease));
-  describe("while the last release keeps a guard, a certificate and settings", describeKeptInputs);
+  // The gate opens what the last release keeps in test/stored.
+  slow.describe("while the last release keeps a guard, a certificate and settings", describeKeptInputs);
   slow.describe("that was an installation", describeNewInstallation);
   slow.describe("of a class that has its settings from the value meshConfig", describeChartSettings);
   slow.describe("from the first release", () => describeUpgrade(firstRelease));

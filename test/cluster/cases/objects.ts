@@ -1,5 +1,6 @@
 // Invalid objects beside valid ones: their effect on traffic and statuses, before and after a restart.
 import assert from "node:assert/strict";
+import { slow } from "../../lab/testing/lab-mode.ts";
 import { bareManifest, filterRef, manifest } from "../../support/manifest.ts";
 import { poll } from "../../support/wait.ts";
 import { type Certificate, makeCertificate } from "../../support/certificates.ts";
@@ -100,7 +101,8 @@ export function describeObjects(lab: () => FaultLab): void {
     const names = [...Object.keys(bad), "missing"];
     const listeners = names.map((name) => httpsListener(`${name}.example`, name));
 
-    it("affect only their listeners when invalid, recover, and behave the same after a restart", () =>
+    // The gate has rejected-certificates.test.ts.
+    slow.it("affect only their listeners when invalid, recover, and behave the same after a restart", () =>
       lab().steadily(async () => {
         await place.apply(...Object.entries(bad).map(([name, each]) => secret(name, each)));
         await place.apply(gateway("objects", [httpListener, okListener, ...listeners]));
@@ -139,7 +141,8 @@ export function describeObjects(lab: () => FaultLab): void {
         }
         await place.apply(gateway("objects", [httpListener, okListener]));
         await place.kubectl("delete", "httproute", ...names);
-      }));
+      }),
+    );
 
     it("rotate repeatedly without a failed request", () =>
       lab().steadily(async () => {
@@ -196,7 +199,8 @@ export function describeObjects(lab: () => FaultLab): void {
       await place.kubectl("delete", "httproute", "admin");
     });
 
-    it("make their rule return 500 whenever they are missing", () =>
+    // The gate has missing filters in test/e2e/cases/broken-parts.test.ts, and a deleted one above.
+    slow.it("make their rule return 500 whenever they are missing", () =>
       lab().steadily(async () => {
         const base = route("filtered", { gateway: "objects" });
         await place.apply({ ...base, spec: { ...base.spec, rules: [at_("/a", [filterRef("late")]), at_("/b", [])] } });
@@ -221,7 +225,8 @@ export function describeObjects(lab: () => FaultLab): void {
         }
         await answers("500");
         await place.kubectl("delete", "httproute", "filtered");
-      }));
+      }),
+    );
   });
 
   describe("CAs of backends", () => {

@@ -255,7 +255,8 @@ export function describeSecurity(lab: () => FaultLab): void {
         await allServed();
       }));
 
-    it("survives the deletion of the operator's CA, also across a restart", () =>
+    // The gate deletes the CA in faults.test.ts.
+    slow.it("survives the deletion of the operator's CA, also across a restart", () =>
       lab().steadily(async () => {
         const held = () =>
           lab().lab.kubectl([
@@ -276,7 +277,8 @@ export function describeSecurity(lab: () => FaultLab): void {
         assert.equal(await serialOf(), before, "nobody had to be given anything new");
         const { resources } = await asks({ ...(await proofOf("secure")), cluster: "secure/secure" });
         assert.notDeepEqual(resources, []);
-      }));
+      }),
+    );
 
     /** The commands of the guide that stop the operator, delete its CA and start it. */
     async function guideCommands(): Promise<readonly (readonly string[])[]> {
