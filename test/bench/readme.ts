@@ -19,7 +19,7 @@ export async function claims(): Promise<readonly Claim[]> {
   const source = createFigureSource(await readPublished("results.json"));
   const production = productionAt(10_000);
   const row = (label: string, shown: Shown): Claim => ({
-    text: `${label} | {} | {} | {} |`,
+    text: `${label} | {} | {} |`,
     figures: productionCells(source, shown),
   });
   return [

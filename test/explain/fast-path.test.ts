@@ -1,4 +1,4 @@
-// The fast path moves filters into other entries of the chain. The commands must still say the same of a request.
+// The fast path moves filters into other entries of the chain, and large tables are split. The commands must still say the same of a request.
 import assert from "node:assert/strict";
 import { cp, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -10,14 +10,13 @@ import { temporaryFolder } from "../support/temporary-folder.ts";
 
 const example = fileURLToPath(new URL("../../examples/production", import.meta.url));
 
-describe("the commands on examples/production with and without the fast path", function () {
+describe("the commands on examples/production with whole and with split tables", function () {
   this.timeout(300_000);
   const base = temporaryFolder("fast");
   const folderOf = (chain: string) => join(base, chain);
   before(async () => {
-    // Tables that may be split get the plain filter chain. That of a listener for one host may not.
-    const plain = { proxy: { splitRouteTables: { minHosts: 1_000 } } };
-    for (const [chain, settings] of Object.entries({ plain, quick: {} })) {
+    const split = { proxy: { splitRouteTables: { minHosts: 0 } } };
+    for (const [chain, settings] of Object.entries({ split, whole: {} })) {
       await cp(example, folderOf(chain), { recursive: true });
       await writeFile(join(folderOf(chain), "standalone/class.yaml"), classWith(settings));
       const gateway = join(folderOf(chain), "gateway.yaml");
@@ -28,15 +27,19 @@ describe("the commands on examples/production with and without the fast path", f
   async function run(...args: readonly string[]): Promise<string> {
     const io = captureIo("");
     const code = await runCli([...args], io);
-    return `${io.written()}${io.complaints()}exit ${code}`.replaceAll(/gatewright-fast-\w+\/(plain|quick)/g, "");
+    return `${io.written()}${io.complaints()}exit ${code}`.replaceAll(
+      /gatewright-fast-\w+\/(split|whole)|^.*split into 16 parts.*\n/gm,
+      "",
+    );
   }
 
   const url = "https://localhost:8443";
   const password = (scheme: string) => ["-H", `authorization: ${scheme} YWRtaW46c2VjcmV0`];
 
-  it("translate gives only the fast path the entries", async () => {
-    assert.doesNotMatch(await run("translate", folderOf("plain")), /chain-limit\//);
-    assert.match(await run("translate", folderOf("quick")), /chain-limit\//);
+  it("translate prints the same whole tables, on the fast path", async () => {
+    const whole = await run("translate", folderOf("whole"));
+    assert.match(whole, /chain-limit\//);
+    assert.equal(await run("translate", folderOf("split")), whole);
   });
 
   for (const [args, expected] of [
@@ -47,11 +50,11 @@ describe("the commands on examples/production with and without the fast path", f
     [["exposure"], /exit 0$/],
   ] as const)
     it(`${args.join(" ")} says the same`, async () => {
-      const [before, now] = [await run(...args, folderOf("plain")), await run(...args, folderOf("quick"))];
+      const [before, now] = [await run(...args, folderOf("split")), await run(...args, folderOf("whole"))];
       assert.equal(now, before);
       assert.match(now, expected);
     });
 
   it("diff finds no request that changes", async () =>
-    assert.match(await run("diff", folderOf("plain"), folderOf("quick")), /No request changes[^]*exit 0$/i));
+    assert.match(await run("diff", folderOf("split"), folderOf("whole")), /No request changes[^]*exit 0$/i));
 });

@@ -264,7 +264,7 @@ describe("hostOwners", () => {
 
   for (const [title, spec, usedLimits] of [
     ["the fast path", {}, ["80", "8444"]],
-    ["tables that can be split", { proxy: { splitRouteTables: { minHosts: 2 } } }, ["8444"]],
+    ["tables that can be split", { proxy: { splitRouteTables: { minHosts: 2 } } }, ["80", "8444"]],
   ] as const)
     it(`lets no foreign wildcard move a listener's limit or replace its filter chain, with ${title}`, () => {
       const { apply, ir } = openWorld([shop]);
@@ -277,7 +277,7 @@ describe("hostOwners", () => {
       ]);
       const tables = [...ir.routeTables.keys()].toSorted();
       const state = () => ({
-        chains: tables.map((key) => [ir.routeTables.get(key)?.name, ir.routeTables.get(key)?.keyModuleFolder]),
+        chains: tables.map((key) => [ir.routeTables.get(key)?.name, ir.routeTables.get(key)?.split]),
         usedLimits: tables.filter((key) => ir.chainLimits?.get(key)?.isUsed).map((key) => key.split("|")[1]),
       });
       const before = state();

@@ -48,7 +48,7 @@ describe("golden: infra", () => {
   it("keeps the hash of the startup files", () => {
     const { documents = [] } = goldenCases("infra").find(({ name }) => name === "defaults") ?? {};
     const objects = infraOf(documents, (proxy) => proxyFiles(proxy, { name: "operator", port: 18_000 }));
-    assert.equal(/"gatewright.dev\/config":"(\w+)"/.exec(JSON.stringify(objects))?.[1], "042ab78215b775c7");
+    assert.equal(/"gatewright.dev\/config":"(\w+)"/.exec(JSON.stringify(objects))?.[1], "7ff15df72f398c14");
   });
 
   it("has no outputs left over", () => checkOrphans("infra"));

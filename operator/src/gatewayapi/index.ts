@@ -166,3 +166,4 @@ export {
   type TargetHolds,
 } from "./holds/index.ts";
 export { assumedHeadersOf, clientNamingHeadersOf, guardsMeantPaths } from "./routes/index.ts";
+export { parseTableForms, withEndsOfWaits } from "./table-form.ts";

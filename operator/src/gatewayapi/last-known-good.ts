@@ -6,6 +6,7 @@ import type { TlsCertificate } from "../core/ir/index.ts";
 import type { Table } from "../core/lib/index.ts";
 import { type Change, type Store, storedKinds, storeKeyOf } from "../core/store/index.ts";
 import { formatList } from "./messages.ts";
+import type { TableForm } from "./table-form.ts";
 
 export type UsableCertificate = {
   readonly kind: "usable";
@@ -47,6 +48,8 @@ type LastGoodSettings = {
       readonly config?: MeshConfig;
       /** The Gateway's own MeshConfig, before inheritance, if that differs from `config`. */
       readonly stated?: MeshConfigSpec;
+      /** The forms of its large route tables, by their keys. */
+      readonly tables?: Readonly<Record<string, TableForm>>;
     }
 );
 

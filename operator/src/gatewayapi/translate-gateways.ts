@@ -105,19 +105,15 @@ import { type Authorities, authorityKey, createAuthorities } from "./trust/index
 import type { RouteSources } from "./translate-routes.ts";
 import type { ClassView, GatewaySide, ListenerSetView, TakenListener, TelemetryView } from "./views.ts";
 
-const earliestDeadlines = (graph: Graph, tables: readonly Table<number>[]): Table<number> =>
-  graph.join<number>("deadlines", {
-    keysOf: tables,
-    compute: (key) => Math.min(...tables.map((table) => table.get(key) ?? Infinity)),
-  });
-
 /** Translates classes, Gateways and attachments, without reading the rules of routes. */
 export function createGatewaySide(
   graph: Graph,
   inputs: TranslationInputs,
 ): GatewaySide &
-  Required<CertificateTables> &
+  Omit<Required<CertificateTables>, "deadlines"> &
   RouteSources & {
+    /** The times at which results change without an edit. */
+    readonly deadlines: readonly Table<number>[];
     readonly backendLimits: Table<BackendLimits, GatewayKey>;
     /** Keyed by ListenerSet key. */
     readonly listenerSets: Table<ListenerSetView>;
@@ -304,14 +300,11 @@ export function createGatewaySide(
     ...certificates,
     authorityDates: authorities.dates,
     listDates: authorities.listDates,
-    deadlines: earliestDeadlines(
-      graph,
-      [
-        certificates.deadlines,
-        authorities.deadlines,
-        createUrlCaDeadlines(graph, { ...inputs, fetchAuthorities }, filters),
-      ].flat(),
-    ),
+    deadlines: [
+      certificates.deadlines,
+      authorities.deadlines,
+      createUrlCaDeadlines(graph, { ...inputs, fetchAuthorities }, filters),
+    ].flat(),
     clientCertificates,
     clientSettings,
     guardRequirements,

@@ -42,6 +42,7 @@ import {
 import { withRouteAttributes } from "./observability/index.ts";
 import { createServedRules, createStatuses, type ServedRules } from "./status/index.ts";
 import type { HostShares } from "./attach/index.ts";
+import type { TableForm } from "./table-form.ts";
 import { createGatewaySide } from "./translate-gateways.ts";
 import { createRouteSide } from "./translate-routes.ts";
 import type { Authorities } from "./trust/index.ts";
@@ -117,9 +118,17 @@ export type Translation = {
   /** The CA certificates of each object in use, by a key such as `ConfigMap infra/ca`. */
   readonly authorityDates: Authorities["dates"];
   readonly listDates: Authorities["listDates"];
-  /** The times at which statuses change without an edit, in milliseconds. */
+  /** By the key of a Gateway: what must be remembered of its route tables. */
+  readonly tableForms: Table<Readonly<Record<string, TableForm>>>;
+  /** The times at which statuses or route tables change without an edit, in milliseconds. */
   readonly deadlines: Table<number>;
 };
+
+const earliestDeadlines = (graph: Graph, tables: readonly Table<number>[]): Table<number> =>
+  graph.join<number>("deadlines", {
+    keysOf: tables,
+    compute: (key) => Math.min(...tables.map((table) => table.get(key) ?? Infinity)),
+  });
 
 /** Creates the tables. Work happens when the graph settles, and only for entries whose inputs changed. */
 export function createTranslation(graph: Graph, inputs: TranslationInputs): Translation {
@@ -176,13 +185,9 @@ export function createTranslation(graph: Graph, inputs: TranslationInputs): Tran
     clusterUses,
   });
   const chains = { proxies, http3: http3.views, httpsTables: createHttpsTables(graph, listenerGroups) };
-  const { splitViews, ...split } = createSplitTables(graph, { ...routes, ...chains }, inputs.settings);
-  const { routeTables, chainLimits } = createFastTables(graph, {
-    ...chains,
-    ...split,
-    listenerGroups,
-    shares: gatewaySide.shares,
-  });
+  const fast = createFastTables(graph, { ...routes, ...chains, listenerGroups, shares: gatewaySide.shares });
+  const split = createSplitTables(graph, { ...routes, ...chains, ...fast }, inputs);
+  const [{ chainLimits }, { splitViews, routeTables }] = [fast, split];
   const smallLimitTables = createSmallBucketTables(graph, { ...chains, virtualHosts });
   const backendSecrets = createBackendSecretUses(graph, clusterUses, clusters);
   const servedRules = graph.deferrable(() => createServedRules(graph, inputs, { ...gatewaySide, ...routes }));
@@ -251,6 +256,7 @@ export function createTranslation(graph: Graph, inputs: TranslationInputs): Tran
     certificates: gatewaySide.certificates,
     authorityDates: gatewaySide.authorityDates,
     listDates: gatewaySide.listDates,
-    deadlines: gatewaySide.deadlines,
+    tableForms: split.tableForms,
+    deadlines: earliestDeadlines(graph, [...gatewaySide.deadlines, split.deadlines]),
   };
 }

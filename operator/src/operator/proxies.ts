@@ -124,7 +124,8 @@ export function createProxies(options: ProxiesOptions): Proxies {
       commonLabels: options.commonLabels,
       controllerName: options.controllerName,
       files: proxyFiles(proxy, ads, image !== undefined),
-      ...(proxy.deployment.splitRouteTables && { binaryFiles: keyModuleData() }),
+      // The kubelet takes minutes to deliver a file, so the module is there before a table needs it.
+      ...(proxy.deployment.splitRouteTables?.enabled !== false && { binaryFiles: keyModuleData() }),
       ...agentOf(proxy),
       services,
       identity: data,

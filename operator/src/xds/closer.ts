@@ -47,7 +47,7 @@ function tryToBuild(host: VirtualHost, table: string) {
 
 function encodeListener(listener: Listener) {
   const [chain] = listener.filterChains;
-  const context = { routeTableName: () => undefined, keyModuleFolder: () => undefined, hasSecret: () => false };
+  const context = { routeTableName: () => undefined, scopedRoutes: () => undefined, hasSecret: () => false };
   return buildListener(listener, () => chain && buildFilterChain({ chain, listener, networkExtensions: [] }, context))
     .encoded;
 }

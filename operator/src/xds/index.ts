@@ -52,7 +52,7 @@ export {
 export { dumpByType, staticConfig } from "./static-config.ts";
 export { createXdsTables, type XdsTables } from "./tables.ts";
 export { traceparentMutationName } from "./observability/sampler.ts";
-export { keyModuleFiles, prepareHostForPart, scopeCollections } from "./split/index.ts";
+export { assemblePart, keyModuleFiles, scopeCollections } from "./split/index.ts";
 export { refusedChainSuffix } from "./listeners/listener-chains.ts";
 export { buildDryRunHost, buildDryRunStage, buildDryRunTable, type DryRun } from "./dry-run.ts";
 export {

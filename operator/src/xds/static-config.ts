@@ -30,7 +30,7 @@ import {
   HttpConnectionManagerSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/secret_pb";
-import { type ConfigurationKey, parseResourceUseKey } from "../core/ir/index.ts";
+import { type ConfigurationKey, keyOfPart, parseResourceUseKey } from "../core/ir/index.ts";
 import { processSettings } from "./bootstrap.ts";
 import { withoutCredentials } from "./extension/index.ts";
 import { encode, messageToJson, packAny } from "../core/proto/index.ts";
@@ -45,7 +45,10 @@ import type { XdsTables } from "./tables.ts";
 /** A proxy's whole configuration as JSON for `envoy -c`, with all ADS resources inlined. It contains private keys. */
 export function staticConfig(tables: XdsTables, proxy: ConfigurationKey): JsonObject {
   const decode = <Desc extends DescMessage>(type: ResourceType, schema: Desc): MessageShape<Desc>[] =>
-    resourcesOf(tables, proxy, type).map(({ body }) => fromBinary(schema, body));
+    resourcesOf(tables, proxy, type)
+      // A static listener has its whole route tables.
+      .filter(({ name }) => type !== "route" || keyOfPart(name) === undefined)
+      .map(({ body }) => fromBinary(schema, body));
 
   const routeTables = new Map(decode("route", RouteConfigurationSchema).map((table) => [table.name, table]));
   for (const host of decode("virtualHost", VirtualHostSchema)) {

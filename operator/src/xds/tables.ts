@@ -6,7 +6,7 @@ import {
   gatewayOf,
   type Ir,
   isFastPathTableName,
-  parsePartName,
+  keyOfPart,
   parseResourceUseKey,
   parseVirtualHostKey,
   type Proxy,
@@ -48,7 +48,13 @@ import {
 } from "./route/index.ts";
 import { buildGenericSecret, buildSecret } from "./secret.ts";
 import { createSharedEntries } from "./listeners/shared-entries.ts";
-import { createTableParts, type TableParts, withSharedLimits } from "./split/index.ts";
+import {
+  createTableParts,
+  scopedRoutesOf,
+  sharedCountersOf,
+  type TableParts,
+  withSharedLimits,
+} from "./split/index.ts";
 import { createTableLimits, type TableLimits } from "./table-limits.ts";
 import {
   buildExtensionGroup,
@@ -67,7 +73,7 @@ export type XdsTables = { readonly [type in ResourceType]: Table<ProxyResource> 
   readonly limitsIn: TableLimits;
   readonly limitsOfHost: (key: string) => readonly LimitInstance[];
   readonly hostsOfPart: TableParts["hostsOf"];
-  readonly assemblePart: TableParts["assemble"];
+  readonly buildPart: TableParts["build"];
   readonly modulesIn: ReturnType<typeof createTableModules>;
   /** The TrafficExtensions in each resource of type `extension`. */
   readonly extensionGroups: Table<ExtensionGroup>;
@@ -156,7 +162,7 @@ export function createXdsTables(
   );
   const chains = createFilterChains(graph, ir.listeners, {
     routeTableName: (table) => ir.routeTables.get(table)?.name,
-    keyModuleFolder: (table) => ir.routeTables.get(table)?.keyModuleFolder,
+    scopedRoutes: (table) => mapDefined(ir.routeTables.get(table), scopedRoutesOf),
     hasSecret,
   });
   const listeners = createBuildTable(
@@ -179,31 +185,36 @@ export function createXdsTables(
   const { limitsIn, limitsOfHost } = createTableLimits(graph, ir, limitedHosts);
   const { fastPaths, chainLimits } = createFastPaths(graph, ir);
   const { entries, hasListenerBackstops } = createSharedEntries(graph, ir, limitedHosts, fastPaths);
+  // Hosts read only this of their table, so that it can be split without building them again.
+  const tablesOfHosts = graph.map("xds tables of hosts", {
+    from: ir.routeTables,
+    compute: (table, key) => {
+      const { split: _, ...whole } = table;
+      return { table: whole, sharedCounters: sharedCountersOf(table, fastPaths.get(key)) };
+    },
+  });
   const virtualHosts = createBuildTable(
     "virtualHost",
     [ir.virtualHosts],
     (key) => {
       const host = ir.virtualHosts.get(key);
-      const table = host && ir.routeTables.get(host.routeTable);
+      const { table, sharedCounters = [] } = (host && tablesOfHosts.get(host.routeTable)) ?? {};
       if (host === undefined || table === undefined || !needsHost(host.host)) return undefined;
       const hasBackstops = host.filters !== undefined && hasListenerBackstops(host.proxy);
-      const hostWithSharedLimits = withSharedLimits(host, table);
+      const hostWithSharedLimits = withSharedLimits(host, sharedCounters);
       const fast = fastPaths.get(host.routeTable);
       return {
         ...buildVirtualHost(hostWithSharedLimits, table.name, table.routeAttributes, hasBackstops, fast),
         table,
       };
     },
-    (left, right) =>
-      left.table.name === right.table.name &&
-      left.table.keyModuleFolder === right.table.keyModuleFolder &&
-      equalBuilds(left, right),
+    (left, right) => left.table.name === right.table.name && equalBuilds(left, right),
   );
   const extensionGroups = createExtensionGroups(graph, ir.listeners);
   const candidatesIn = createListCandidates(graph, virtualHosts);
   const meshBase = createMeshBaseResources(graph, ir.listeners);
   const modulesIn = createTableModules(graph, ir);
-  const parts = createTableParts(graph, ir, virtualHosts, limitsOfHost, modulesIn);
+  const parts = createTableParts(graph, ir, { builds: virtualHosts, fastPaths, limitsOfHost, modulesIn });
   const hostsByNeed = graph.index("xds hosts by need", ir.virtualHosts, (host) =>
     [false, true].flatMap((isFast) => tableNeedsOf(host, isFast).map((need) => `${host.routeTable} ${isFast} ${need}`)),
   );
@@ -261,7 +272,7 @@ export function createXdsTables(
       return first === undefined ? tunnels.listener.get(key) : listeners.get(first)?.encoded;
     }),
     route: createResourceTable("route", [routeUses, parts.encoded], (name, use) =>
-      parsePartName(name) ? parts.encoded.get(use) : routeTables.get(routeTableKeyOf(name))?.encoded,
+      keyOfPart(name) ? parts.encoded.get(use) : routeTables.get(routeTableKeyOf(name))?.encoded,
     ),
     virtualHost: createResourceTable(
       "virtualHost",
@@ -272,7 +283,7 @@ export function createXdsTables(
     limitsIn,
     limitsOfHost,
     hostsOfPart: parts.hostsOf,
-    assemblePart: parts.assemble,
+    buildPart: parts.build,
     modulesIn,
     extensionGroups,
     problems: createProblems(graph, {

@@ -13,7 +13,7 @@ describe("the options of the cluster benchmark", () => {
     assert.deepEqual(
       { sides, counts, rounds, workloads, ofSources },
       {
-        sides: ["ours", "ours-split", "envoy-gateway", "null"],
+        sides: ["ours", "envoy-gateway", "null"],
         counts: [100, 1_000, 10_000],
         rounds: 3,
         workloads: undefined,

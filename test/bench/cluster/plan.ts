@@ -35,7 +35,7 @@ export function planOf(
   round: number,
   { workloads, mostChanges, isSmoke }: PlanOptions,
 ): Plan {
-  const cycles = round === 1 && routes === allAt && side !== "ours-split" && !isSmoke ? 1 : 0;
+  const cycles = round === 1 && routes === allAt && !isSmoke ? 1 : 0;
   const changes = (workload: string) =>
     Math.min(mostChanges, workload === "W12" ? cycles : (own[workload] ?? probesOf(side, routes)));
   return {
@@ -49,20 +49,20 @@ export function planOf(
 export const isCreated = (side: SideName, routes: number): boolean => routes <= (side === "null" ? allAt : mostCreated);
 
 function usual(side: SideName, routes: number, round: number): readonly string[] {
-  if (routes > mostCreated) return side === "null" || (side === "ours-split" && round > 1) ? [] : ["production"];
+  if (routes > mostCreated) return side === "null" ? [] : ["production"];
   if (round > 1) return [];
   if (routes === countedAt) return side === "null" ? [] : ["production-request"];
   if (side === "null") return ["W2", "W4"];
-  return side === "ours-split" ? ["production"] : ["production", "W1", "W2", "W3", "W4", "W6", "W7"];
+  return ["production", "W1", "W2", "W3", "W4", "W6", "W7"];
 }
 
 function probesOf(side: SideName, routes: number): number {
-  if (side === "ours" || side === "ours-split") return 20;
+  if (side === "ours") return 20;
   if (side === "null") return 12;
   return routes > mostCreated ? 6 : routes > allAt ? 8 : routes > 100 ? 12 : 20;
 }
 
 function secondsOf(side: SideName, routes: number): number {
   if (routes === countedAt) return 80;
-  return routes <= mostCreated && (side === "null" || side === "ours-split") ? 45 : 140;
+  return routes <= mostCreated && side === "null" ? 45 : 140;
 }

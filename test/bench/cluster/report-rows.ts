@@ -22,7 +22,6 @@ export const count = (value: number): string => String(Math.round(value * 100) /
 
 export const labels: Readonly<Record<SideName, string>> = {
   ours: "Gatewright",
-  "ours-split": "Gatewright, split tables",
   "envoy-gateway": "Envoy Gateway",
   null: "floor",
   traefik: "Traefik",

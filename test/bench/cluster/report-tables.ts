@@ -42,9 +42,9 @@ export const compressed: Shown = [
 ];
 export const uncompressed: Shown = ["… without gzip", "production-request", "uncompressed", instructions, countedAt];
 
-const productionSides = ["ours", "ours-split", "envoy-gateway"] as const;
+const productionSides = ["ours", "envoy-gateway"] as const;
 
-/** A text for each side. The peer's is bold if it beats our defaults. */
+/** A text for each side. The peer's is bold if it beats ours. */
 export function productionCells(source: FigureSource, shown: Shown): readonly string[] {
   const [, , , format] = shown;
   const own = median(source, shown, "ours") ?? 0;
@@ -60,17 +60,17 @@ const [small, large] = [productionAt(few), productionAt(many)];
 /** Each with its target, if it has one: the most that our figure may be, as a multiple of the peer's. */
 const productionRows: readonly (readonly [Shown, target?: number])[] = [
   [small.latency, 0.4],
-  [small.start],
+  [small.start, 1.4],
   [small.memory],
-  [large.latency, 0.4],
+  [large.latency, 0.02],
   [large.cpu],
   [large.envoyCpu],
-  [large.start, 1.25],
+  [large.start, 1.1],
   [large.startCpu],
-  [large.memory, 0.75],
+  [large.memory, 0.65],
   [large.envoyMemory, 1],
   [compressed, 1.15],
-  [uncompressed, 1.25],
+  [uncompressed, 1.2],
 ];
 
 export function formatProduction(source: FigureSource): string {
@@ -151,15 +151,10 @@ export function formatCircumstances(results: readonly Results[], names = labels)
       const failed = cells.filter(({ failure }) => failure !== undefined);
       const minutes = Math.round(cells.reduce((sum, { seconds }) => sum + seconds, 0) / 60);
       const foreignPercent = Math.max(0, ...timed.map(({ foreignShare }) => 100 * foreignShare));
-      // A variant, such as `ours-split`, has the version of its implementation.
-      const sides = Object.keys(versions).filter((name) => name in labels);
-      const isVariant = (name: string) => sides.some((side) => name.startsWith(`${side}-`));
       const computer = computerOf(machine);
       const isSame = at > 0 && computer === computerOf(results[at - 1]?.machine ?? machine);
       const before = results[at - 1]?.machine.versions;
-      const shown = Object.entries(versions).filter(
-        ([name, version]) => name !== "null" && !isVariant(name) && version !== before?.[name],
-      );
+      const shown = Object.entries(versions).filter(([name, version]) => name !== "null" && version !== before?.[name]);
       return [
         `Run on ${date.slice(0, 10)}: ${rounds} ${rounds === 1 ? "round" : "rounds"}, ${minutes} minutes, on ${isSame ? "the same hardware" : computer}.`,
         shown.length === 0

@@ -62,12 +62,12 @@ describe("the report", () => {
     const text = formatProduction(
       createFigureSource([resultsOf([cell("ours", 30, 10), cell("envoy-gateway", 20, 40)])]),
     );
-    assert.match(text, /\| 30 ms \| not measured \| \*\*20 ms\*\* \| 1\.50 \| \*\*0\.4, missed\*\* \|/);
-    assert.match(text, /\| 10 ms \| not measured \| 40 ms \| 0\.25 \| {2}\|/);
+    assert.match(text, /\| 30 ms \| \*\*20 ms\*\* \| 1\.50 \| \*\*0\.02, missed\*\* \|/);
+    assert.match(text, /\| 10 ms \| 40 ms \| 0\.25 \| {2}\|/);
   });
 
   it("states a target that was not measured, without a verdict", () =>
-    assert.match(formatProduction(source), /cold start \| 10,000 \|( not measured \|){3} {2}\| 1\.25 \|/));
+    assert.match(formatProduction(source), /cold start \| 10,000 \|( not measured \|){2} {2}\| 1\.1 \|/));
 
   it("names the measurements that a run lacks, and the published results lack none", async () => {
     assert.ok(missingFigures(source).includes("W4 of null with 1,000 routes"));
@@ -93,12 +93,11 @@ describe("the report", () => {
     assert.doesNotMatch(formatCircumstances([resultsOf([measured("ours", 1, 100, 1)])]), /disturbed/);
   });
 
-  it("names the version of each implementation once, also if only a variant of it ran", () => {
+  it("names the version of each implementation but the floor", () => {
     const { machine, cells } = resultsOf([measured("ours", 1, 100, 1)]);
     const versionsOf = (versions: Record<string, string>) =>
       formatCircumstances([{ machine: { ...machine, versions }, cells }]).split("\n")[1];
-    assert.equal(versionsOf({ ours: "1", "ours-split": "1", null: "1" }), "Versions: Gatewright 1.");
-    assert.equal(versionsOf({ "ours-split": "1", null: "1" }), "Versions: Gatewright, split tables 1.");
+    assert.equal(versionsOf({ ours: "1", null: "1" }), "Versions: Gatewright 1.");
     assert.equal(versionsOf({ envoy: "2", "envoy-gateway": "3" }), "Versions: envoy 2, Envoy Gateway 3.");
   });
 

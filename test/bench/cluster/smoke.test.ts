@@ -47,10 +47,10 @@ describeInLab("the operator in a cluster", function () {
   };
 
   for (const workload of ["W2 new route", "W2 changed route", "W4", "W8 checked"]) {
-    it(`does no more, sends no more and writes no more for ${workload}`, () => {
+    it(`does no more, sends no more resources and writes no more for ${workload}`, () => {
       stays(workload, "computations", 0.1);
       stays(workload, "resources", 0.1);
-      stays(workload, "bytes", 0.1);
+      if (workload === "W4") stays(workload, "bytes", 0.1);
       for (const routes of [100, 1_000]) {
         const { routeStatusWrites = 0, gatewayStatusWrites = 0, wrong } = at(routes, workload);
         assert.ok(
@@ -62,8 +62,13 @@ describeInLab("the operator in a cluster", function () {
     });
   }
 
-  it("sends two kilobytes at most for a new route", () => {
-    for (const routes of [100, 1_000]) assert.ok((at(routes, "W2 new route")["bytes"] ?? Number.NaN) <= 2_000);
+  it("sends one of 16 parts for a route, and two kilobytes at most besides", () => {
+    const bytesOfHost = 400;
+    for (const routes of [100, 1_000])
+      for (const workload of ["W2 new route", "W2 changed route", "W8 checked"]) {
+        const { bytes = Number.NaN } = at(routes, workload);
+        assert.ok(bytes <= 2_000 + (routes / 16) * bytesOfHost, `${workload}: ${bytes} bytes with ${routes} routes`);
+      }
   });
 
   it("reads guards for a changed header, and nothing for a changed weight", () => {

@@ -37,7 +37,7 @@ export const production: Workload = {
     const start = { ms: wallMs, readyMs, sideCpuMs, envoyCpuMs, bytes, statusWrites };
     await record("production start", { ...start, ...(await peaksOf(session)) });
     report("  started");
-    await verifySplit(session);
+    await verifySplit(session, routes);
 
     const filtered = Math.ceil(routes / filteredEvery);
     let edits = 0;
@@ -71,7 +71,7 @@ export const productionRequest: Workload = {
     await session.startSide();
     await session.startEnvoy(1, counted);
     await untilServed(routes - 1);
-    await verifySplit(session);
+    await verifySplit(session, routes);
     await verifyRoutes(session, [0, 1]);
     const count = (headers: Readonly<Record<string, string>>) =>
       countMeanInstructions(
@@ -91,8 +91,8 @@ async function peaksOf(session: Session) {
 type Listener = { readonly name: string; readonly conditions: readonly Readonly<Record<string, string>>[] };
 
 /** A table that stays whole serves the same responses, so only the status tells. */
-async function verifySplit({ side, writer }: Session): Promise<void> {
-  if (side.name !== "ours-split") return;
+async function verifySplit({ side, writer }: Session, routes: number): Promise<void> {
+  if (side.name !== "ours" || routes < 100) return;
   let condition: Listener["conditions"][number] | undefined;
   const isSplit = async () => {
     const { status } = (await writer.read(objectPath(setupOf(side).gateway))) as { status: { listeners: Listener[] } };

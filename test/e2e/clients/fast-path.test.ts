@@ -4,7 +4,6 @@ import { setTimeout as pause } from "node:timers/promises";
 import { type Answer, send, type SendOptions } from "../../support/http-client.ts";
 import { type Http3Client, sendHttp2, startHttp3Client } from "../../support/http3-client.ts";
 import { patienceMs } from "../../support/wait.ts";
-import { splitsTables } from "../../support/split-tables.ts";
 import {
   backendRefs,
   credentials,
@@ -12,9 +11,9 @@ import {
   loginFilter,
   newPorts,
   ofGateway,
-  plainChain,
   type Ports,
   route,
+  splitTables,
   startFastGateway,
 } from "../support/fast-gateway.ts";
 import { atPath, typedFilter } from "../support/filters.ts";
@@ -83,14 +82,19 @@ const filters = [
   typedFilter("deny", { rbac: { action: "DENY", policies: [{ name: "all", principals: [{ cidr: "0.0.0.0/0" }] }] } }),
 ];
 
-const routes = [
-  route("a", "a.app.test", [
-    { backendRefs },
-    { ...atPath("/denied"), filters: [filterRef("deny")], backendRefs },
-    { ...atPath("/sso"), filters: [filterRef("sso")], backendRefs },
-  ]),
+const routesOf = (...parents: object[]) => [
+  route(
+    "a",
+    "a.app.test",
+    [
+      { backendRefs },
+      { ...atPath("/denied"), filters: [filterRef("deny")], backendRefs },
+      { ...atPath("/sso"), filters: [filterRef("sso")], backendRefs },
+    ],
+    ...parents,
+  ),
   // So many hosts share their listener's list in the table.
-  ...Array.from({ length: 70 }, (_, index) => route(`r${index}`, `r${index}.app.test`, [{ backendRefs }])),
+  ...Array.from({ length: 70 }, (_, index) => route(`r${index}`, `r${index}.app.test`, [{ backendRefs }], ...parents)),
 ];
 
 const hops = { trustedProxies: { hops: 1 } };
@@ -121,7 +125,15 @@ const essenceOfLine = (line: string): string =>
     .replace(/\b(before|backend)=\d+/g, "$1=MS")
     .replace(/"[0-9a-f-]{36}"/, "ID");
 
-describe("the same requests on the plain chain and on the fast path", function () {
+/** A list that the hosts of a whole table share refuses lower-case methods by a filter. Other hosts have a route for that. */
+const withOneRefusal = ({ answers, lines }: Readonly<Record<"answers" | "lines", readonly string[]>>) => ({
+  answers: answers.map((answer, at) =>
+    cases[at % cases.length]?.method === "delete" ? answer.split(",", 1)[0] : answer,
+  ),
+  lines: lines.map((line) => line.replace(/^("delete [^"]*" \d+) .*/, "$1")),
+});
+
+describe("the same requests on the plain chain, on the fast path and in split tables", function () {
   this.timeout(300_000);
   const started = new AsyncDisposableStack();
   let rig: Awaited<ReturnType<typeof startFastGateway>>;
@@ -154,9 +166,10 @@ describe("the same requests on the plain chain and on the fast path", function (
   }
 
   /** New ports give each run its own chains, and so full buckets. */
-  async function observe(settings: object, hasHttp3 = false) {
+  async function observe(settings: object, hasHttp3 = false, isPlain = false) {
     const ports = await newPorts();
-    await rig.apply(gatewayWith(ports, { ...settings, routeDefaults }), ...filters, ...routes);
+    const routes = routesOf({ name: "gw" }, ...(isPlain ? [{ kind: "ListenerSet", name: "set" }] : []));
+    await rig.apply(gatewayWith(ports, { ...settings, routeDefaults }, isPlain), ...filters, ...routes);
     const entrances = entrancesAt(ports, hasHttp3);
     const all = Object.values(entrances).flat();
     const free = { ...user, "x-forwarded-for": "198.51.100.1" };
@@ -206,11 +219,14 @@ describe("the same requests on the plain chain and on the fast path", function (
 
   for (const { name, settings, entries, hasHttp3 } of variants)
     it(`get the same responses, headers at the backend, log lines and limits ${name}`, async () => {
-      const plain = await observe({ ...settings, ...plainChain }, hasHttp3);
+      const plain = await observe(settings, hasHttp3, true);
       const now = await observe(settings, hasHttp3);
-      assert.deepEqual([plain.entries, now.entries], [[], splitsTables ? [] : entries]);
+      assert.deepEqual([plain.entries, now.entries], [[], entries]);
       assert.deepEqual(now.answers, plain.answers);
       assert.deepEqual(now.lines, plain.lines);
+      // With several chains, a limit keeps its table whole.
+      if (!hasHttp3)
+        assert.deepEqual(withOneRefusal(await observe({ ...settings, ...splitTables })), withOneRefusal(now));
       assert.ok(now.answers.some((answer) => answer.includes(`"etag":${JSON.stringify(marked)}`)));
       assert.ok(now.lines.some((line) => / 200 - oauth\./.test(line)));
       assert.ok(!now.lines.join().includes("secret-code"));

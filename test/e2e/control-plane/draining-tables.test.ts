@@ -120,17 +120,12 @@ describe("a connection whose route table is removed", function () {
   const split = { proxy: { splitRouteTables: { minHosts: 0 } } };
   const renamed = { listener: { name: "renamed" } };
   const wider = { listener: { name: "wider", hostname: "*.example.com" } };
-  const onePart = { ...wider, proxy: { splitRouteTables: {} } };
   const edits: Readonly<Record<string, readonly [State, ...State[]]>> = {
     "its listener starts to use VHDS": [inline, {}],
     "its listener stops using VHDS": [{}, inline],
     "its table is split": [{}, split],
     "its table is no longer split": [split, {}],
     "its listener, whose table is split, is renamed": [split, { ...split, ...renamed }],
-    "its listener, whose table has one part, is renamed": [
-      onePart,
-      { ...onePart, listener: { ...wider.listener, name: "renamed" } },
-    ],
     "its listener is renamed": [{}, renamed],
     "a wildcard listener takes over": [{}, wider],
     "a wildcard listener takes over, and goes again": [{}, wider, inline, wider, renamed],

@@ -7,9 +7,9 @@ import {
   gatewayWith,
   newPorts,
   ofGateway,
-  plainChain,
   type Ports,
   route,
+  splitTables,
   startFastGateway,
 } from "../support/fast-gateway.ts";
 import { typedFilter } from "../support/filters.ts";
@@ -110,49 +110,52 @@ describe("a limit in the filter chain", function () {
     assert.equal(Object.values(agent.freeSockets).flat()[0], socket);
   });
 
-  it("lets no request pass uncounted while it moves into the hosts, to a rule, and back", async () => {
-    const others = Array.from({ length: 100 }, (_, index) =>
-      route(`r${index}`, `r${index}.app.test`, [{ backendRefs }]),
-    );
-    const inChain = async () => {
-      await edit([...others, limit("first")]);
-      await untilChainHas(/"max_tokens":3,/);
-    };
-    const moves = [
-      async () => {
-        await edit([...others, limit("first"), limit("ahead", 1_000_000)]);
-        await untilChainHas(/"max_tokens":1000000,/);
-      },
-      inChain,
-      async () => {
-        const ofRule = typedFilter("first", { localRateLimit: limitOf(burst) });
-        await edit([...others, ofRule], { filters: [filterRef("first")] });
-        await untilChainHas(/"backstop"/);
-      },
-      inChain,
-    ];
-    await inChain();
-    for (const [index, move] of moves.entries()) {
-      await passing();
-      const load = startLoad(target(), "/", { pauseMs: 0 });
-      await move();
-      const { 200: passed = 0, 429: _, ...failed } = Object.fromEntries(await load.stop());
-      assert.deepEqual(failed, {});
-      // A limit that moves starts anew, in each form that it takes.
-      assert.ok(passed + (await passing()) <= 2 * burst, `move ${index} has let ${passed} requests pass`);
-    }
-  });
+  const others = Array.from({ length: 100 }, (_, index) => route(`r${index}`, `r${index}.app.test`, [{ backendRefs }]));
+  const ofRule = typedFilter("first", { localRateLimit: limitOf(burst) });
+  for (const [form, settings, inHosts, chainThen] of [
+    ["whole", { proxy: { splitRouteTables: { enabled: false } } }, limit("ahead", 1_000_000), /"max_tokens":1000000,/],
+    // The chain keeps the limit, but hosts with a filter before it cannot use it.
+    ["split", {}, denying, /"max_tokens":3,/],
+  ] as const)
+    it(`lets no request pass uncounted while it moves into the hosts of a ${form} table, to a rule, and back`, async () => {
+      const inChain = async () => {
+        await edit([...others, limit("first")], { settings });
+        await untilChainHas(/"max_tokens":3,/);
+      };
+      const moves = [
+        async () => {
+          await edit([...others, limit("first"), inHosts], { settings });
+          await untilChainHas(chainThen);
+        },
+        inChain,
+        async () => {
+          await edit([...others, ofRule], { settings, filters: [filterRef("first")] });
+          await untilChainHas(/"backstop"/);
+        },
+        inChain,
+      ];
+      await inChain();
+      for (const [index, move] of moves.entries()) {
+        await passing();
+        const load = startLoad(target(), "/", { pauseMs: 0 });
+        await move();
+        const { 200: passed = 0, 429: _, ...failed } = Object.fromEntries(await load.stop());
+        assert.deepEqual(failed, {});
+        // A limit that moves starts anew, in each form that it takes.
+        assert.ok(passed + (await passing()) <= 2 * burst, `move ${index} has let ${passed} requests pass`);
+      }
+    });
 
   for (const [change, from, to] of [
-    ["joined", plainChain, {}],
-    ["left", {}, plainChain],
+    ["became whole", splitTables, {}],
+    ["was split", {}, splitTables],
   ] as const)
-    it(`still limits a connection that was open when its listener ${change} the fast path`, async () => {
+    it(`still limits a connection that was open when its table ${change}`, async () => {
       await edit([limit("first")], { settings: from });
       const agent = new Agent({ keepAlive: true, maxSockets: 1 });
       started.defer(() => agent.destroy());
       assert.equal(await passing(agent), burst);
       await edit([limit("first")], { settings: to });
-      assert.ok((await passing(agent)) <= 2 * burst);
+      assert.ok((await passing(agent)) <= burst);
     });
 });

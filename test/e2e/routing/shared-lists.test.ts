@@ -133,7 +133,6 @@ describe("a list of filters that many hosts share", function () {
   const forms = {
     "one by one": {},
     "inside their table": { virtualHostDiscovery: { threshold: 100 } },
-    "in a split table with one part": { proxy: { splitRouteTables: {} } },
   };
   for (const [form, settings] of Object.entries(forms))
     it(`stands once, and holds through edits, if Envoy gets the hosts ${form}`, async () => {

@@ -6,6 +6,7 @@ import { get } from "node:http";
 import { connect } from "node:http2";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { mock } from "node:test";
 import { parseAllDocuments } from "yaml";
 import { partKeyOf } from "../../../operator/src/core/ir/index.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
@@ -13,9 +14,10 @@ import { until } from "../../support/wait.ts";
 import { makeCertificate } from "../../support/certificates.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
-import { eventually, send } from "../../support/http-client.ts";
+import { eventually, send, startLoad } from "../../support/http-client.ts";
 import { filterRef, manifestText } from "../../support/manifest.ts";
 import {
+  changesOf,
   type ControlPlane,
   type DataPlane,
   startControlPlane,
@@ -25,11 +27,13 @@ import {
 import { rules, typedFilter } from "../support/filters.ts";
 import { classWith, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 
-const names = Array.from({ length: 20_000 }, (_, index) => `r${index}.example.com`);
+const names = Array.from({ length: 2_200 }, (_, index) => `r${index}.example.com`);
 /** Hosts in different parts. */
-const [a = "", b = "", c = "", d = ""] = new Map(names.map((host) => [partKeyOf(host), host])).values();
-/** So many hosts are in the part of `a` that it holds their filters once. */
-const neighbours = names.filter((host) => host !== a && partKeyOf(host) === partKeyOf(a)).slice(0, 60);
+const [a = "", b = "", c = "", d = ""] = new Map(
+  names.slice(0, 100).map((host) => [partKeyOf(host, 16), host]),
+).values();
+/** With these, the table has enough hosts to be split. */
+const neighbours = names.slice(-100);
 const guest = "guest.example.com";
 const login = { authorization: `Basic ${btoa("admin:secret")}` };
 const targetRefs = [{ kind: "Gateway", name: "gw", sectionName: "https" }];
@@ -50,7 +54,6 @@ async function productionObjects(): Promise<readonly string[]> {
     const { stringData, ...object } = document.toJS();
     object.metadata.namespace = "team-a";
     if (object.kind === "HTTPFilter") object.spec.targetRefs = targetRefs;
-    if (object.kind === "MeshConfig") object.spec.proxy = { splitRouteTables: { minHosts: 2 } };
     if (stringData) object.data = { ".htpasswd": btoa(stringData[".htpasswd"]) };
     return JSON.stringify(object);
   });
@@ -87,14 +90,16 @@ describe("a listener's local limit beside a split route table", function () {
   const total = async (filter: string) => (await counters(filter)).reduce((sum, count) => sum + count, 0);
   const partLoads = "part-.*config_reload$";
   const refusals = () => total("http_filter.http_local_rate_limit.rate_limited");
-  const untilParts = (count: 1 | 256) =>
-    until(async () => (await counters(partLoads)).filter(Boolean).length === count, 60_000);
+  const isCurrent = () => control.ads.clients().every((client) => client.isCurrent);
+  /** Waits until new connections get a table with so many parts. */
+  async function untilParts(count: 0 | 16 | 256): Promise<void> {
+    assert.equal(control.reconciler.ir.routeTables.get(`team-a/gw|${port}|https`)?.split?.parts ?? 0, count);
+    await until(async () => isCurrent() && (await total("total_listeners_warming")) === 0, 60_000);
+  }
 
-  /** Waits until all parts have the edit, and so fails if the table is whole. */
   async function setLimit(limit: object, more = {}): Promise<void> {
-    const earlier = await total(partLoads);
     await apply(typedFilter("limit", { targetRefs, localRateLimit: { per: "1h", ...limit }, ...more }));
-    await until(async () => (await total(partLoads)) >= earlier + 256, 60_000);
+    await untilParts(16);
   }
 
   before(async () => {
@@ -132,7 +137,7 @@ describe("a listener's local limit beside a split route table", function () {
   });
 
   it("lets Envoy load one part for a new route", async () => {
-    assert.equal((await counters(partLoads)).length, 256);
+    assert.equal((await counters(partLoads)).length, 16);
     const earlier = await total(partLoads);
     await apply(route("new", "new.example.com"));
     const headers = { ...login, "accept-encoding": "gzip" };
@@ -146,7 +151,7 @@ describe("a listener's local limit beside a split route table", function () {
     const [earlier, allowedEarlier] = [await refusals(), await allowed()];
     assert.deepEqual(await statuses(2, [a, b, guest, c, a, "no.example.com"]), [200, 200, 200, 429, 429, 429]);
     assert.deepEqual(await statuses(3, [a, a, a, a]), [200, 200, 200, 429]);
-    assert.equal((await send(target(d, 2), "/")).headers["retry-after"], "1200");
+    assert.ok(Number((await send(target(d, 2), "/")).headers["retry-after"]) <= 1200);
     assert.deepEqual([(await refusals()) - earlier, (await allowed()) - allowedEarlier], [5, 6]);
   });
 
@@ -155,18 +160,12 @@ describe("a listener's local limit beside a split route table", function () {
     assert.deepEqual(await statuses(5, [d]), [200]);
   });
 
-  it("keeps its count while another namespace edits a part, joins the table and splits it", async () => {
+  it("keeps its count while another namespace edits a part", async () => {
     assert.deepEqual(await statuses(6, [a, b, c]), [200, 200, 200]);
-    for (const [round, parts] of ([256, 1, 256] as const).entries()) {
-      const filters = parts === 1 ? [filterRef("own")] : [];
-      const added = `round-${round}.example.com`;
-      const earlier = await total(partLoads);
-      await apply(ofGuest(route("app", `${guest}", "${added}`, ...filters)));
-      await until(async () => (await total(partLoads)) !== earlier, 60_000);
-      await untilParts(parts);
-      assert.deepEqual(await statuses(6, [added, guest, a]), [429, 429, 429]);
-      assert.deepEqual(await statuses(10 + round, [added, guest, a, b]), [200, 200, 200, 429]);
-    }
+    await apply(ofGuest(route("app", `${guest}", "added.example.com`)));
+    await untilParts(16);
+    assert.deepEqual(await statuses(6, ["added.example.com", guest, a]), [429, 429, 429]);
+    assert.deepEqual(await statuses(7, ["added.example.com", guest, a, b]), [200, 200, 200, 429]);
   });
 
   it("applies an edit to an open connection", async () => {
@@ -204,5 +203,58 @@ describe("a listener's local limit beside a split route table", function () {
     const earlier = await refusals();
     assert.deepEqual(await statuses(40, [a, b, c, d]), [200, 200, 200, 200]);
     assert.equal((await refusals()) - earlier, 2);
+  });
+
+  it("loses no request and no guard, and is refilled once, whenever the table crosses a threshold", async () => {
+    const burst = 3;
+    await setLimit({ requests: burst, perClient: { ...perClient, exempt: ["127.0.0.50"] } });
+    const more = [...Map.groupBy(names.slice(100, 2_100).entries(), ([index]) => index >> 4)].map(([name, hosts]) =>
+      route(`more-${name}`, hosts.map(([, host]) => host).join('", "')),
+    );
+    const remove = async (documents: readonly string[]) => {
+      control.reconciler.apply(changesOf(joinDocuments(...documents)).map((each) => ({ ...each, object: undefined })));
+      await control.reconciler.settled();
+    };
+    /** A table shrinks only after a day. */
+    async function waitADay(): Promise<void> {
+      mock.timers.enable({ apis: ["Date"], now: Date.now() + 25 * 3_600_000 });
+      await apply(service("app", [backend])).finally(() => mock.timers.reset());
+    }
+    const others = neighbours.map((host) => route(host, host));
+    const switches = [
+      [256, () => apply(...more)],
+      [16, () => remove(more).then(waitADay)],
+      [0, () => remove(others).then(waitADay)],
+      [16, () => apply(...others)],
+      [0, () => apply(ofGuest(route("app", `${guest}", "added.example.com`, filterRef("own"))))],
+    ] as const;
+    for (const [round, [parts, edit]] of switches.entries()) {
+      const client = 60 + round;
+      assert.deepEqual(await statuses(client, [a, b, c, d]), [200, 200, 200, 429]);
+      const loads = [
+        startLoad(target(a, 50), "/", { connections: 1, headers: login }),
+        startLoad(target(b, 50), "/", { connections: 1 }),
+        ...[a, b, c, d].map((host) => startLoad(target(host, client), "/", { connections: 1, headers: login })),
+      ];
+      const stop = () => Promise.all(loads.map((load) => load.stop()));
+      await edit()
+        .then(() => untilParts(parts))
+        .finally(stop);
+      const [user, stranger, ...limited] = await stop();
+      assert.deepEqual(
+        [[...(user?.keys() ?? [])], [...(stranger?.keys() ?? [])]],
+        [["200"], ["401"]],
+        `switch ${round}`,
+      );
+      const answers = [
+        ...limited.flatMap((counts) => [...counts].flatMap(([status, count]) => Array<string>(count).fill(status))),
+        ...(await statuses(client, [a, b, c, d])).map(String),
+      ];
+      assert.deepEqual(
+        answers.filter((status) => status !== "429"),
+        Array<string>(burst).fill("200"),
+        `switch ${round}`,
+      );
+    }
   });
 });

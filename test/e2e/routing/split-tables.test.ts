@@ -51,8 +51,8 @@ describe("split route tables", function () {
   let generation = 0;
 
   const apply = (...documents: string[]) => control.apply(joinDocuments(...documents), ++generation);
-  const setSplit = (isOn: boolean) =>
-    apply(allowingClass(allowed, isOn ? { proxy: { splitRouteTables: { minHosts: 10 } } } : {}));
+  const setSplit = (isOn: boolean, minHosts = 10) =>
+    apply(allowingClass(allowed, { proxy: { splitRouteTables: { enabled: isOn, minHosts } } }));
   const ask = (host: string, headers = {}) => send({ port, host }, "/", { headers });
   const routeOf = async (host: string, headers = {}) => (await ask(host, headers)).headers["x-route"];
   const untilRoute = (host: string, mark: string) =>
@@ -66,17 +66,10 @@ describe("split route tables", function () {
     const found = status?.listeners?.[0]?.conditions.find(({ type }) => type === "SplitRouteTable");
     return `${found?.status} ${found?.reason} ${found?.message}`.trim();
   }
-  /** Waits until Envoy has dropped all parts but these: the one with all hosts, or the 256 others. */
-  async function untilParts(count: 1 | 256): Promise<void> {
-    const parts = async () => (await admin("/stats?filter=part-.*config_reload$")).match(/: [1-9]/g)?.length;
-    await until(async () => (await parts()) === count, 20_000);
-    // Envoy's only worker applies the updates before it answers.
-    await ask("r2.example.com");
-  }
   /** Only parts remove the header. */
   const untilSplit = (isSplit = true) =>
     eventually(
-      { port, host: "r0.example.com" },
+      { port, host: "r2.example.com" },
       "/",
       ({ echo }) => echo !== undefined && header in echo.headers !== isSplit,
       {
@@ -180,6 +173,11 @@ describe("split route tables", function () {
     assert.equal((await loads()) - earlier, 1);
   });
 
+  it("have two statistics for each part", async () => {
+    const names = (await admin("/stats?filter=part-a")).match(/(?<=part-a\.)\w+/g);
+    assert.deepEqual(names, ["config_reload", "update_rejected"]);
+  });
+
   it("deny a request whose key a filter changes before Envoy selects the route again", async () => {
     const ipTags = [{ ipTagName: "local", ipList: [{ addressPrefix: "127.0.0.0", prefixLen: 8 }] }];
     const filters = (key: string) => [httpFilter("key", stamp(header, key))];
@@ -189,7 +187,7 @@ describe("split route tables", function () {
       route("moved", "moved.example.com", [filterRef("key"), filterRef("tag")]),
     );
     assert.equal((await untilRoute("moved.example.com", "moved")).status, 200);
-    await apply(...filters(partKeyOf("r0.example.com")));
+    await apply(...filters(partKeyOf("moved.example.com").startsWith("a") ? "bb" : "aa"));
     await eventually({ port, host: "moved.example.com" }, "/", ({ status }) => status === 403);
     assert.match(await admin("/stats?filter=host_check.*denied"), /: [1-9]/);
   });
@@ -211,14 +209,15 @@ describe("split route tables", function () {
     await untilRoute("one.test", "one");
     assert.deepEqual(await statusesAt(["ONE.test", "one.test:80", "one.test"]), [200, 200, 429]);
     await apply(limited("many", "*.many.test"));
-    await untilParts(1);
+    await untilSplit(false);
     await untilRoute("a.many.test", "many");
     assert.deepEqual(await statusesAt(["b", "c", "d"].map((name) => `${name}.many.test`)), [200, 200, 429]);
     await apply(route("many", "*.many.test"));
-    await untilParts(256);
+    await setSplit(true, 11);
+    await untilSplit();
   });
 
-  it("refill no limit and lose no request while another namespace joins and splits the table", async () => {
+  it("lose no request, and switch once, while another namespace adds and removes an obstacle", async () => {
     const ofGuest = (...documents: string[]) =>
       joinDocuments(...documents)
         .replaceAll("team-a", "guest")
@@ -226,17 +225,18 @@ describe("split route tables", function () {
     await apply(
       ofGuest(service("app", [backend]), typedFilter("limit", { localRateLimit: { requests: 99, per: "1s" } })),
     );
-    const responses = control.ads.counters.types.listener.acks;
+    const switches = async () => Number(/\d+/.exec(await admin("/stats?filter=listener_in_place_updated"))?.[0]);
+    const earlier = await switches();
     load = startLoad({ port, host: "r2.example.com" }, "/");
-    for (const [round, parts] of ([1, 256, 1, 256] as const).entries()) {
-      const filters = parts === 1 ? [filterRef("limit")] : [];
+    for (const round of [0, 1, 2, 3]) {
+      const filters = round % 2 === 0 ? [filterRef("limit")] : [];
       await apply(ofGuest(route("flip", 'a.guest.test", "b.guest.test', filters, `round-${round}`)));
-      await untilParts(parts);
+      await untilSplit(false);
       await untilRoute("b.guest.test", `round-${round}`);
-      assert.deepEqual([(await ask("one.test")).status, (await ask("other.example.com")).status], [429, 403]);
+      assert.equal((await ask("other.example.com")).status, 403);
     }
     assert.deepEqual([...(await load.stop()).keys()], ["200"]);
-    assert.equal(control.ads.counters.types.listener.acks, responses);
+    assert.equal((await switches()) - earlier, 1);
   });
 
   it("lose no request while the setting changes, or the operator restarts", async () => {
@@ -245,8 +245,8 @@ describe("split route tables", function () {
       await setSplit(isOn);
       await untilSplit(isOn);
     }
-    // Each new operator finds Envoy with the same parts as it wants, or with the others.
-    for (const [round, minHosts] of [0, 100, 0].entries()) {
+    // Each new operator finds Envoy with the form that it wants, or with the other.
+    for (const [round, minHosts] of [0, 0, 100, 0].entries()) {
       await control.close();
       control = await startControlPlane(folder);
       await control.apply(
@@ -260,7 +260,7 @@ describe("split route tables", function () {
         ),
       );
       await untilRoute("r2.example.com", `again-${round}`);
-      await untilParts(minHosts === 0 ? 256 : 1);
+      await untilSplit(minHosts === 0);
     }
     assert.deepEqual([...(await load.stop()).keys()], ["200"]);
   });

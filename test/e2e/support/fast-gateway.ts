@@ -25,8 +25,11 @@ export const loginFilter = typedFilter("login", {
   basicAuth: { usersFrom: { name: "users" }, forwardUserHeader: "x-user", forwardPassword: false },
 });
 
-export const route = (name: string, hostname: string, rules: readonly object[], parent: object = { name: "gw" }) =>
-  manifestText("HTTPRoute", name, { apiVersion: api, spec: { parentRefs: [parent], hostnames: [hostname], rules } });
+export const route = (name: string, hostname: string, rules: readonly object[], ...parents: object[]) =>
+  manifestText("HTTPRoute", name, {
+    apiVersion: api,
+    spec: { parentRefs: parents.length > 0 ? parents : [{ name: "gw" }], hostnames: [hostname], rules },
+  });
 
 export type Ports = { readonly http: number; readonly https: number };
 
@@ -37,14 +40,17 @@ const listenersAt = ({ http, https }: Ports, hostname: string) => [
   { name: "https", port: https, protocol: "HTTPS", hostname, tls: { certificateRefs: [{ name: "tls" }] } },
 ];
 
-/** Tables that may be split get the plain filter chain, even while they are too small for that. */
-export const plainChain = { proxy: { splitRouteTables: { minHosts: 1_000 } } };
+export const splitTables = { proxy: { splitRouteTables: { minHosts: 0 } } };
 
-/** The class, and the Gateway for `*.app.test` with a ListenerSet for `set.test`. */
-export function gatewayWith(ports: Ports, settings: object): string {
+/**
+ * The class, and the Gateway for `*.app.test` with a ListenerSet for `set.test`. With `isPlain`, the HTTPS listener for
+ * `*.app.test` is in the ListenerSet too, and so lacks the fast path.
+ */
+export function gatewayWith(ports: Ports, settings: object, isPlain = false): string {
   const infrastructure = { parametersRef: { group: "config.aether.io", kind: "MeshConfig", name: "gw" } };
   const allowedListeners = { namespaces: { from: "All" } };
   const listeners = listenersAt(ports, "*.app.test");
+  const moved = isPlain ? listeners.splice(1).map((listener) => ({ ...listener, name: "https-wide" })) : [];
   return joinDocuments(
     JSON.stringify({
       apiVersion: api,
@@ -59,7 +65,7 @@ export function gatewayWith(ports: Ports, settings: object): string {
     }),
     manifestText("ListenerSet", "set", {
       apiVersion: api,
-      spec: { parentRef: { name: "gw" }, listeners: listenersAt(ports, "set.test") },
+      spec: { parentRef: { name: "gw" }, listeners: [...listenersAt(ports, "set.test"), ...moved] },
     }),
     route("set", "set.test", [{ backendRefs }], { kind: "ListenerSet", name: "set" }),
   );

@@ -75,8 +75,8 @@ type Proxy struct {
 	// +kubebuilder:validation:Maximum=256
 	Concurrency *int32 `json:"concurrency,omitempty"`
 
-	// SplitRouteTables divides each large route table into 256 parts, so that Envoy rebuilds only one part when a route
-	// changes. Each request then costs Envoy a few percent more CPU. Default: no table is split.
+	// SplitRouteTables says which route tables are divided into parts, so that Envoy rebuilds only one part when a route
+	// changes.
 	//
 	// +optional
 	SplitRouteTables *SplitRouteTables `json:"splitRouteTables,omitempty"`

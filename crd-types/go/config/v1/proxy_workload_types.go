@@ -33,6 +33,11 @@ type ProxyLogLevel string
 
 // SplitRouteTables says which route tables are split. Each HTTP port and each HTTPS listener has a route table.
 type SplitRouteTables struct {
+	// Enabled can be set to false, to keep all tables whole. Default: true.
+	//
+	// +optional
+	Enabled *bool `json:"enabled,omitempty"`
+
 	// MinHosts is the number of hostnames at which a table is split. Default: 100.
 	//
 	// +optional

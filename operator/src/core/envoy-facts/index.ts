@@ -30,7 +30,6 @@ export { type FormatContext, formatProblem } from "./substitution.ts";
 export {
   type Adaptation,
   appendAdaptation,
-  type CollectionLayout,
   type Collections,
   type EnvoyLocation,
   type ListenerFallback,

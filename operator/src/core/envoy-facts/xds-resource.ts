@@ -58,18 +58,10 @@ export type XdsResource = {
 /** A type of resources that Envoy subscribes to by collection, and whose members name route tables. */
 export type Collections = {
   readonly typeUrl: string;
-  /** The alternative contents that a collection can have. A client gets the one whose route tables are published. */
-  readonly layoutsOf: (collection: string) => readonly CollectionLayout[];
-  /** The collection that has a layout with this route table. */
-  readonly collectionWith: (table: string) => string | undefined;
-};
-
-export type CollectionLayout = {
-  readonly tables: readonly string[];
-  /** The members that select these tables. They have the same names in all layouts. */
-  readonly members: () => readonly XdsResource[];
-  /** Further members, which make Envoy load the tables, but which no request selects. */
-  readonly loaders: () => readonly XdsResource[];
+  /** A collection exists while this route table is published. */
+  readonly firstTableOf: (collection: string) => string;
+  /** They never change. */
+  readonly membersOf: (collection: string) => readonly XdsResource[];
 };
 
 /** Where an Envoy runs. */

@@ -50,6 +50,8 @@ export { configurationTraits } from "./configuration-traits.ts";
 export {
   configurationOfNodeCluster,
   discoveryModeOf,
+  keyOfPart,
+  routeTablePartName,
   isFastPathTableName,
   listenerKey,
   listenerName,
@@ -293,11 +295,10 @@ export {
 } from "./mtls.ts";
 export { type DialTarget, emptyNodeReport, type NodeReport, nodeReportPath, parseNodeReport } from "./node-report.ts";
 export {
-  allHostsPartKey,
   isInEveryPart,
-  parsePartName,
+  type PartCount,
+  keysInPart,
   partKeyOf,
   partKeys,
-  routeTablePartName,
 } from "./table-parts.ts";
 export { isWarningRule, type WarningRule } from "./warning-rules.ts";

@@ -1,5 +1,4 @@
 import { type ConfigurationKey, nodesConfiguration } from "./configuration.ts";
-import { parsePartName } from "./table-parts.ts";
 
 // Builds and parses the keys of the IR's tables, and the names of xDS resources. `proxy` names a Gateway, or the mesh.
 // No Kubernetes name, host or port contains `|`, so it separates the parts.
@@ -48,9 +47,16 @@ export const isFastPathTableName = (name: string | undefined): boolean => name?.
 export const discoveryModeOf = (name: string): "inline" | "vhds" =>
   name.endsWith(discoverySuffixes.vhds) ? "vhds" : "inline";
 
-export const routeTableKeyOf = (name: string): string =>
-  parsePartName(name)?.table ??
-  name.replace(fastPathSuffix, "").replace(discoverySuffixes.inline, "").replace(discoverySuffixes.vhds, "");
+const partInfix = "+part-";
+
+export const routeTableKeyOf = (name: string): string => name.replace(/(?:\+fast)?\+(?:list|host|part-\w+)$/, "");
+
+/** The name of a part, which is a route table of its own. `sibling` names the whole table, or any of its parts. */
+export const routeTablePartName = (sibling: string, key: string): string =>
+  routeTableKeyOf(sibling) + (isFastPathTableName(sibling) ? fastPathSuffix : "") + partInfix + key;
+
+/** The key of a part, by its name. Undefined for the name of a whole table. */
+export const keyOfPart = (name: string): string | undefined => name.split(partInfix)[1];
 
 /** A virtual host's name as a resource (VHDS): `<route table's name>/<host>`, as Envoy requests it. */
 export const virtualHostName = (routeTable: string, host: string): string => `${routeTable}/${host}`;

@@ -104,7 +104,7 @@ export type ProxyDeployment = {
   };
   /** Worker threads of an Envoy. */
   readonly concurrency?: number;
-  readonly splitRouteTables?: { readonly minHosts?: number };
+  readonly splitRouteTables?: { readonly enabled?: boolean; readonly minHosts?: number };
   /** Environment variables of Envoy, for the code of extensions. */
   readonly env?: Readonly<Record<string, string>>;
   readonly watchContainerMemory?: boolean;

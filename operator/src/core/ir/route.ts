@@ -7,6 +7,7 @@ import type { Origin } from "./origin.ts";
 import type { RequestFilter } from "./request-filter.ts";
 import type { RouteAction } from "./route-action.ts";
 import type { RouteMatch } from "./route-match.ts";
+import type { PartCount } from "./table-parts.ts";
 import type { ModuleOverride } from "./traffic-extension.ts";
 
 /** The routes of one listener or port. Its virtual hosts are in a table of their own, keyed `routeTable/host`. */
@@ -20,12 +21,14 @@ export type RouteTable = {
   readonly http3Authority?: string;
   /** The attributes of spans that each route must set: see `Tracing`. */
   readonly routeAttributes?: readonly string[];
-  /** Set if the table is also served in parts: the folder in which Envoy finds the module that selects a part. */
-  readonly keyModuleFolder?: string;
-  /** Set with `keyModuleFolder` while one part has all hosts. The filter chain does not depend on it. */
-  readonly staysWhole?: true;
-  /** While the table is split: the `counter` of each limit that spans its parts. Never empty. */
-  readonly sharedCounters?: readonly string[];
+  /** Set if the table is also served in parts. */
+  readonly split?: {
+    readonly parts: PartCount;
+    /** The folder in which Envoy finds the module that selects a part. */
+    readonly keyModuleFolder: string;
+    /** The `counter` of each limit that spans the parts, and that its backstop can count alone. */
+    readonly sharedCounters: readonly string[];
+  };
 };
 
 /** The limit of a listener that the filter chain of a fast route table holds: docs/adr/0019-limits-stand-in-the-route-table.md */

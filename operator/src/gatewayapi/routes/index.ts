@@ -32,13 +32,8 @@ export { withFilterOrderErrors } from "./written-order.ts";
 export { delaysFailover, missedFailoverWarning } from "./forwarding/slow-failover.ts";
 export { createRouteDefaults, translateRouteDefaults } from "./forwarding/defaults.ts";
 export { createSmallBucketTables, type LimitUse, limitUsesOf } from "./hosts/small-tables.ts";
-export {
-  createHttpsTables,
-  createSplitTables,
-  type HttpsTables,
-  multipleChainsReason,
-  type SplitView,
-} from "./hosts/split-tables.ts";
+export { createHttpsTables, type HttpsTables, multipleChainsReason } from "./hosts/chains.ts";
+export { createSplitTables, type SplitView } from "./hosts/split-tables.ts";
 export { createRequiredGuards, type RequiredGuards } from "./guards/required-guards.ts";
 export { publicLabel } from "../route-objects.ts";
 export { indexHostsWithOwnGuards } from "./guards/https-guards.ts";

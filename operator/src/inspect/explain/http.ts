@@ -7,7 +7,6 @@ import {
   configurationTraits,
   failClosedCausesOf,
   partKeyOf,
-  partKeys,
   type Route,
   virtualHostKey,
 } from "../../core/ir/index.ts";
@@ -105,9 +104,9 @@ export function explainHttp(http: HttpContext, hostSelection: HostSelection): vo
 
 /** The simulation reads the whole route table. A part of a split table has the same routes for its hosts. */
 function explainSplitRouteTable({ context, draft, position, original }: HttpContext): void {
-  const table = context.ir.routeTables.get(position.routeTable ?? "");
-  if (table?.keyModuleFolder === undefined || table.staysWhole) return;
-  const text = `split into ${partKeys.length} parts; the host selects part ${partKeyOf(original.authority)}`;
+  const { parts } = context.ir.routeTables.get(position.routeTable ?? "")?.split ?? {};
+  if (parts === undefined) return;
+  const text = `split into ${parts} parts; the host selects part ${partKeyOf(original.authority, parts)}`;
   draft.steps.push({ label: "table", text });
 }
 

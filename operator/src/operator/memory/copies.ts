@@ -10,6 +10,7 @@ import {
   lastKnownGoodKey,
   type LastKnownGoodName,
   parseRevision,
+  parseTableForms,
   parseTlsSecret,
   toSavedMeshConfig,
 } from "../../gatewayapi/index.ts";
@@ -94,9 +95,16 @@ function parseSettings(data: ConfigMapData): LastKnownGood | undefined {
   const config = configOf(copy.spec);
   if (config === undefined) return undefined;
   const { kind, key, owner } = copy;
-  const { uid, className, revision, isNew, stated } = owner;
+  const { uid, className, revision, isNew, stated, tables } = owner;
   const common = { key, config, ...parseRevision(revision) };
   if (kind !== "Gateway") return { kind, ...common, ...(isNew === true && { isNew }) };
   const statedSpec = stated === undefined ? undefined : configOf(stated)?.spec;
-  return { kind, uid: textOf(uid), className: textOf(className), ...common, ...(statedSpec && { stated: statedSpec }) };
+  return {
+    kind,
+    uid: textOf(uid),
+    className: textOf(className),
+    ...common,
+    ...(statedSpec && { stated: statedSpec }),
+    ...(tables !== undefined && { tables: parseTableForms(tables) }),
+  };
 }

@@ -254,11 +254,8 @@ export function createAdsServer(options: AdsServerOptions): AdsServer & EnvoyLis
       deliver,
       collections: collections && {
         ...collections,
-        deliver: (resources, removed) => {
-          const nonce = (++serial).toString(36);
-          connection.send(encodeResponse(collections.typeUrl, { resources, removed }, nonce));
-          return nonce;
-        },
+        deliver: (resources) =>
+          connection.send(encodeResponse(collections.typeUrl, { resources, removed: [] }, (++serial).toString(36))),
       },
       openPolicy: options.openPolicy,
       adaptations: clientAdaptations,

@@ -121,16 +121,7 @@ export class AdsStream {
       this.run();
     };
     this.#preferredListeners = options.collections && new PreferredListeners({ clock, logger, resend, onChange });
-    this.#collections =
-      options.collections &&
-      new CollectionSession({
-        ...options.collections,
-        logger,
-        published: (table) => snapshot.get("route", table),
-        isSubscribed: (table) => this.usesTable(table),
-        // Envoy accepts a table at once, but may wait for the secrets of its filters before it uses the table.
-        isLoaded: (table) => hosts.hasTable(table) && sessions.secret.lastDue() === 0,
-      });
+    this.#collections = options.collections && new CollectionSession(options.collections, snapshot, logger);
     this.#policy = options.openPolicy?.({
       after: (delayMs, action) =>
         clock.after(delayMs, () => {
@@ -274,7 +265,6 @@ export class AdsStream {
 
   #processChanges(changes: readonly AppliedChange[]): void {
     for (const { type } of changes) this.#noteResponseExpected(type);
-    for (const change of changes) this.#collections?.changed(change);
     for (const change of changes) if (change.type === "cluster") this.#applyWithoutRollout(change);
     for (const change of changes) {
       if (typeTraits[change.type].step !== "make") this.#hideUntilRollout(change);
@@ -475,7 +465,6 @@ export class AdsStream {
   }
 
   #handleAckOrNack(type: ResourceType, session: TypeSession, error: string | undefined): void {
-    this.#collections?.resume();
     if (error !== undefined) return this.#handleNack(type, session, error);
     const { hosts, warming } = this.#parts;
     const { resources, removed } = session.accepted();

@@ -18,23 +18,25 @@ import {
   discoveryModeOf,
   gatewayOf,
   type Ir,
+  keyOfPart,
+  keysInPart,
   parseCapturedRouteTable,
-  parsePartName,
   parseResourceUseKey,
   parseRouteTableKey,
   parseVirtualHostKey,
   resourceUseKey,
   routeTableKeyOf,
+  routeTablePartName,
   type VirtualHost,
   virtualHostName,
 } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import type { ResourceType, XdsResource } from "../../core/envoy-facts/index.ts";
 import {
+  assemblePart,
   buildDrainingTable,
   buildRouteTable,
   buildVirtualHost,
-  prepareHostForPart,
   type XdsTables,
 } from "../../xds/index.ts";
 import type { RemovedTable } from "./removed-tables.ts";
@@ -58,11 +60,17 @@ const proxyOfTable = (name: string) => parseRouteTableKey(name).proxy;
  */
 export function createDrainingTables(graph: Graph, { ir, xds, placements, removed }: DrainingSources): DrainingTables {
   const successorOfPart = createPartSuccessors(graph, ir, removed);
+  /** Whether a part's table has only changed its form. The old chain then runs today's hosts, and keeps counting its limit. */
+  function isPartOfEarlierForm(name: string): boolean {
+    const [key, table] = [keyOfPart(name), ir.routeTables.get(routeTableKeyOf(name))];
+    return !!key && !!table && keysInPart(key).length > 0 && routeTablePartName(table.name, key) === name;
+  }
   const successors = graph.map("successors of route tables", {
     from: removed,
-    compute: (table, name) =>
-      placements.get(gatewayOf(proxyOfTable(name))) &&
-      (parsePartName(name) ? successorOfPart(name) : successorOf(name, table, ir)),
+    compute: (table, name) => {
+      if (!placements.get(gatewayOf(proxyOfTable(name))) || isPartOfEarlierForm(name)) return undefined;
+      return keyOfPart(name) ? successorOfPart(name) : successorOf(name, table, ir);
+    },
   });
   const hostNames = graph.index("draining host names", successors, ({ hosts }, table) =>
     hosts.keys().map((host) => virtualHostName(table, host)),
@@ -85,22 +93,23 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
   });
 
   function buildForGateway(name: string) {
+    if (isPartOfEarlierForm(name)) return xds.buildPart(name);
     const successor = successors.get(name);
     if (successor === undefined) return undefined;
-    if (parsePartName(name)) return assemblePart(name, successor);
+    if (keyOfPart(name)) return buildPart(name, successor);
     const inlineHosts = discoveryModeOf(name) === "vhds" ? [] : [...successor.hosts.keys()];
     const encoded = inlineHosts.flatMap((host) => builtHosts.get(virtualHostName(name, host)) ?? []);
     return assembleTable(name, successor.table ?? name, encoded);
   }
 
-  function assemblePart(name: string, successor: Successor) {
+  function buildPart(name: string, successor: Successor) {
     const own = [...successor.hosts.keys()].flatMap((domain) => {
       const key = virtualHostName(name, domain);
       const [host, encoded] = [hosts.get(key), builtHosts.get(key)];
-      return host && encoded ? prepareHostForPart(host, encoded) : [];
+      return host && encoded ? { host, encoded } : [];
     });
     const rateLimits = [...successor.hosts.values()].flatMap((key) => (key === undefined ? [] : xds.limitsOfHost(key)));
-    return xds.assemblePart({ name }, successor.table ?? name, own, rateLimits);
+    return assemblePart({ name }, own, rateLimits, xds.modulesIn(successor.table ?? name));
   }
 
   function assembleTable(name: string, table: string, encoded: Parameters<typeof buildRouteTable>[1]) {

@@ -8,6 +8,7 @@ import {
   supersedes,
   toSavedMeshConfig,
   type Translation,
+  withEndsOfWaits,
   withRevision,
 } from "../../gatewayapi/index.ts";
 import { secretOfCertificate } from "../../core/ir/index.ts";
@@ -65,11 +66,11 @@ export function createLastKnownGoodStore(graph: Graph, clock: Clock = systemCloc
   }
 
   function follow(store: Store, translation: Translation): () => boolean {
-    const { classes, xmeshes, gateways, parameters, certificates } = translation;
+    const { classes, xmeshes, gateways, parameters, tableForms, certificates } = translation;
     const watches = [
       watch(classes, ["GatewayClass"]),
       watch(xmeshes, ["XMesh"]),
-      ...[store.objects.Gateway, gateways, parameters].map((each) => watch(each, ["Gateway"])),
+      ...[store.objects.Gateway, gateways, parameters, tableForms].map((each) => watch(each, ["Gateway"])),
       watch(certificates, ["Secret"]),
       ...kindsWithGuardFields.map((kind) => watch(store.objects[kind], ["Guard", "Spec"], `${kind} `)),
     ];
@@ -146,13 +147,16 @@ const desiredEntryByKind: Readonly<
     return config && withRevision({ kind: "XMesh", key, config: toSavedMeshConfig(config) }, tables);
   },
   Gateway: (key, tables) => {
-    const { gateways, parameters, ir } = tables.translation;
-    const [proxy, stated] = [ir.proxies.get(key), parameters.get(key)];
-    if (proxy === undefined || stated?.kind === "invalid")
-      return gateways.get(key) && lastKnownGood(tables, "Gateway", key);
+    const { gateways, parameters, tableForms, ir } = tables.translation;
+    const [proxy, stated, forms] = [ir.proxies.get(key), parameters.get(key), tableForms.get(key)];
+    const ofTables = forms && { tables: withEndsOfWaits(forms, Date.now()) };
+    if (proxy === undefined || stated?.kind === "invalid") {
+      const kept = gateways.get(key) && lastKnownGood(tables, "Gateway", key);
+      return kept && { ...kept, ...ofTables };
+    }
     const { uid, className } = proxy;
     const settings = { config: toSavedMeshConfig(stated?.config), ...(stated?.stated && { stated: stated.stated }) };
-    return withRevision({ kind: "Gateway", key, uid, className, ...settings }, tables);
+    return withRevision({ kind: "Gateway", key, uid, className, ...settings, ...ofTables }, tables);
   },
   Secret: (key, tables) => {
     const certificate = tables.translation.certificates.get(key);

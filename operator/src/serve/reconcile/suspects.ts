@@ -3,8 +3,8 @@
 import { quarantineKey, quarantineKeyIn } from "../../gatewayapi/index.ts";
 import {
   type Ir,
+  keyOfPart,
   type Origin,
-  parsePartName,
   resourceUseKey,
   routeTableKeyOf,
   scriptNameOf,
@@ -93,7 +93,7 @@ function routeSuspectContent(ir: Ir, xds: XdsTables, { type, name }: SentResourc
   const key = routeTableKeyOf(name);
   const table = ir.routeTables.get(key);
   if (table === undefined) return undefined;
-  const isPart = parsePartName(name) !== undefined;
+  const isPart = keyOfPart(name) !== undefined;
   // A table with VHDS has only the limits of its hosts.
   const keys = isPart ? xds.hostsOfPart(name) : table.discovery === "vhds" ? [] : (ir.virtualHostsOf.get(key) ?? []);
   const hosts = [...keys].flatMap((each) => ir.virtualHosts.get(each) ?? []);

@@ -1,12 +1,12 @@
 // Chooses the current route table (the successor) whose hosts serve the draining connections of a removed one.
 import { anyHost, coversHostname, widerHostnames } from "../../gatewayapi/index.ts";
 import {
-  allHostsPartKey,
   type FilterChain,
   type Ir,
   isInEveryPart,
+  keyOfPart,
+  keysInPart,
   type Listener,
-  parsePartName,
   parseVirtualHostKey,
   partKeyOf,
   routeTableKeyOf,
@@ -54,9 +54,7 @@ export function successorOf(name: string, { chain }: RemovedTable, ir: Ir): Succ
 
 /** The successor of a removed part of a split table, by its name. All parts of a table share one search. */
 export function createPartSuccessors(graph: Graph, ir: Ir, removed: Table<RemovedTable>) {
-  const partsOf = graph.index("removed parts", removed, (_, name) =>
-    parsePartName(name) ? [routeTableKeyOf(name)] : [],
-  );
+  const partsOf = graph.index("removed parts", removed, (_, name) => (keyOfPart(name) ? [routeTableKeyOf(name)] : []));
   const grouped = graph.map("successors of split tables", {
     from: partsOf,
     compute: ([name = ""]) => {
@@ -66,10 +64,11 @@ export function createPartSuccessors(graph: Graph, ir: Ir, removed: Table<Remove
   });
   return (name: string): Successor => {
     const { table, hosts = [], byKey } = grouped.get(routeTableKeyOf(name)) ?? {};
-    const partKey = parsePartName(name)?.key ?? "";
+    const keys = keysInPart(keyOfPart(name) ?? "");
+    // A part that no key selects stands for the whole table.
     return {
       table,
-      hosts: new Map(partKey === allHostsPartKey ? hosts : [anyHost, partKey].flatMap((key) => byKey?.get(key) ?? [])),
+      hosts: new Map(keys.length === 0 ? hosts : [anyHost, ...keys].flatMap((key) => byKey?.get(key) ?? [])),
     };
   };
 }

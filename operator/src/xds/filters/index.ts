@@ -21,7 +21,7 @@ export { buildHttpFilters } from "./order.ts";
 export { backstopFilterName } from "./backstop.ts";
 export { createFilterLayout } from "./current-layout.ts";
 export { chainLimitName, type FastPath } from "./fast-path.ts";
-export { listenerPassedFlag } from "./listener-layout.ts";
+export { listenerPassedFlag, needsBuffer } from "./listener-layout.ts";
 export { type FilterLayout, hasLocalLimits, limitInstancesOfHost } from "./layout.ts";
 export {
   authnExceptContainer,

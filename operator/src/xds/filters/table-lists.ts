@@ -175,5 +175,5 @@ function ruleLists({ typedPerFilterConfig: configs, routes }: VirtualHost): read
 }
 
 /** The lists of a host's listener. They are the same objects in all hosts that have the same filters. */
-export const listsOfListener = ({ typedPerFilterConfig: configs }: VirtualHost): FilterConfigs =>
+export const listsOfListener = (configs: FilterConfigs): FilterConfigs =>
   Object.fromEntries(Object.entries(configs).filter(([name]) => listenerListNames.includes(name)));

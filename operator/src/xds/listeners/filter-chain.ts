@@ -11,7 +11,7 @@ import { type Init, packAny } from "../../core/proto/index.ts";
 import { type ListenerChain, refusedChainSuffix, trustedRanges } from "./listener-chains.ts";
 import { callerEntry, receiverSocket } from "../mesh/index.ts";
 import { type EncodedResource, encodeResource, type ProblemDetail } from "../resource.ts";
-import { withScopedRoutes } from "../split/index.ts";
+import { type ScopedRoutes, withScopedRoutes } from "../split/index.ts";
 import { buildTcpProxy } from "./tcp-proxy.ts";
 import { buildNetworkEntries, type NetworkUse } from "../traffic-extension/index.ts";
 import { typedFilter } from "../typed-config.ts";
@@ -29,8 +29,8 @@ export type ChainWithListener = {
 export type ChainContext = {
   /** The name in Envoy of a route table, by its key. */
   readonly routeTableName: (key: string) => string | undefined;
-  /** The folder of the module that selects the part of a split route table, by the table's key. */
-  readonly keyModuleFolder: (key: string) => string | undefined;
+  /** By the key of a route table. Undefined unless it is split. */
+  readonly scopedRoutes: (key: string) => ScopedRoutes | undefined;
   readonly hasSecret: (name: string) => boolean;
 };
 
@@ -46,10 +46,10 @@ export type ChainBuild = {
 export function buildFilterChain(withListener: ChainWithListener, context: ChainContext): ChainBuild {
   const violations = chainViolations(withListener.chain, context);
   if (violations.length > 0) return { encoded: undefined, violations };
-  const build = (keyModuleFolder?: string) =>
-    encodeResource(FilterChainSchema, filterChainFields(withListener, context, keyModuleFolder));
-  const folder = withListener.chain.http && context.keyModuleFolder(withListener.chain.http.routeTable);
-  return { encoded: build(), ...(folder !== undefined && { split: build(folder) }), violations };
+  const build = (scoped?: ScopedRoutes) =>
+    encodeResource(FilterChainSchema, filterChainFields(withListener, context, scoped));
+  const scoped = withListener.chain.http && context.scopedRoutes(withListener.chain.http.routeTable);
+  return { encoded: build(), ...(scoped && { split: build(scoped) }), violations };
 }
 
 /** Finds what Envoy rejects beyond its field rules, and references that would never resolve. */
@@ -93,7 +93,7 @@ function splitZeroPrefixRange(range: AddressRange): readonly AddressRange[] {
 function filterChainFields(
   { chain, listener, networkExtensions }: ChainWithListener,
   context: ChainContext,
-  keyModuleFolder: string | undefined,
+  scoped: ScopedRoutes | undefined,
 ): ChainInit {
   const { hasSecret } = context;
   const buildTlsSocket = listener.quic ? downstreamQuicSocket : downstreamTlsSocket;
@@ -121,7 +121,7 @@ function filterChainFields(
       ...connectionLimitFilters(listener),
       ...(chain.identifiesPods ? [callerEntry] : []),
       ...extensionEntries.filters,
-      buildNetworkFilter(chain, listener, context, keyModuleFolder),
+      buildNetworkFilter(chain, listener, context, scoped),
     ],
     ...(chain.mtls && { transportSocket: receiverSocket(chain.mtls) }),
     ...(chain.tls === undefined
@@ -144,7 +144,7 @@ function buildNetworkFilter(
   { http, tcp, tls, mtls, isFromTrusted, serverNames }: ListenerChain,
   { name, port, accessLog, clients, quic }: ChainWithListener["listener"],
   { routeTableName }: ChainContext,
-  keyModuleFolder: string | undefined,
+  scoped: ScopedRoutes | undefined,
 ): NonNullable<ChainInit["filters"]>[number] {
   const statPrefix = quic?.beside ?? name;
   const receiverFlag = mtls && ({ isReceiver: true } as const);
@@ -166,10 +166,8 @@ function buildNetworkFilter(
     ...(quic && { isHttp3: true }),
     ...receiverFlag,
   });
-  const finalManager =
-    keyModuleFolder === undefined ? manager : withScopedRoutes(manager, http.routeTable, keyModuleFolder);
   return typedFilter(
     "envoy.filters.network.http_connection_manager",
-    packAny(HttpConnectionManagerSchema, finalManager),
+    packAny(HttpConnectionManagerSchema, scoped ? withScopedRoutes(manager, scoped) : manager),
   );
 }

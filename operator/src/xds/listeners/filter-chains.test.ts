@@ -37,7 +37,7 @@ function open(filterChains: readonly FilterChain[]) {
       builds++;
       return undefined;
     },
-    keyModuleFolder: () => undefined,
+    scopedRoutes: () => undefined,
     hasSecret: () => true,
   });
   const set = (next: Listener) => {

@@ -10,9 +10,15 @@ import {
 import { RouteConfigurationSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_pb";
 import { compareText, deepEqual } from "../../core/lib/index.ts";
 import { encode, typeUrl } from "../../core/proto/index.ts";
-import { listFilterName, movableLists, type NamedFilter, sharedListConfigs } from "../filters/index.ts";
+import {
+  listenerEntryName,
+  listFilterName,
+  movableLists,
+  type NamedFilter,
+  sharedListConfigs,
+} from "../filters/index.ts";
 import { type EncodedResource, encodeResource } from "../resource.ts";
-import { concatBytes, decodeHost, HostBytes, type HostParts, splitEncodedHost } from "./host-bytes.ts";
+import { concatBytes, decodeHost, HostBytes, type HostParts, joinHost, splitEncodedHost } from "./host-bytes.ts";
 import { catchAllRouteName } from "./listener-filters.ts";
 import { methodCaseFilter, methodCaseRouteName } from "./method-case.ts";
 import { everyPath } from "./route-init.ts";
@@ -38,7 +44,11 @@ export type ListOffer = {
   readonly index: number;
 };
 
-export type EncodedHost = Pick<EncodedResource, "body" | "compact"> & { readonly offers?: readonly ListOffer[] };
+export type EncodedHost = Pick<EncodedResource, "body" | "compact"> & {
+  readonly offers?: readonly ListOffer[];
+  /** Set if the host has offers, or lists of its listener. */
+  readonly parts?: ListOffer["host"];
+};
 
 const everyRequest = create(RouteMatchSchema, everyPath);
 
@@ -79,7 +89,8 @@ export class CompactForm {
 export function encodeWithOffers(message: VirtualHost, keepsRoute: boolean): EncodedResource & EncodedHost {
   const outline = outlineRoutes(message, keepsRoute);
   const movable = movableListsOf(message, outline);
-  if (movable.length === 0) return encodeResource(VirtualHostSchema, message);
+  if (movable.length === 0 && !(listenerEntryName in message.typedPerFilterConfig))
+    return encodeResource(VirtualHostSchema, message);
   const host = Object.assign(new HostBytes(message), outline);
   const offers = movable.map(({ ids, savedBytes }, index) => ({ ids, savedBytes, host, index }));
   return lazyEncodedHost(host, offers);
@@ -98,8 +109,16 @@ function lazyEncodedHost(
       return host.whole();
     },
     offers,
+    parts: host,
     compact: new CompactForm(lists, (ids) => compactHost(host, ids)),
   };
+}
+
+/** A host without some of the configurations that it shares with others. */
+export function withoutConfigs(host: ListOffer["host"], names: readonly string[]): EncodedHost {
+  const shared = Object.fromEntries(Object.entries(host.shared ?? {}).filter(([name]) => !names.includes(name)));
+  const rest = { body: host.body, shared };
+  return host.hasListOfRules ? encodeWithOffers(decodeHost(rest), false) : { body: joinHost(rest) };
 }
 
 const filtersOfOffer = ({ host, index }: ListOffer): readonly NamedFilter[] =>

@@ -55,6 +55,12 @@ export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   return whole;
 }
 
+export const encodeHostConfigs = (typedPerFilterConfig: FilterConfigs): Uint8Array =>
+  encode(VirtualHostSchema, create(VirtualHostSchema, { typedPerFilterConfig }));
+
+export const joinHost = ({ body, shared = {} }: HostParts): Uint8Array =>
+  Object.keys(shared).length === 0 ? body : concatBytes([body, encodeHostConfigs(shared)]);
+
 export class HostBytes implements HostParts {
   /** Covers the whole host. */
   readonly version: string;
@@ -63,7 +69,7 @@ export class HostBytes implements HostParts {
   #whole: Uint8Array | undefined;
 
   constructor(host: VirtualHost) {
-    const [configs, lists] = [Object.entries(host.typedPerFilterConfig), listsOfListener(host)];
+    const [configs, lists] = [Object.entries(host.typedPerFilterConfig), listsOfListener(host.typedPerFilterConfig)];
     const first = configs.findIndex(([name]) => name in lists);
     const rest = first === -1 ? [] : configs.splice(first);
     this.body = encode(VirtualHostSchema, { ...host, typedPerFilterConfig: Object.fromEntries(configs) });
@@ -75,8 +81,7 @@ export class HostBytes implements HostParts {
   /** Always returns the same object, by which readers cache what they have decoded. */
   whole(): Uint8Array {
     if (this.#whole) return this.#whole;
-    const rest = encode(VirtualHostSchema, create(VirtualHostSchema, { typedPerFilterConfig: this.shared }));
-    this.#whole = concatBytes([this.body, rest]);
+    this.#whole = joinHost(this);
     this.body = this.#whole.subarray(0, this.body.length);
     return this.#whole;
   }

@@ -1,4 +1,12 @@
-export { CompactForm, type EncodedHost, keyOfOffer, type ListCandidate, listCandidateOf } from "./compact.ts";
+export {
+  CompactForm,
+  type EncodedHost,
+  keyOfOffer,
+  type ListCandidate,
+  listCandidateOf,
+  withoutConfigs,
+} from "./compact.ts";
+export { encodeHostConfigs } from "./host-bytes.ts";
 export { buildRouteTable, type TableHead, withModuleFacts, withSharedListVariant } from "./table.ts";
 export { buildVirtualHost, type HostBuild } from "./virtual-host.ts";
 export { buildMatch } from "./match.ts";

@@ -32,7 +32,7 @@ export function buildRouteTable(
   { name, discovery, http3Authority, needs = allTableNeeds }: TableHead,
   hosts: readonly EncodedHost[],
   limits: readonly LimitInstance[],
-  modules: FilterConfigs,
+  configs: FilterConfigs,
   removedRequestHeaders: readonly string[] = [],
 ): EncodedResource {
   const head = create(RouteConfigurationSchema, {
@@ -47,7 +47,7 @@ export function buildRouteTable(
     // Clients need not know how fast backends are.
     responseHeadersToRemove: ["x-envoy-upstream-service-time"],
     responseHeadersToAdd: http3Authority === undefined ? [] : [altSvcHeader(http3Authority)],
-    typedPerFilterConfig: { ...tableLimitConfigs(limits), ...modules },
+    typedPerFilterConfig: { ...tableLimitConfigs(limits), ...configs },
     ...(discovery === "vhds" ? { vhds: { configSource: adsConfigSource() } } : {}),
   });
   const encodedHead = encode(RouteConfigurationSchema, head);

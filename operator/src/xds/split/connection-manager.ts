@@ -6,20 +6,27 @@ import {
   type HttpConnectionManager,
   HttpConnectionManagerSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
+import { partKeys, type RouteTable, routeTablePartName } from "../../core/ir/index.ts";
 import { adsConfigSource, packAny } from "../../core/proto/index.ts";
-import { editCheckEntry } from "./edit-check.ts";
-import { hostCheckEntry } from "./host-check.ts";
+import { checkEntries } from "./host-checks.ts";
 import { keyHeader, keyModuleName, keyModulePath } from "./key-module.ts";
 import { scopeCollectionName } from "./scopes.ts";
 
 /** Matches Envoy's errors if it lacks the module's file, cannot load it, or has no such kind of module. */
 export const keyModuleErrorPattern = new RegExp(`${keyModuleName}|early[_ ]?header[_ ]?mutation`, "i");
 
-/** `table` is the key of the route table. */
+/** What a filter chain must know of its split route table. */
+export type ScopedRoutes = { readonly firstPart: string; readonly keyModuleFolder: string };
+
+export const scopedRoutesOf = ({ name, split }: RouteTable): ScopedRoutes | undefined =>
+  split && {
+    firstPart: routeTablePartName(name, partKeys[split.parts][0] ?? ""),
+    keyModuleFolder: split.keyModuleFolder,
+  };
+
 export function withScopedRoutes(
   manager: HttpConnectionManager,
-  table: string,
-  keyModuleFolder: string,
+  { firstPart, keyModuleFolder }: ScopedRoutes,
 ): HttpConnectionManager {
   const file = { specifier: { case: "filename", value: keyModulePath(keyModuleFolder) } } as const;
   const module = packAny(DynamicModuleEarlyHeaderMutationSchema, {
@@ -28,7 +35,7 @@ export function withScopedRoutes(
   const key = { name: keyHeader, extractType: { case: "index", value: 0 } } as const;
   const added = create(HttpConnectionManagerSchema, {
     earlyHeaderMutationExtensions: [{ name: keyModuleName, typedConfig: module }],
-    httpFilters: [hostCheckEntry(), editCheckEntry()],
+    httpFilters: checkEntries(),
     routeSpecifier: {
       case: "scopedRoutes",
       value: {
@@ -37,7 +44,7 @@ export function withScopedRoutes(
         rdsConfigSource: adsConfigSource(),
         configSpecifier: {
           case: "scopedRds",
-          value: { scopedRdsConfigSource: adsConfigSource(), srdsResourcesLocator: scopeCollectionName(table) },
+          value: { scopedRdsConfigSource: adsConfigSource(), srdsResourcesLocator: scopeCollectionName(firstPart) },
         },
       },
     },

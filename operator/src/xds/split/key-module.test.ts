@@ -30,7 +30,7 @@ int main(int count, char **arguments) {
   for (int at = 2; at < count; at++) if (mutate(0, arguments[at]) != 1) return 1;
 }`;
 
-const names = ["", "a", "App.Example.COM.:8443", "[::1]:80", ...partKeys.map((key) => `${key}-0.example.com`)];
+const names = ["", "a", "App.Example.COM.:8443", "[::1]:80", ...partKeys[256].map((key) => `${key}-0.example.com`)];
 
 /** With GATEWRIGHT_CROSS_ARM64 set, an x86-64 machine tests the other module. That needs Debian's gcc-aarch64-linux-gnu and qemu-user. */
 const isCross = process.env["GATEWRIGHT_CROSS_ARM64"] !== undefined;
@@ -69,10 +69,10 @@ describe("the key of a part", () => {
     for (const nameOf of [(index: number) => `r${index}.example.com`, (index: number) => `app.team-${index}`]) {
       const parts = Map.groupBy(
         Array.from({ length: 10_000 }, (_, index) => nameOf(index)),
-        partKeyOf,
+        (host) => partKeyOf(host),
       );
       const largest = Math.max(...parts.values().map(({ length }) => length));
-      assert.ok(largest <= 3 * (10_000 / partKeys.length), `${largest} of ${nameOf(0)} in one part`);
+      assert.ok(largest <= 3 * (10_000 / partKeys[256].length), `${largest} of ${nameOf(0)} in one part`);
     }
   });
 });

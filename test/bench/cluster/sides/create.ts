@@ -17,8 +17,7 @@ export type SideOptions = {
 export async function createSide(name: SideName, { product, nodeFlags, report }: SideOptions): Promise<Side> {
   switch (name) {
     case "ours":
-    case "ours-split":
-      return createOurs({ nodeFlags, splitsTables: name === "ours-split", ...(product !== undefined && { product }) });
+      return createOurs({ nodeFlags, ...(product !== undefined && { product }) });
     case "envoy-gateway":
       return await createEnvoyGateway(report);
     case "null":

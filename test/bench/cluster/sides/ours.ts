@@ -28,8 +28,6 @@ export type OursOptions = {
   readonly product?: Product;
   /** The memory limit of its container. Default: none. */
   readonly limitMiB?: number;
-  /** Whether its class splits all route tables. */
-  readonly splitsTables?: boolean;
 };
 
 /** The image states the heap as a share of the container's limit, which Node would take from a cgroup. */
@@ -39,12 +37,12 @@ const nodeOptionsFor = (limitMiB: number | undefined): string | undefined =>
   );
 
 export function createOurs(options: OursOptions = {}): Side {
-  const { nodeFlags = [], product, limitMiB, splitsTables = false } = options;
+  const { nodeFlags = [], product, limitMiB } = options;
   const main = product
     ? [path.join(product.folder, "operator/dist/main.js")]
     : ["--conditions=source", path.join(root, "operator/src/main.ts")];
   return {
-    name: splitsTables ? "ours-split" : "ours",
+    name: "ours",
     version: product?.version ?? "sources",
     className,
     controllerName: "gatewright.dev/gateway-controller",
@@ -86,18 +84,17 @@ export function createOurs(options: OursOptions = {}): Side {
     heapMiB: ({ pid }) => heapAfterCollection(pid),
     headerFilter,
     guard,
-    parameters: (format) => parameters(format, splitsTables),
+    parameters,
   };
 }
 
-const parameters = (format: string | undefined, splitsTables: boolean): KubernetesObject =>
+const parameters = (format: string | undefined): KubernetesObject =>
   manifest(
     "MeshConfig",
     { name: "parameters", namespace: systemNamespace },
     {
       spec: {
         ...(format !== undefined && { telemetry: { accessLog: { format } } }),
-        ...(splitsTables && { proxy: { splitRouteTables: { minHosts: 0 } } }),
       },
     },
   );

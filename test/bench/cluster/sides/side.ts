@@ -4,7 +4,7 @@ import type { ExtensionRef, KubernetesObject } from "../objects.ts";
 import type { Program } from "../program.ts";
 
 /** The implementations that configure an Envoy. */
-export const envoySides = ["ours", "ours-split", "envoy-gateway", "null"] as const;
+export const envoySides = ["ours", "envoy-gateway", "null"] as const;
 export const sideNames = [...envoySides, "traefik"] as const;
 export type SideName = (typeof sideNames)[number];
 export const isEnvoySide = (text: string): text is SideName => envoySides.some((name) => name === text);

@@ -16,7 +16,7 @@ import { listenerLevelLimitConfig } from "../../../filters/index.ts";
 import { anyHost, type HostShares, isWildcard } from "../../attach/index.ts";
 import { parentKey } from "../../listener-parents.ts";
 import type { GatewaySide } from "../../views.ts";
-import { type ChainSources, multipleChainsReason } from "./split-tables.ts";
+import { type ChainSources, multipleChainsReason } from "./chains.ts";
 
 type FastTableSources = ChainSources &
   Pick<GatewaySide, "listenerGroups"> & { readonly routeTables: Table<RouteTable>; readonly shares: HostShares };
@@ -42,8 +42,6 @@ export function createFastTables(
     compute: (table, key): RouteTable => {
       const { proxy, httpsListener } = parseRouteTableKey(key);
       if (configurationTraits(proxy).parentKind !== "Gateway") return table;
-      // The parts of a split table have the same names for every chain, so they cannot rely on entries that some lack.
-      if (table.keyModuleFolder !== undefined) return table;
       // ListenerSets can bring thousands of HTTPS listeners, and the entries take memory in each chain.
       if (httpsListener !== undefined && ownListenersOf(key).length === 0) return table;
       return { ...table, name: routeTableName(key, table.discovery, true) };

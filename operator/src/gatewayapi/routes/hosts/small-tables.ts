@@ -13,7 +13,7 @@ import {
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import { backstopMismatchReason, fillTimeOf, localLimitParametersOf, traitsOf } from "../../../filters/index.ts";
 import { createAuthSideLookup, isSeparatedFromBackstop } from "./shared-limits.ts";
-import { type ChainSources, multipleChainsReason } from "./split-tables.ts";
+import { type ChainSources, multipleChainsReason } from "./chains.ts";
 
 /** A local limit in one list of filters. */
 export type LimitUse = {

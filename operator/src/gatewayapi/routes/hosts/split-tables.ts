@@ -1,106 +1,77 @@
-// Decides which large route tables are split by hostname into several parts (`splitRouteTables`), and says why others
-// must stay whole: docs/adr/0129-split-route-tables.md
-import { HTTPSProtocolType } from "@gatewright/crd-types/gateway/v1";
+// Decides which large route tables are split by hostname into several parts, and says why others must stay whole:
+// docs/adr/0129-split-route-tables.md
 import {
+  type ChainLimit,
   gatewayOf,
   isInEveryPart,
   parseRouteTableKey,
-  type Proxy,
   reservedProxyFolders,
   type RouteTable,
   type VirtualHost,
 } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
-import type { TranslationSettings } from "../../inputs.ts";
+import type { TranslationInputs } from "../../inputs.ts";
+import { lastKnownGood } from "../../last-known-good.ts";
 import type { Problem } from "../../problem.ts";
-import type { GatewaySide } from "../../views.ts";
+import { nextTableForm, type TableForm } from "../../table-form.ts";
+import { type ChainSources, type HttpsTables, multipleChainsReason } from "./chains.ts";
 import { createSharedLimits } from "./shared-limits.ts";
 import type { TranslatedRouteTables } from "./tables.ts";
 
-/** The decision for a table that is large enough to be split, at a Gateway that asks for it. */
+/** What the status says of a large table. */
 export type SplitView = { readonly kind: "split" } | { readonly kind: "whole"; readonly problem: Problem };
-
-export type ChainSources = {
-  readonly proxies: Table<Proxy>;
-  /** Has the key of each route table whose listener has HTTP/3 enabled. */
-  readonly http3: Table<unknown>;
-  readonly httpsTables?: HttpsTables;
-};
 
 type SplitTableSources = ChainSources &
   Pick<TranslatedRouteTables, "routeTables" | "virtualHostsOf"> & {
     readonly httpsTables: HttpsTables;
     readonly virtualHosts: Table<VirtualHost>;
+    readonly chainLimits: Table<ChainLimit>;
   };
 
-/** What the HTTPS listeners say of a route table. */
-export type HttpsTables = {
-  /** Whether its listener has an exact hostname. Copies do not count, since other namespaces can cause them. */
-  readonly isOfOneHost: (table: string) => boolean;
-  /** Whether its listener keeps a host from another team's wildcard, by a filter chain for that host. */
-  readonly hasCopy: (table: string) => boolean;
+type SplitTables = {
+  readonly splitViews: Table<SplitView>;
+  readonly routeTables: Table<RouteTable>;
+  /** By the key of a Gateway: what must be remembered of its tables. */
+  readonly tableForms: Table<Readonly<Record<string, TableForm>>>;
+  readonly deadlines: Table<number>;
 };
-
-export function createHttpsTables(graph: Graph, listenerGroups: GatewaySide["listenerGroups"]): HttpsTables {
-  const traits = graph.index("traitsOfHttpsTables", listenerGroups, ({ listeners }) =>
-    listeners.flatMap(({ protocol, hostname = "*", routeTable, isCopy, programmable }) =>
-      protocol === HTTPSProtocolType && routeTable !== undefined
-        ? [
-            ...(isInEveryPart(hostname) || isCopy ? [] : [`host ${routeTable}`]),
-            ...(isCopy && programmable ? [`copy ${routeTable}`] : []),
-          ]
-        : [],
-    ),
-  );
-  return {
-    isOfOneHost: (table) => traits.get(`host ${table}`) !== undefined,
-    hasCopy: (table) => traits.get(`copy ${table}`) !== undefined,
-  };
-}
-
-/** Why several filter chains may serve a table. Each would count rate limits on its own. */
-export function multipleChainsReason(table: string, { proxies, http3, httpsTables }: ChainSources): string | undefined {
-  if (http3.get(table)) return "its listener has HTTP/3 enabled";
-  if (httpsTables?.hasCopy(table)) return "its listener keeps an owned host from another namespace's wildcard listener";
-  const proxy = proxies.get(gatewayOf(parseRouteTableKey(table).proxy));
-  if (proxy === undefined) return "it belongs to the mesh";
-  return proxy.clients?.trustedProxies?.kind === "addresses" ? "its Gateway has trustedProxies.addresses" : undefined;
-}
 
 const defaultMinHosts = 100;
 
-/** Envoy holds each route of a wildcard host 256 times. */
+/** Each part has its own copy of the listener's filters, so a smaller table has only 16. */
+const minHostsForManyParts = 2_000;
+
+/** An edit of a whole table of this size is slow enough to warn those who have not asked for splitting. */
+const minHostsForWarning = 1_000;
+
+/** Envoy holds each route of a wildcard host once for each part. */
 const maxWildcardRoutes = 100;
 
-const unsplitView = (message: string): SplitView => ({
-  kind: "whole",
-  problem: { reason: "Unsupported", message: `the route table is not split, because ${message}`, isWarning: true },
-});
+const gatewayAt = (table: string) => gatewayOf(parseRouteTableKey(table).proxy);
 
-/** Both results are by the key of a route table. A table stays whole if its parts would treat a request differently. */
-export function createSplitTables(
-  graph: Graph,
-  sources: SplitTableSources,
-  { keyModuleFolder = reservedProxyFolders.config }: TranslationSettings,
-): { readonly splitViews: Table<SplitView>; readonly routeTables: Table<RouteTable> } {
-  const { proxies, httpsTables, routeTables, virtualHostsOf, virtualHosts } = sources;
+/** Results are by the key of a route table. A table stays whole if its parts would treat a request differently. */
+export function createSplitTables(graph: Graph, sources: SplitTableSources, inputs: TranslationInputs): SplitTables {
+  const { proxies, httpsTables, routeTables, virtualHostsOf, virtualHosts, chainLimits } = sources;
+  const { keyModuleFolder = reservedProxyFolders.config } = inputs.settings;
   const tablesWithExtensions = graph.index("extendedHosts", virtualHosts, ({ routeTable, rerouting, modules }) =>
     (rerouting ?? modules) ? [routeTable] : [],
   );
   const wildcards = graph.index("wildcardHosts", virtualHosts, ({ routeTable, host }) =>
     isInEveryPart(host) ? [routeTable] : [],
   );
-  const minHosts = graph.map("minHostsOfSplitTables", {
+  const settings = graph.map("settingsOfSplitTables", {
     from: proxies,
-    compute: ({ deployment: { splitRouteTables } }) =>
-      splitRouteTables && (splitRouteTables.minHosts ?? defaultMinHosts),
+    compute: ({ deployment: { splitRouteTables: stated } }) =>
+      stated?.enabled === false
+        ? undefined
+        : { minHosts: stated?.minHosts ?? defaultMinHosts, isStated: stated !== undefined },
   });
-  /** Undefined if the table can never be split. This decides the filter chain, so it must not depend on routes. */
-  function minHostsOf(table: string): number | undefined {
-    const threshold = minHosts.get(gatewayOf(parseRouteTableKey(table).proxy));
-    return threshold !== undefined && threshold > 1 && httpsTables.isOfOneHost(table) ? undefined : threshold;
+  /** Undefined if the table can never be split. */
+  function settingsOf(table: string) {
+    const own = settings.get(gatewayAt(table));
+    return own !== undefined && own.minHosts > 1 && httpsTables.isOfOneHost(table) ? undefined : own;
   }
-  const sharedLimitsOf = createSharedLimits(graph, virtualHosts, (table) => minHostsOf(table) !== undefined);
+  const sharedLimitsOf = createSharedLimits(graph, virtualHosts, (table) => settingsOf(table) !== undefined);
 
   function hasLargeWildcards(table: string): boolean {
     const keys = wildcards.get(table) ?? new Set();
@@ -110,43 +81,74 @@ export function createSplitTables(
     );
   }
 
-  // This is separate from the views, so that a new host does not repeat this search.
-  const blockers = graph.map("obstaclesToSplitting", {
+  // This is separate from the forms, so that a new host does not repeat this search.
+  const obstacles = graph.map("obstaclesToSplitting", {
     from: routeTables,
     compute: (_, table) => {
-      if (minHostsOf(table) === undefined) return undefined;
-      if (tablesWithExtensions.get(table))
-        return unsplitView("a TrafficExtension can move its requests to other hosts");
-      for (const { name, obstacle = multipleChainsReason(table, sources) } of sharedLimitsOf(table))
-        if (obstacle !== undefined)
-          return unsplitView(
-            `${name} counts the requests of several hostnames, and the parts cannot share its count: ${obstacle}`,
-          );
+      if (settingsOf(table) === undefined) return undefined;
+      if (tablesWithExtensions.get(table)) return "a TrafficExtension can move its requests to other hosts";
+      const inChain = chainLimits.get(table);
+      // A limit in the chain counts for all parts by itself.
+      for (const { name, counter, obstacle = multipleChainsReason(table, sources) } of sharedLimitsOf(table))
+        if (obstacle !== undefined && !(inChain?.isUsed && inChain.filter.counter === counter))
+          return `${name} counts the requests of several hostnames, and the parts cannot share its count: ${obstacle}`;
       return hasLargeWildcards(table)
-        ? unsplitView(
-            `its wildcard hostnames have more than ${maxWildcardRoutes} matches, which each part would repeat`,
-          )
+        ? `its wildcard hostnames have more than ${maxWildcardRoutes} matches, which each part would repeat`
         : undefined;
     },
   });
-  const splitViews = graph.map("splitViews", {
+  const sizes = graph.map("sizesOfRouteTables", {
     from: routeTables,
-    compute: (_, table): SplitView | undefined => {
-      const threshold = minHostsOf(table);
-      if (threshold === undefined || (virtualHostsOf.get(table)?.size ?? 0) < threshold) return undefined;
-      return blockers.get(table) ?? { kind: "split" };
+    compute: (_, table) => {
+      const [own, hosts] = [settingsOf(table), virtualHostsOf.get(table)?.size ?? 0];
+      if (own === undefined) return undefined;
+      const parts = hosts < own.minHosts ? 0 : hosts < minHostsForManyParts ? 16 : 256;
+      const isNoticed = parts > 0 && (own.isStated || hosts >= minHostsForWarning);
+      return { minHosts: own.minHosts, parts, isNoticed } as const;
     },
   });
+  const nowMs = () => inputs.clock?.get("now") ?? 0;
+  const forms = graph.map("formsOfRouteTables", {
+    from: sizes,
+    compute: (size, table) => {
+      const kept = lastKnownGood(inputs, "Gateway", gatewayAt(table));
+      const earlier = kept?.uid === proxies.get(gatewayAt(table))?.uid ? kept?.tables?.[table] : undefined;
+      return nextTableForm(earlier, { ...size, mustBeWhole: obstacles.get(table) !== undefined }, nowMs);
+    },
+  });
+  const tablesWithForms = graph.index("tablesWithForms", forms, (_, table) => [gatewayAt(table)]);
   return {
-    splitViews,
+    splitViews: graph.map("splitViews", {
+      from: sizes,
+      compute: ({ isNoticed }, table): SplitView | undefined => {
+        if (forms.get(table)?.parts) return { kind: "split" };
+        const message = `the route table is not split, because ${obstacles.get(table) ?? recentSwitchReason}`;
+        return isNoticed ? { kind: "whole", problem: { reason: "Unsupported", message, isWarning: true } } : undefined;
+      },
+    }),
     routeTables: graph.map("routeTablesWithSplitting", {
       from: routeTables,
       compute: (table, key): RouteTable => {
-        if (minHostsOf(key) === undefined) return table;
-        if (splitViews.get(key)?.kind !== "split") return { ...table, keyModuleFolder, staysWhole: true };
-        const sharedCounters = sharedLimitsOf(key).map(({ counter }) => counter);
-        return { ...table, keyModuleFolder, ...(sharedCounters.length > 0 && { sharedCounters }) };
+        const { parts = 0 } = forms.get(key) ?? {};
+        if (parts === 0) return table;
+        const sharedCounters = sharedLimitsOf(key).flatMap(({ counter, obstacle }) => (obstacle ? [] : counter));
+        return { ...table, split: { parts, keyModuleFolder, sharedCounters } };
       },
     }),
+    tableForms: graph.map("tableFormsOfGateways", {
+      from: tablesWithForms,
+      compute: (tables) =>
+        Object.fromEntries(
+          [...tables].toSorted().flatMap((table) => {
+            const form = forms.get(table);
+            return form ? [[table, form] as const] : [];
+          }),
+        ),
+    }),
+    deadlines: graph.map("deadlinesOfRouteTables", { from: forms, compute: ({ untilMs }) => untilMs }),
   };
 }
+
+const recentSwitchReason =
+  "it had to be made whole, and each switch drains its connections. It is split again a day after the cause has " +
+  "gone, or at once if you change proxy.splitRouteTables.minHosts";

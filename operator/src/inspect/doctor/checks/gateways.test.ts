@@ -30,12 +30,7 @@ const operator = { spec: { template: { metadata: { labels: { app: "operator" } }
 /** What the checks of classes and Gateways say in a cluster with an operator. */
 async function diagnose(
   lists: Readonly<Record<string, readonly object[]>>,
-  {
-    checks = ["gateway-classes", "gateways", "route-tables"],
-    isInstalled = true,
-    objects = {},
-    shows = "message",
-  }: Options = {},
+  { checks = ["gateway-classes", "gateways"], isInstalled = true, objects = {}, shows = "message" }: Options = {},
 ): Promise<readonly string[]> {
   const api: ApiServer = {
     ...createFakeApiServer(),
@@ -105,29 +100,6 @@ describe("the doctor's checks of classes and Gateways", () => {
     for (const leases of [[], [leaseOf(-60_000)]])
       assert.match(await says({ gatewayclasses, gateways, leases }), /^error .* no operator serves the 1 Gateway of/);
     assert.match(await says({ gatewayclasses, gateways, leases: [leaseOf(-2_000)] }), /^warning .* but runs in other$/);
-  });
-
-  it("suggest split route tables for many hostnames, but not for many routes of one, or if the Gateway has the setting", async () => {
-    const adviceFor = async (hostOf: (index: number) => string, conditions: readonly object[] = []) => {
-      const { metadata, spec, status } = gatewayOf("edge", [accepted]);
-      const listeners = [{ name: "tls", attachedRoutes: 1_000, conditions }];
-      const gateway = { metadata, spec: { ...spec, listeners: [{ name: "tls" }] }, status: { ...status, listeners } };
-      const httproutes = Array.from({ length: 1_000 }, (_, index) => ({
-        metadata: { namespace: "shop", name: `r${index}` },
-        spec: { parentRefs: [{ name: "edge" }], hostnames: [hostOf(index)] },
-      }));
-      const results = await diagnose({
-        gatewayclasses: [classOf("ours", [accepted])],
-        gateways: [gateway],
-        httproutes,
-      });
-      return results.filter((line) => line.startsWith("warning"));
-    };
-    assert.deepEqual(await adviceFor((index) => `r${index}.test`), [
-      "warning listener tls of Gateway shop/edge has 1000 hostnames, and Envoy rebuilds all of them for each changed route",
-    ]);
-    assert.deepEqual(await adviceFor(() => "one.test"), []);
-    assert.deepEqual(await adviceFor((index) => `r${index}.test`, [condition("SplitRouteTable", "True")]), []);
   });
 
   it("name a Gateway that has an address and is not programmed, and listeners that lack something", async () => {

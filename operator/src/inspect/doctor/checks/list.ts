@@ -24,7 +24,6 @@ import { checkOwnCrds } from "./own-crds.ts";
 import { checkProduction } from "./production.ts";
 import { checkPruning } from "./pruning.ts";
 import { checkRateLimitService } from "./rate-limit-service.ts";
-import { checkRouteTables } from "./route-tables.ts";
 import { checkGatewayServices, checkOperatorService } from "./services.ts";
 import { checkSignatures } from "./signatures.ts";
 import { checkUpgrade } from "./upgrade.ts";
@@ -50,7 +49,6 @@ export const doctorChecks: Readonly<Record<string, DoctorCheck>> = {
   "gateway-services": checkGatewayServices,
   envoys: checkEnvoys,
   certificates: checkCertificates,
-  "route-tables": checkRouteTables,
   guards: checkGuards,
   pruning: checkPruning,
   budgets: checkBudgets,
