@@ -1,4 +1,4 @@
-// Open connections see every route change while a listener's hosts grow and shrink.
+// Open connections see every route change while a listener's hosts grow and shrink in a whole table.
 import assert from "node:assert/strict";
 import { Agent } from "node:http";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
@@ -12,7 +12,7 @@ import {
   startControlPlane,
   startDataPlane,
 } from "../support/control-plane.ts";
-import { gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
+import { classWith, gatewayClass, httpGateway, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 
 describe("hosts of a listener, few and many", function () {
   this.timeout(120_000);
@@ -67,7 +67,8 @@ describe("hosts of a listener, few and many", function () {
   });
 
   it("come and go, one by one and many at once, on connections that stay open, and no request fails", async () => {
-    await control.apply(joinDocuments(gatewayClass, httpGateway(port), service("one", [backend])));
+    const keepsWhole = classWith({ proxy: { splitRouteTables: { enabled: false } } });
+    await control.apply(joinDocuments(keepsWhole, httpGateway(port), service("one", [backend])));
     await answers(0, 404);
     const { listener, route } = control.ads.counters.types;
     const before = [sockets, listener.responses, route.responses];
