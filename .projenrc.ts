@@ -155,7 +155,7 @@ const packages: readonly Package[] = [
         "./text": entry("./src/text/index.ts", "./dist/text/index.js"),
         "./*": entry("./src/generated/api/*.ts", "./dist/generated/api/*.js"),
       },
-      dependencies: pick("re2js"),
+      dependencies: pick("@exodus/bytes", "re2js"),
       // Only who imports ./rules needs the first, ./proto/* the second.
       peerDependencies: { "@bufbuild/cel": "^0.6.1", "@bufbuild/protobuf": "^2.17.0" },
       peerDependenciesMeta: { "@bufbuild/cel": { optional: true }, "@bufbuild/protobuf": { optional: true } },

@@ -405,6 +405,7 @@ const ofConstructs = [
 export const boundaries = [
   restrict("crd-types/src/**/*.ts", [forbidLibraries("crd-types", [])]),
   restrict("crd-types/src/schema/**/*.ts", [forbidLibraries("crd-types/schema", ["re2js"])]),
+  restrict("crd-types/src/text/**/*.ts", [forbidLibraries("crd-types/text", ["@exodus/bytes"])]),
   restrict("crd-types/src/protobuf/**/*.ts", [forbidLibraries("crd-types/protobuf", ["@bufbuild/protobuf"])]),
   restrict("crd-types/src/rules/**/*.ts", [forbidLibraries("crd-types/rules", ["@bufbuild/cel"])]),
   restrict("constructs/src/**/*.ts", [forbidLibraries("constructs", ofConstructs)]),

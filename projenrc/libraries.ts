@@ -5,6 +5,7 @@ export const libraries = [
   "@gatewright/check",
   "@bufbuild/cel",
   "@bufbuild/protobuf",
+  "@exodus/bytes",
   "@grpc/grpc-js",
   "@bufbuild/protovalidate",
   "@kubernetes/client-node",

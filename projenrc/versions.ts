@@ -5,6 +5,7 @@ const versions = {
   "@bufbuild/protobuf": "2.17.0", // Envoy's messages
   "@bufbuild/protoc-gen-es": "2.17.0", // generates their types
   "@bufbuild/protovalidate": "1.3.2", // Envoy's rules for what users write
+  "@exodus/bytes": "1.16.0", // decodes text by its byte order mark
   "@grpc/grpc-js": "1.14.7", // the agent's xDS client
   "@kubernetes/client-node": "2.0.3", // kubeconfigs, their credentials and TLS settings
   "@noble/ciphers": "2.5.0", // opens cosign's encrypted keys, whose cipher Node lacks

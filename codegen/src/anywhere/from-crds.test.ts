@@ -57,12 +57,12 @@ describe("readCrds()", () => {
 
   it("rejects other encodings with file and line, and ignores files without CRDs", async () => {
     await writeFile(at("a.yaml"), crdOf("as"));
-    await writeFile(at("other.yaml"), Buffer.from("grüße: 1\n", "latin1"));
+    await writeFile(at("other.yaml"), "grüße: [\n");
     assert.deepEqual(await pluralsOf("."), ["as"]);
     await writeFile(at("b.yaml"), Buffer.from(crdOf("bs", "Grüße"), "latin1"));
-    await assert.rejects(pluralsOf("."), /b\.yaml:1: the file is not UTF-8: byte 0xfc would be ü in Windows-1252/);
+    await assert.rejects(pluralsOf("."), /b\.yaml:1: the file is not UTF-8.*save it as UTF-8/);
     await writeFile(at("b.yaml"), Buffer.from(crdOf("bs"), "utf16le"));
-    await assert.rejects(pluralsOf("."), /b\.yaml:1: the file is UTF-16 without its mark/);
+    await assert.rejects(pluralsOf("."), /b\.yaml:1: the file is not UTF-8, or UTF-16 with a byte order mark/);
   });
 
   it("skips its own output and installed packages, unless an argument names them", async () => {

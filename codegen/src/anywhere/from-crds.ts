@@ -25,9 +25,7 @@ type LocatedCrd = { readonly definition: Crd; readonly location: string };
 function collectCrdsFromFile(file: string, bytes: Uint8Array, found: LocatedCrd[], errors: string[]): void {
   const text = decode(bytes);
   if (typeof text !== "string") {
-    // An undecodable file matters only if it contains a CRD, possibly in UTF-16.
-    if (Buffer.from(bytes.filter((byte) => byte !== 0)).includes("CustomResourceDefinition"))
-      errors.push(`${file}:${text.line ?? 1}: ${text.message}`);
+    errors.push(`${file}:${text.line}: ${text.message}`);
     return;
   }
   // A file that cannot contain a CRD is not parsed, so its syntax errors are not reported.

@@ -1,1 +1,2 @@
-export { decode, decodeLeniently, encodingOf, type Undecodable } from "./decode.ts";
+export { getBOMEncoding } from "@exodus/bytes/encoding-lite.js";
+export { decode, decodeLeniently, type Undecodable } from "./decode.ts";

@@ -52,13 +52,13 @@ const code = (modules: number, kilobytes: number, why: string) => ({
 export const startBudgets = {
   "commands/cli/index.ts": code(99, 204, "the options of all commands, and the small modules of core"),
   "operator/index.ts": code(
-    1_919,
-    4_174,
+    1_934,
+    4_194,
     "translation with all warnings and the containment of its bugs, Envoy's messages, the xDS server and the API's client",
   ),
   "commands/cli/run-check.ts": code(
-    1_526,
-    3_690,
+    1_541,
+    3_710,
     "translation with its safe defaults, Envoy's messages, YAML, and the schemas of the CRDs",
   ),
 };

@@ -1,7 +1,9 @@
 // Turns a kubeconfig's cluster and user into headers, TLS settings and a proxy agent, with @kubernetes/client-node.
 // Corrects that library where it departs from kubectl.
+import { readFile } from "node:fs/promises";
 import { Agent } from "node:http";
 import type { RequestOptions } from "node:https";
+import { decodeLeniently } from "@gatewright/crd-types/text";
 import { KubeConfig } from "@kubernetes/client-node/dist/config.js";
 import type { Cluster, User } from "@kubernetes/client-node/dist/config_types.js";
 import { deepEqual, proxyFor } from "../../core/lib/index.ts";
@@ -9,7 +11,6 @@ import type { RequestCredentials, TlsSettings } from "./credentials.ts";
 import { createExecPlugin } from "./exec-plugin.ts";
 import { createOidcTokenSource } from "./identity-token.ts";
 import type { ClusterFields, UserFields } from "./kubeconfig-file.ts";
-import { decodeTextFile, readTextFile } from "./read-text.ts";
 import { readToken } from "./service-account.ts";
 
 type KubeconfigEnv = Readonly<Record<string, string | undefined>>;
@@ -93,7 +94,7 @@ async function readStaticUser({
  * without indentation, which OpenSSL does not accept.
  */
 async function readPem(file: string | undefined, data: string | undefined): Promise<string> {
-  const text = data || !file ? decodeTextFile(Buffer.from(data ?? "", "base64")) : await readTextFile(file);
+  const text = decodeLeniently(data || !file ? Buffer.from(data ?? "", "base64") : await readFile(file));
   return Buffer.from(text.replaceAll(/^[ \t]+/gm, "")).toString("base64");
 }
 

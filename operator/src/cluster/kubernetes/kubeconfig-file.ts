@@ -108,8 +108,8 @@ export async function readKubeconfigFile(file: string): Promise<Kubeconfig | und
 /** Parses a kubeconfig as kubectl does. Errors never quote its content, which may be secret. */
 export function parseKubeconfig(bytes: Uint8Array, file: string): Kubeconfig {
   const text = decode(bytes);
-  const invalidError = (message: string, line?: number) =>
-    new ClusterError(`kubeconfig ${file} is not valid: ${line === undefined ? "" : `line ${line}: `}${message}`);
+  const invalidError = (message: string, line: number) =>
+    new ClusterError(`kubeconfig ${file} is not valid: line ${line}: ${message}`);
   if (typeof text !== "string") throw invalidError(text.message, text.line);
   const lineAt = (offset: number) => text.slice(0, offset).split("\n").length;
   const read = readYaml(text, { isTraced: true });

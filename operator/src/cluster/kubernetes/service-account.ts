@@ -2,8 +2,8 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { isIPv6 } from "node:net";
 import { join } from "node:path";
+import { decodeLeniently } from "@gatewright/crd-types/text";
 import type { RequestCredentials } from "./credentials.ts";
-import { readTextFile } from "./read-text.ts";
 
 /** Where kubelets mount the service account: https://kubernetes.io/docs/tasks/run-application/access-api-from-pod/ */
 export const serviceAccountFolder = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -23,7 +23,7 @@ export async function readServiceAccount(folder: string): Promise<RequestCredent
 }
 
 export async function readToken(file: string): Promise<string> {
-  const token = (await readTextFile(file)).trim();
+  const token = decodeLeniently(await readFile(file)).trim();
   if (token === "") throw new Error(`${file} is empty`);
   return token;
 }

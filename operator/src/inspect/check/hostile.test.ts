@@ -36,8 +36,8 @@ const cases: Readonly<Record<string, readonly [string | Uint8Array, string, RegE
     "5:1 yaml",
     /duplicate key data: the last one is used/,
   ],
-  "Latin-1": [Buffer.from(map("data: {a: ä}\n"), "latin1"), "4:1 file", /is not UTF-8: byte 0xe4/],
-  "UTF-16 without its mark": [Buffer.from(map(""), "utf16le"), "1:1 file", /is UTF-16/],
+  "Latin-1": [Buffer.from(map("data: {a: ä}\n"), "latin1"), "4:1 file", /is not UTF-8/],
+  "UTF-16 without its mark": [Buffer.from(map(""), "utf16le"), "1:1 file", /UTF-16 with a byte order mark/],
   "control characters": [map("data: {a: \u0000}\n"), "4:11 yaml", /control character/],
   "names of JavaScript's own": [
     manifestText("ConfigMap", { name: "x" }, { constructor: { prototype: 1 } }),

@@ -33,6 +33,7 @@ const taken: Readonly<Record<string, readonly [file: string | Uint8Array, ...obj
   ],
   "a separator with a comment": ["a: 1\n---\t# b\nb: 2", { a: 1 }, { b: 2 }],
   "byte order marks of concatenated files": ["\uFEFFa: 1\n---\n\uFEFFb: 2\n\uFEFFc: 3\n", { a: 1 }, { b: 2, c: 3 }],
+  "a replacement character": ["a: \uFFFD\n", { a: "\uFFFD" }],
   "UTF-16, little endian": [Buffer.from("\uFEFFa: é\r\n", "utf16le"), { a: "é" }],
   "UTF-16, big endian": [Buffer.from("\uFEFFa: é\n", "utf16le").swap16(), { a: "é" }],
   "brackets closed in the first column": ["a: {\nb: [\n1\n]\n}\nc: 2\n", { a: { b: [1] }, c: 2 }],
@@ -62,7 +63,7 @@ const refused: Readonly<Record<string, readonly [file: string | Uint8Array, mess
   "a Markdown code fence": ["```yaml\na: 1\n```\n", /Markdown/],
   "a tab on a blank line": ["a:\n\t\n  b: 1\n", /a tab indents this line/],
   "a JSON escape in YAML": [String.raw`a: "\/"`, /a backslash in double quotes must be doubled/],
-  "UTF-16 without a byte order mark": [Buffer.from("a: 1\n", "utf16le"), /UTF-16 without its mark/],
+  "UTF-16 without a byte order mark": [Buffer.from("a: 1\n", "utf16le"), /UTF-16 with a byte order mark/],
   "truncated UTF-16": [Buffer.from("\uFEFFa: 1\n", "utf16le").subarray(0, -1), /UTF-16/],
 };
 

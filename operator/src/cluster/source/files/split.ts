@@ -20,7 +20,9 @@ export type DocumentText = {
  * A file may contain several JSON objects, or YAML separated by `---` lines, which separate even within block scalars.
  * Documents without content are omitted. https://pkg.go.dev/k8s.io/apimachinery/pkg/util/yaml#YAMLOrJSONDecoder
  */
-export function splitDocuments(text: string): readonly DocumentText[] {
+export function splitDocuments(file: string): readonly DocumentText[] {
+  // Concatenated files have byte order marks at the start of lines. One before `---` keeps kubectl from splitting there.
+  const text = file.includes("\uFEFF") ? file.replaceAll(/^\uFEFF(?!---)/gm, "") : file;
   const documents: DocumentText[] = [];
   const countLines = createLineCounter(text);
   const add: AddDocument = (start, end, kind) => {

@@ -162,12 +162,10 @@ describe("explanations of YAML mistakes", () => {
     }
   });
 
-  it("name the Windows encoding", () =>
-    assert.equal(
-      saidOf(Buffer.concat([Buffer.from("a: é\nb: Stra"), Buffer.of(0xdf), Buffer.from("e\n")])),
-      "2 the file is not UTF-8: byte 0xdf would be ß in Windows-1252; save it as UTF-8",
-    ));
-
-  it("name UTF-16 without a byte order mark", () =>
-    assert.equal(saidOf(Buffer.from("a: 1\n", "utf16le")), " the file is UTF-16 without its mark: save it as UTF-8"));
+  it("name the line that is in another encoding", () => {
+    const inWindows = Buffer.concat([Buffer.from("a: é\nb: Stra"), Buffer.of(0xdf), Buffer.from("e\n")]);
+    assert.match(saidOf(inWindows), /^2 the file is not UTF-8/);
+    const wide = () => Buffer.from("a: 1\n", "utf16le");
+    for (const bytes of [wide(), wide().swap16()]) assert.match(saidOf(bytes), /^1 the file is not UTF-8/);
+  });
 });

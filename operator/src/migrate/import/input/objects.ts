@@ -21,7 +21,7 @@ export type SourceObject = {
 
 export type UnreadableDocument = FileLocation & {
   readonly message: string;
-  /** Set if the text seems to be an object of Envoy Gateway. */
+  /** Set if the text seems to be an object of Envoy Gateway, or cannot be decoded and so may be one. */
   readonly isOfEnvoyGateway?: true;
 };
 export type ImportInput = {
@@ -84,10 +84,7 @@ export function parseInputs(inputs: readonly Input[], values?: Values): ImportIn
     const file = input.name;
     if ("message" in input) unreadable.push({ file, line: 1, message: input.message });
     const text = "bytes" in input ? decode(input.bytes) : "";
-    if (typeof text !== "string" && "bytes" in input) {
-      const ascii = Buffer.from(input.bytes).toString("latin1").replaceAll("\0", "");
-      unreadable.push({ file, line: text.line ?? 1, message: text.message, ...detectEnvoyGateway(ascii) });
-    }
+    if (typeof text !== "string") unreadable.push({ file, ...text, isOfEnvoyGateway: true });
     for (const part of typeof text === "string" ? splitDocuments(text) : []) {
       const parsed = parseDocument(part);
       if (parsed.kind === "problem") {

@@ -4,7 +4,7 @@ import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
 import { pipeline, Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
-import { encodingOf } from "@gatewright/crd-types/text";
+import { getBOMEncoding } from "@gatewright/crd-types/text";
 import { fieldOf, messageOf, parseJson, textOf } from "../../../core/lib/index.ts";
 import { ImportError } from "../import-error.ts";
 import type { IngressBackend } from "../nginx/ingress.ts";
@@ -124,7 +124,7 @@ export async function* logLines(file: string): AsyncGenerator<string> {
 async function* decodeChunks(chunks: AsyncIterable<Buffer>): AsyncGenerator<string> {
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   for await (const chunk of chunks) {
-    decoder ??= new TextDecoder(encodingOf(chunk));
+    decoder ??= new TextDecoder(getBOMEncoding(chunk) ?? "utf-8");
     yield decoder.decode(chunk, { stream: true });
   }
 }
