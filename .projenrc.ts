@@ -170,7 +170,7 @@ const packages: readonly Package[] = [
       // The compiler must not follow imports into the operator, whose code only the bundler takes.
       `${compile} --noResolve --noCheck --declaration false &&`,
       "esbuild src/anywhere/cel-rules.ts src/anywhere/manifest-text.ts --bundle --outdir=dist/anywhere --log-level=warning",
-      "--external:js-yaml --external:yaml",
+      "--external:js-yaml",
       "--platform=node --format=esm --target=node26 --conditions=source '--external:@bufbuild/*' --external:re2js",
     ].join(" "),
     fields: {

@@ -62,7 +62,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   kubernetes: { folders: ["lib", "text"], libraries: ["@gatewright/crd-types", "@kubernetes/client-node"] },
   source: {
     folders: ["kubernetes", "lib", "store", "stored", "text"],
-    libraries: ["@gatewright/crd-types", "@bufbuild/cel", "yaml"],
+    libraries: ["@gatewright/crd-types", "@bufbuild/cel"],
   },
   discovery: { folders: ["kubernetes", "lib", "store"], libraries: ["@gatewright/crd-types"] },
   modules: {

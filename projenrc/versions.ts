@@ -52,7 +52,7 @@ const versions = {
   typescript: "7.1.2", // compiler
   undici: "8.14.1", // leads the fetch of tests to the local Envoy
   ws: "8.23.4", // port forwarding for the dashboard
-  yaml: "2.9.1", // writes YAML, and locates syntax errors
+  yaml: "2.9.1", // writes YAML
 } as const;
 
 export const pick = (...names: (keyof typeof versions)[]): Record<string, string> =>

@@ -221,7 +221,7 @@ describe("a kubeconfig", function () {
     },
     "with a secret that looks like an alias": {
       text: "users:\n- name: me\n  user:\n    token: *s3cr3t\n",
-      expected: /line 4: unidentified alias$/,
+      expected: /line 4: unidentified alias: /,
     },
     "with a secret that looks like a tag": {
       text: "users:\n- name: me\n  user:\n    token: !s3%zcr3t x\n",

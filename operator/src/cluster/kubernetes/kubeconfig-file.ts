@@ -113,7 +113,7 @@ export function parseKubeconfig(bytes: Uint8Array, file: string): Kubeconfig {
   if (typeof text !== "string") throw invalidError(text.message, text.line);
   const lineAt = (offset: number) => text.slice(0, offset).split("\n").length;
   const read = readYaml(text, { isTraced: true });
-  if (read.kind === "problem") throw invalidError(withoutQuotedContent(read.message), lineAt(read.offset));
+  if (read.kind === "problem") throw invalidError(read.message, lineAt(read.offset));
   try {
     return parseKubeconfigFields(read.value, [], dirname(resolve(file)));
   } catch (error) {
@@ -122,12 +122,6 @@ export function parseKubeconfig(bytes: Uint8Array, file: string): Kubeconfig {
       : error;
   }
 }
-
-/**
- * Cuts a parser's message off where it begins to quote the file. What the parser takes for an alias, tag or key may be
- * a secret that was written without quotation marks.
- */
-const withoutQuotedContent = (message: string): string => message.replace(/\s*(?:["&]|!<|: ).*$/s, "");
 
 function offsetOf(root: YamlPosition | undefined, path: InvalidFieldError["path"]): number {
   let spot = root;

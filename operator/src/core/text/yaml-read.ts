@@ -80,8 +80,9 @@ const trailingTextWarning = "kubectl ignores everything from here on: begin the 
 
 function problemOf(error: unknown): Extract<YamlDocument, { kind: "problem" }> {
   if (error instanceof YamlError) return { kind: "problem", message: error.message, offset: error.offset };
+  // The message has a snippet of the text, and some reasons end by quoting a tag. Either may be a password.
   if (error instanceof YAMLException)
-    return { kind: "problem", message: error.reason, offset: error.mark?.position ?? 0 };
+    return { kind: "problem", message: error.reason.replace(/(?:: | ").*/s, ""), offset: error.mark?.position ?? 0 };
   throw error;
 }
 
@@ -189,8 +190,8 @@ function composeDocument(
 
   function readAlias(name: string, offset: number): unknown {
     const anchor = anchors.get(name);
-    if (anchor === undefined) return fail(`unidentified alias "${name}"`, offset);
-    if (anchor.isOpen) return fail(`&${name} contains itself`, offset);
+    if (anchor === undefined) return fail("unidentified alias: text that begins with * must be in quotes", offset);
+    if (anchor.isOpen) return fail("this alias is inside of its own anchor", offset);
     count += anchor.size + 1;
     aliased += anchor.size;
     scalarLength += anchor.length;
@@ -220,7 +221,7 @@ function composeDocument(
     scalarLength += written.length;
     const tag = range(event.tagStart, event.tagEnd);
     const value = tag !== "" ? resolveTaggedScalar(tag, written) : isPlain ? resolvePlainScalar(written) : written;
-    if (value === undefined) return fail(`the value does not match its tag ${tag}`, offset);
+    if (value === undefined) return fail("the value does not match its tag", offset);
     return value;
   }
 

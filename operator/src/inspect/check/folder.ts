@@ -36,7 +36,7 @@ export const isKustomizationName = (file: string): boolean => /^kustomization\.y
 export function objectsIn(bytes: Uint8Array): readonly Fields[] {
   const text = decode(bytes);
   return (typeof text === "string" ? splitDocuments(text) : [])
-    .map((part) => parseDocument(part, true))
+    .map((part) => parseDocument(part))
     .flatMap((parsed) => (parsed.kind === "value" && isFields(parsed.value) ? [parsed.value] : []));
 }
 
@@ -88,7 +88,7 @@ function isManifest(text: string): boolean {
   if (chainsawAssertion.test(text)) return false;
   // This quick test spares most manifests a second parse.
   if (isStoredKind(/^kind: (\w+)$/m.exec(text)?.[1] ?? "")) return true;
-  const documents = splitDocuments(text).map((part) => parseDocument(part, true));
+  const documents = splitDocuments(text).map((part) => parseDocument(part));
   const values = documents.flatMap((parsed) => (parsed.kind === "value" ? [parsed.value] : []));
   if (values.length < documents.length) return mentionsStoredKind(text);
   return values.flat().some(isMeantAsObject);

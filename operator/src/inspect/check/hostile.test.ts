@@ -22,15 +22,15 @@ const exploding =
 
 const cases: Readonly<Record<string, readonly [string | Uint8Array, string, RegExp]>> = {
   "aliases that explode": [exploding, "4:25 yaml", /aliases expand to too many/],
-  "an alias of itself": [map("data: &a\n  b: *a\n"), "5:6 yaml", /&a contains itself/],
-  "brackets without end": [`a: ${"[".repeat(100_000)}`, "1:103 yaml", /nested more than 100 levels/],
+  "an alias of itself": [map("data: &a\n  b: *a\n"), "5:6 yaml", /inside of its own anchor/],
+  "brackets without end": [`a: ${"[".repeat(100_000)}`, "1:103 yaml", /nesting exceeded maxDepth \(100\)/],
   "a document of 50 MB": [
     map(`data:\n  a: |\n${"    xxxxxxxxxxxxxxxxxxxxxxxxxxxx\n".repeat(1_500_000)}`),
     "1:1 yaml",
     /larger than 4 MiB/,
   ],
   "a file of 70 MB": [Buffer.alloc(70 * 1024 * 1024, "a"), "1:1 file", /larger than 64 MiB/],
-  tabs: ["apiVersion: v1\nkind: ConfigMap\nmetadata:\n\tname: x\n", "4:1 yaml", /a tab indents this line/],
+  tabs: ["apiVersion: v1\nkind: ConfigMap\nmetadata:\n\tname: x\n", "4:1 yaml", /tab characters/],
   "a key that is there twice": [
     map("data: {a: b}\ndata: {a: c}\n"),
     "5:1 yaml",
@@ -38,7 +38,7 @@ const cases: Readonly<Record<string, readonly [string | Uint8Array, string, RegE
   ],
   "Latin-1": [Buffer.from(map("data: {a: ä}\n"), "latin1"), "4:1 file", /is not UTF-8/],
   "UTF-16 without its mark": [Buffer.from(map(""), "utf16le"), "1:1 file", /UTF-16 with a byte order mark/],
-  "control characters": [map("data: {a: \u0000}\n"), "4:11 yaml", /control character/],
+  "control characters": [map("data: {a: \u0000}\n"), "4:11 yaml", /null byte/],
   "names of JavaScript's own": [
     manifestText("ConfigMap", { name: "x" }, { constructor: { prototype: 1 } }),
     "1:63 unknown-field",

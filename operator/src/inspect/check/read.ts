@@ -134,7 +134,7 @@ function createReader(
 
   function readDocument(file: string, part: DocumentText): void {
     const { text, linesBefore } = part;
-    const parsed = parseDocument(part, !isUnderLimit(file));
+    const parsed = parseDocument(part);
     const reportInDocument = (severity: Finding["severity"], { line, column, message }: LineMessage) =>
       report({
         ...guessIdentity(text),

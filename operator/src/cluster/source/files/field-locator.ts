@@ -47,7 +47,7 @@ function documentsOf(file: string, bytes: Uint8Array | undefined): readonly Docu
 
 /** The names of the items, if the document is a List that `splitDocuments` has left whole. Otherwise empty. */
 function itemsOf(document: DocumentText): readonly string[] {
-  const parsed = document.text.includes("items") ? parseDocument(document, true) : undefined;
+  const parsed = document.text.includes("items") ? parseDocument(document) : undefined;
   return listOf(parsed?.kind === "value" && fieldOf(parsed.value, "items")).map((item) => {
     const [namespace, name] = ["namespace", "name"].map((field) => textOf(fieldOf(fieldOf(item, "metadata"), field)));
     return `${textOf(fieldOf(item, "kind"))} ${namespace || "default"}/${name}`;

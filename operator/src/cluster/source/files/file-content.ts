@@ -99,7 +99,7 @@ function flagUnreadableGuard(content: DocumentContent, { text }: DocumentText): 
 
 function readDocument(part: DocumentText, isBrief: boolean, fill: Fill): DocumentContent {
   const { text } = part;
-  const parsed = parseDocument(part, isBrief);
+  const parsed = parseDocument(part);
   if (parsed.kind === "problem")
     return { objects: [], problems: [toLineProblem("error", text, parsed)], isBroken: true, isBrief };
   const { objects, invalidGuards = [], problems } = readObjects(fill(parsed.value));

@@ -485,7 +485,7 @@ describe("createFileSource()", function () {
     );
     await put("a.yaml", `---\n${config("x")}${wrong(150).replace(/^(---\n.*\n){60}/, "")}`);
     await until(() => problems.length === 90);
-    assert.equal(texts().at(-1), "a.yaml:185:7: error: the [ that opens here is not closed");
+    assert.equal(texts().at(-1), "a.yaml:185:8: error: deficient indentation");
   });
 
   it("rejects a file with too many objects", async () => {
@@ -531,8 +531,8 @@ describe("createFileSource()", function () {
         .join("\n")}\n`,
       /alias/i,
     ],
-    ["deep nesting", `a: ${"[".repeat(100_000)}`, /nested more than/],
-    ["deep nesting in blocks", "- ".repeat(100_000), /nested more than/],
+    ["deep nesting", `a: ${"[".repeat(100_000)}`, /nesting exceeded/],
+    ["deep nesting in blocks", "- ".repeat(100_000), /nesting exceeded/],
     ["a document of five megabytes", `a: "${"x".repeat(5 * 1024 * 1024)}"`, /larger than 4 MiB/],
     ["a binary file", new Uint8Array([0xff, 0xfe, 0x00, 0xd8]), /save it as UTF-8/],
     ["tabs", "apiVersion: v1\n\tkind: ConfigMap\n", /tab/i],

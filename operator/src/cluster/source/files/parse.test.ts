@@ -7,9 +7,9 @@ describe("parseText()", () => {
     assert.deepEqual(parseText("a: 1\nb: [x, z]\n"), { kind: "value", value: { a: 1, b: ["x", "z"] }, warnings: [] });
     assert.deepEqual(parseText("a: 1\nb: [x\nc: 2\n"), {
       kind: "problem",
-      message: "the [ that opens here is not closed",
-      line: 2,
-      column: 4,
+      message: "deficient indentation",
+      line: 3,
+      column: 1,
     });
   });
 

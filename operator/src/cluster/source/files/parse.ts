@@ -2,7 +2,6 @@
 import { limitAliasesOfObject, objectSizeProblem } from "./limits.ts";
 import { createLineTable, lineOfFirstContent } from "./locate.ts";
 import type { DocumentText } from "./split.ts";
-import { explainSyntax, slashCommentMessage } from "./syntax-errors.ts";
 import { readYaml, type OffsetMessage } from "../../../core/text/index.ts";
 
 /** A message with its position, counted from 1 within the document. */
@@ -17,8 +16,10 @@ export type ParseResult =
     }
   | ({ readonly kind: "problem" } & LineMessage);
 
-/** Never throws because of the content, and limits time and memory. `isBrief` skips explaining syntax errors. */
-export function parseDocument({ text, isJson, refusal }: DocumentText, isBrief = false): ParseResult {
+const slashCommentMessage = "this is not a comment: comments in YAML begin with #, and JSON has none";
+
+/** Never throws because of the content, and limits time and memory. */
+export function parseDocument({ text, isJson, refusal }: DocumentText): ParseResult {
   const rejection = refusal ?? objectSizeProblem(text);
   if (rejection !== undefined)
     return { kind: "problem", message: rejection, line: lineOfFirstContent(text), column: 1 };
@@ -30,8 +31,17 @@ export function parseDocument({ text, isJson, refusal }: DocumentText, isBrief =
     return { kind: "problem", message: slashCommentMessage, line: lineOfFirstContent(text), column: 1 };
   if (read.kind === "value")
     return { kind: "value", value: read.value, warnings: read.remarks.map((warning) => withPosition(text, warning)) };
-  const problem = withPosition(text, read);
-  return { kind: "problem", ...(isBrief ? problem : explainSyntax(text, problem)) };
+  // At a bracket that is never closed, the parser gives up behind the last line.
+  const offset = Math.min(read.offset, text.trimEnd().length);
+  return { kind: "problem", ...withPosition(text, findTemplate(text, offset) ?? { ...read, offset }) };
+}
+
+/** Finds an action of a template, such as `{{ .Values.name }}`, up to the end of the line where the parser gave up. */
+function findTemplate(text: string, failedAt: number): OffsetMessage | undefined {
+  const offset = text.search(/(?<=^|[\s:[,-])\{\{/);
+  return offset === -1 || text.slice(failedAt, offset).includes("\n")
+    ? undefined
+    : { message: "this is a template, not YAML: render it first (as `helm template` does)", offset };
 }
 
 /** Parses a text that is a single YAML document. */
