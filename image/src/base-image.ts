@@ -51,7 +51,7 @@ export async function pullBase(name: string, options: BaseOptions): Promise<Base
   if (platform !== `linux/${architecture}`)
     throw unusableBaseError(`it is for ${platform}, not for linux/${architecture}`);
 
-  const files = flattenLayers(layers.map(({ tar }) => readTar(tar)));
+  const files = flattenLayers(await Promise.all(layers.map(({ tar }) => readTar(tar))));
   const missingLibraries = missingFileNames(librariesOfNode, files);
   if (missingLibraries !== "") throw unusableBaseError(`it lacks ${missingLibraries}, which Node needs`);
   const missingPrograms = missingFileNames(Object.values(meshPrograms), files);

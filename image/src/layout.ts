@@ -96,7 +96,7 @@ export async function makeLayer(
   entries: readonly Entry[],
   { store, cache }: { readonly store: BlobStore; readonly cache: string },
 ): Promise<Layer> {
-  const tar = writeTar(withParentFolders(entries));
+  const tar = await writeTar(withParentFolders(entries));
   const diffId = sha256(tar);
   const folder = path.join(cache, "layers");
   // The cache key includes zlib's version, because other versions may compress differently.

@@ -29,7 +29,7 @@ export async function unpackImage(layout: string, architecture: Architecture, fo
   await mkdir(root, { recursive: true });
   await writeFile(config, await readBlob(layout, image.config));
   const layers = await Promise.all(image.layers.map((layer) => readBlob(layout, layer)));
-  await writeEntries(root, flattenLayers(layers.map((layer) => readTar(gunzipSync(layer)))));
+  await writeEntries(root, flattenLayers(await Promise.all(layers.map((layer) => readTar(gunzipSync(layer))))));
   return { root, config };
 }
 

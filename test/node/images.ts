@@ -47,7 +47,8 @@ async function writeLayout(folder: string, images: readonly Image[]): Promise<vo
   const store = await createLayout(folder);
   const manifests: Descriptor[] = [];
   for (const [reference, files, config] of images) {
-    const layer = await store.put("application/vnd.oci.image.layer.v1.tar", writeTar([file("marker", `${files}\n`)]));
+    const tar = await writeTar([file("marker", `${files}\n`)]);
+    const layer = await store.put("application/vnd.oci.image.layer.v1.tar", tar);
     const rootfs = { type: "layers", diff_ids: [layer.digest] };
     const manifest = await store.putJson(mediaTypes.manifest, {
       schemaVersion: 2,

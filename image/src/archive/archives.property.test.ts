@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
-import { damaged, fuzz } from "../../../test/support/fuzz.ts";
+import { damaged, fuzzSettings } from "../../../test/support/fuzz.ts";
 import { type Entry, file, folder, link } from "../entry.ts";
 import { ImageError } from "../image-error.ts";
 import { readDeb } from "./deb.ts";
@@ -17,7 +17,9 @@ const entry: fc.Arbitrary<Entry> = fc.oneof(
   path.map((name) => folder(name)),
   fc.tuple(path, path).map(([name, target]) => link(name, target)),
 );
-const tar = fc.array(entry, { maxLength: 5 }).map(writeTar);
+// Writing is asynchronous and arbitraries are not, so the archives are drawn beforehand.
+const samples = fc.sample(fc.array(entry, { maxLength: 5 }), { ...fuzzSettings(200), numRuns: 200 });
+const tar = fc.constantFrom(...(await Promise.all(samples.map(writeTar))));
 
 function member(name: string, content: Uint8Array): Buffer {
   const header = Buffer.alloc(60, " ");
@@ -35,19 +37,20 @@ const deb = fc.tuple(tar, tar, fc.constantFrom("", ".gz")).map(([control, data, 
   ]);
 });
 
-function readOrRefuse(read: () => readonly Entry[]): void {
-  try {
-    for (const { path: name } of read()) assert.ok(!name.startsWith("/") && !name.split("/").includes(".."), name);
-  } catch (error) {
-    assert.ok(error instanceof ImageError, String(error));
-  }
+function readsOrRefuses(archives: fc.Arbitrary<Buffer>, read: (bytes: Uint8Array) => Promise<readonly Entry[]>) {
+  const property = fc.asyncProperty(fc.oneof(archives, damaged(archives)), async (bytes) => {
+    const entries = await read(bytes).catch((error: unknown) => {
+      assert.ok(error instanceof ImageError, String(error));
+      return [];
+    });
+    for (const { path: name } of entries) assert.ok(!name.startsWith("/") && !name.split("/").includes(".."), name);
+  });
+  return fc.assert(property, fuzzSettings(200));
 }
 
 describe("arbitrary archives", function () {
   this.timeout(60_000);
-  it("of tar are read or refused", () =>
-    fuzz(fc.oneof(tar, damaged(tar)), (bytes) => readOrRefuse(() => readTar(bytes))));
+  it("of tar are read or refused", () => readsOrRefuses(tar, readTar));
 
-  it("of Debian are read or refused", () =>
-    fuzz(fc.oneof(deb, damaged(deb)), (bytes) => readOrRefuse(() => readDeb(bytes).entries)));
+  it("of Debian are read or refused", () => readsOrRefuses(deb, async (bytes) => (await readDeb(bytes)).entries));
 });

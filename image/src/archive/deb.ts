@@ -14,16 +14,16 @@ export type DebianPackage = {
   readonly entries: readonly Entry[];
 };
 
-export function readDeb(bytes: Uint8Array): DebianPackage {
+export async function readDeb(bytes: Uint8Array): Promise<DebianPackage> {
   const members = readAr(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength));
-  const member = (name: string): Entry[] => {
+  const member = (name: string): Promise<Entry[]> => {
     const found = [...members].find(([key]) => key.startsWith(`${name}.tar`));
     if (found === undefined) throw new ImageError(`a package has no ${name}.tar`);
     return readTar(decompress(...found));
   };
-  const control = member("control").find(({ path }) => path === "control");
+  const control = (await member("control")).find(({ path }) => path === "control");
   if (control?.kind !== "file") throw new ImageError("a package has no control file");
-  return { control: Buffer.from(control.content).toString("utf8"), entries: member("data") };
+  return { control: Buffer.from(control.content).toString("utf8"), entries: await member("data") };
 }
 
 /** The members of an `ar` archive by name. */

@@ -19,5 +19,5 @@ export async function imageArchive(
   const texts = { ...layoutFiles([{ ...manifest, annotations }]), "manifest.json": JSON.stringify(forDocker) };
   const entries = Object.entries(texts).map(([path, text]) => file(path, text));
   for (const part of [manifest, config, ...layers]) entries.push(file(blobPath(part), await readBlob(layout, part)));
-  return writeTar(withParentFolders(entries));
+  return await writeTar(withParentFolders(entries));
 }

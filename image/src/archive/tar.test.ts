@@ -29,12 +29,12 @@ describe("tar archives", () => {
     assert.equal(status, 0, stderr);
   };
 
-  it("are read as they were written", () => {
-    assert.deepEqual(plain(readTar(writeTar(entries))), plain(entries));
+  it("are read as they were written", async () => {
+    assert.deepEqual(plain(await readTar(await writeTar(entries))), plain(entries));
   });
 
   it("are readable by other tools", async () => {
-    await writeFile(path.join(work, "it.tar"), writeTar(withParentFolders(entries)));
+    await writeFile(path.join(work, "it.tar"), await writeTar(withParentFolders(entries)));
     tar("-xpf", "it.tar");
     assert.equal(await readFile(path.join(work, long), "utf8"), "deep");
     assert.equal(await readlink(path.join(work, "b")), `/${long}`);
@@ -45,14 +45,14 @@ describe("tar archives", () => {
   });
 
   it("from other tools are readable, with long names and hard links", async () => {
-    await writeFile(path.join(work, "it.tar"), writeTar(withParentFolders(entries)));
+    await writeFile(path.join(work, "it.tar"), await writeTar(withParentFolders(entries)));
     tar("-xpf", "it.tar");
     spawnSync("ln", ["a/program", "z-second"], { cwd: work });
     // The tar of a Mac has another name for GNU's format.
     const isBsd = spawnSync("tar", ["--version"], { encoding: "utf8" }).stdout.startsWith("bsdtar");
     for (const format of [isBsd ? "gnutar" : "gnu", "pax"]) {
       tar(`--format=${format}`, "-cf", "other.tar", "./a", "./tmp", `./${long}`, "./b", "./z-second");
-      const read = readTar(await readFile(path.join(work, "other.tar")));
+      const read = await readTar(await readFile(path.join(work, "other.tar")));
       const by = new Map(read.map((entry) => [entry.path, entry]));
       const contentOf = (name: string) => {
         const entry = by.get(name);
@@ -64,15 +64,14 @@ describe("tar archives", () => {
     }
   });
 
-  it("are rejected if they are truncated or a path escapes", () => {
-    assert.throws(() => readTar(writeTar([file("a/../../etc/passwd", "")])), ImageError);
-    assert.throws(() => readTar(writeTar([file("a", "x".repeat(2000))]).subarray(0, 1024)), ImageError);
+  it("are rejected if they are truncated or a path escapes", async () => {
+    await assert.rejects(readTar(await writeTar([file("a/../../etc/passwd", "")])), ImageError);
+    await assert.rejects(readTar((await writeTar([file("a", "x".repeat(2000))])).subarray(0, 1024)), ImageError);
   });
 
-  it("may have records of no length", () => {
-    const archive = writeTar([file(`ü${"x".repeat(200)}`, "")]);
-    archive.write("1e-9 ", 512);
-    assert.equal(readTar(archive).length, 1);
+  it("may lack their closing blocks", async () => {
+    const archive = await writeTar(entries);
+    assert.deepEqual(plain(await readTar(archive.subarray(0, -1024))), plain(entries));
   });
 });
 

@@ -15,7 +15,7 @@ import { type Pin, readPins } from "./pins.ts";
 import { parseAptCacheShow } from "./update-pins.ts";
 
 /** A package as Debian has them, with members that are compressed differently. */
-function makeDeb(entries: readonly Entry[], compression: "gz" | "xz" = "gz"): Buffer {
+async function makeDeb(entries: readonly Entry[], compression: "gz" | "xz" = "gz"): Promise<Buffer> {
   const compress = (tar: Buffer) =>
     compression === "gz" ? gzipSync(tar) : spawnSync("xz", ["--stdout"], { input: tar }).stdout;
   const member = (name: string, content: Buffer) =>
@@ -30,8 +30,8 @@ function makeDeb(entries: readonly Entry[], compression: "gz" | "xz" = "gz"): Bu
   return Buffer.concat([
     Buffer.from("!<arch>\n"),
     member("debian-binary", Buffer.from("2.0\n")),
-    member("control.tar.gz", gzipSync(writeTar([file("control", "Package: it\n")]))),
-    member(`data.tar.${compression}`, compress(writeTar(withParentFolders(entries)))),
+    member("control.tar.gz", gzipSync(await writeTar([file("control", "Package: it\n")]))),
+    member(`data.tar.${compression}`, compress(await writeTar(withParentFolders(entries)))),
   ]);
 }
 
@@ -89,7 +89,10 @@ describe("the Debian layer", () => {
   const pathsOf = (entries: readonly Entry[]) => entries.map(({ path: name }) => name);
 
   it("has libraries, licences, CA certificates and metadata for scanners", async () => {
-    const entries = await entriesOf([pin("libc6", makeDeb(library)), pin("ca-certificates", makeDeb(authorities))]);
+    const entries = await entriesOf([
+      pin("libc6", await makeDeb(library)),
+      pin("ca-certificates", await makeDeb(authorities)),
+    ]);
     const paths = pathsOf(entries);
     for (const name of [
       "usr/lib/x86_64-linux-gnu/libc.so.6",
@@ -108,12 +111,12 @@ describe("the Debian layer", () => {
 
   it("may be compressed by xz", async () => {
     needProgram("xz");
-    const entries = await entriesOf([pin("libc6", makeDeb(library, "xz"))]);
+    const entries = await entriesOf([pin("libc6", await makeDeb(library, "xz"))]);
     assert.ok(pathsOf(entries).includes("usr/lib/x86_64-linux-gnu/libc.so.6"));
   });
 
   it("is fetched once", async () => {
-    const pins = [pin("libc6", makeDeb(library))];
+    const pins = [pin("libc6", await makeDeb(library))];
     await entriesOf(pins);
     await entriesOf(pins, { offline: true });
     assert.deepEqual(asked, ["/pool/libc6.deb"]);
@@ -124,22 +127,22 @@ describe("the Debian layer", () => {
   });
 
   it("must match its pins", async () => {
-    const pins = [pin("libc6", makeDeb(library))];
-    served.set("/pool/libc6.deb", makeDeb(authorities));
+    const pins = [pin("libc6", await makeDeb(library))];
+    served.set("/pool/libc6.deb", await makeDeb(authorities));
     await assert.rejects(entriesOf(pins), /libc6 1-2 does not match its pin/);
     assert.deepEqual(await readdir(work), []);
   });
 
   it("takes the newest packages if a pinned one is gone, and lists these", async () => {
-    const old = { ...pin("libc6", makeDeb([])), version: "1-1", path: "pool/gone.deb" };
-    const newest = [pin("libc6", makeDeb(library))];
+    const old = { ...pin("libc6", await makeDeb([])), version: "1-1", path: "pool/gone.deb" };
+    const newest = [pin("libc6", await makeDeb(library))];
     const { packages, entries } = await buildDebianSystem(optionsOf([old]), async () => newest);
     assert.deepEqual(packages, newest);
     assert.ok(pathsOf(entries).includes("usr/lib/x86_64-linux-gnu/libc.so.6"));
   });
 
   it("gives way to a base image if a pinned package is gone, and Debian has signed no other", async () => {
-    const pins = [pin("libc6", makeDeb(library))];
+    const pins = [pin("libc6", await makeDeb(library))];
     served.clear();
     served.set("/dists/trixie/Release", Buffer.from("Codename: trixie\n"));
     await assert.rejects(entriesOf(pins), (error: Error) => {
@@ -149,7 +152,7 @@ describe("the Debian layer", () => {
   });
 
   it("is not looked for elsewhere when the mirror cannot be reached, or nothing may be fetched", async () => {
-    const pins = [pin("libc6", makeDeb(library))];
+    const pins = [pin("libc6", await makeDeb(library))];
     // Nothing listens there.
     const nowhere = { debian: "http://127.0.0.1:1/debian" };
     await assert.rejects(entriesOf(pins, { mirrors: nowhere }), /127\.0\.0\.1:1 cannot be reached: .*another mirror/s);

@@ -56,7 +56,7 @@ export async function buildDebianSystem(options: DebianOptions, findNewest = new
 async function unpackPackages(packages: readonly Pin[], options: DebianOptions): Promise<DebianSystem> {
   const entries: Entry[] = [...skeletonEntries(options.architecture), ...etcEntries()];
   for (const pin of packages) {
-    const { control, entries: all } = readDeb(await fetchPin(pin, options));
+    const { control, entries: all } = await readDeb(await fetchPin(pin, options));
     entries.push(...all.filter(({ path }) => isRuntimeFile(pin.name, path)));
     // Scanners look here for the packages of images without dpkg.
     entries.push(file(`var/lib/dpkg/status.d/${pin.name}`, control.replace(/\n*$/, "\n")));
