@@ -56,7 +56,7 @@ const importTable: Record<OperatorFolder, { folders: readonly OperatorFolder[]; 
   regex: { folders: ["lib"], libraries: ["re2js"] },
   "envoy-facts": { folders: [], libraries: [] },
   "kubernetes-facts": { folders: ["lib"], libraries: [] },
-  ir: { folders: ["lib"], libraries: [] },
+  ir: { folders: ["lib"], libraries: ["@gatewright/crd-types"] },
   store: { folders: ["lib"], libraries: ["@gatewright/crd-types"] },
   text: { folders: [], libraries: ["js-yaml"] },
   kubernetes: { folders: ["lib", "text"], libraries: ["@gatewright/crd-types", "@kubernetes/client-node"] },

@@ -1,7 +1,7 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import type { JsonObject } from "@bufbuild/protobuf";
-import { parseIpRange } from "../../operator/src/core/lib/index.ts";
+import { parseIpRange } from "@gatewright/crd-types/internal";
 
 export type DnsServer = {
   readonly port: number;

@@ -7,6 +7,7 @@ export * from "./placeholders.ts";
 export * from "./samples.ts";
 export { matchesSelector } from "./selectors.ts";
 export { imageIn } from "./installation.ts";
+export { type IpRange, parseIpRange } from "./ip-range.ts";
 export * from "./middleware.ts";
 export { processorLog } from "./processor-log.ts";
 export * from "./construct-paths.ts";

@@ -1,5 +1,7 @@
 // Implements Kubernetes' CEL functions for IP addresses and CIDRs, to evaluate the rules of CRDs without a cluster.
+import { isIP } from "node:net";
 import { type CelFunc, celFunc, type CelMap, celMap, celMethod, CelScalar, mapType } from "@bufbuild/cel";
+import { parseIpRange } from "../internal/ip-range.ts";
 
 const { BOOL, DYN, INT, STRING } = CelScalar;
 
@@ -8,36 +10,12 @@ type Address = { readonly family: 4 | 6; readonly bits: bigint };
 type Network = { readonly address: Address; readonly prefix: number };
 
 const widthOf = (family: 4 | 6): number => (family === 4 ? 32 : 128);
-const joined = (parts: readonly number[], width: bigint): bigint =>
-  parts.reduce((bits, part) => (bits << width) | BigInt(part), 0n);
 
 /** Parses an address as Kubernetes does: no zones, leading zeros or IPv4-mapped IPv6. */
 function parseAddress(text: string): Address | undefined {
-  if (/^(?:(?:0|[1-9]\d{0,2})\.){3}(?:0|[1-9]\d{0,2})$/.test(text)) {
-    const parts = text.split(".").map(Number);
-    return parts.every((part) => part <= 255) ? { family: 4, bits: joined(parts, 8n) } : undefined;
-  }
-  if (!/^[0-9a-fA-F:]+(?:\.[0-9.]+)?$/.test(text) || !text.includes(":")) return undefined;
-  const groups = groupsOf(text);
-  const bits = groups === undefined ? undefined : joined(groups, 16n);
-  return bits === undefined || bits >> 32n === 0xffffn ? undefined : { family: 6, bits };
-}
-
-/** The eight groups of an IPv6 address. */
-function groupsOf(text: string): readonly number[] | undefined {
-  const cut = text.lastIndexOf(":") + 1;
-  const four = text.includes(".") ? parseAddress(text.slice(cut)) : undefined;
-  if (text.includes(".") && four === undefined) return undefined;
-  const plain =
-    four === undefined
-      ? text
-      : `${text.slice(0, cut)}${(four.bits >> 16n).toString(16)}:${(four.bits & 0xffffn).toString(16)}`;
-  const halves = plain.split("::").map((half) => (half === "" ? [] : half.split(":")));
-  if (halves.length > 2 || !halves.flat().every((group) => /^[0-9a-fA-F]{1,4}$/.test(group))) return undefined;
-  const [first = [], second] = halves.map((half) => half.map((group) => Number.parseInt(group, 16)));
-  if (second === undefined) return first.length === 8 ? first : undefined;
-  const missing = 8 - first.length - second.length;
-  return missing < 1 ? undefined : [...first, ...Array<number>(missing).fill(0), ...second];
+  if (isIP(text) === 0 || text.includes("%")) return undefined;
+  const { first, bits } = parseIpRange(text);
+  return first >> 32n === 0xffffn ? undefined : { family: bits === 32 ? 4 : 6, bits: first };
 }
 
 function parseNetwork(text: string): Network | undefined {

@@ -1,28 +1,12 @@
 // IP addresses as Go's net package reads them (Kubernetes still accepts leading zeros in IPv4).
+import { isIPv4, isIPv6 } from "node:net";
 
-function isIpv4Text(text: string): boolean {
-  const parts = text.split(".");
-  return parts.length === 4 && parts.every((part) => /^\d+$/.test(part) && part.length < 9 && Number(part) <= 255);
-}
-
-function isIpv6Text(text: string): boolean {
-  const lastColon = text.lastIndexOf(":");
-  const tail = text.slice(lastColon + 1);
-  const hasIpv4 = tail.includes(".");
-  // Inside IPv6 Go refuses leading zeros of the IPv4 part.
-  if (hasIpv4 && !(isIpv4Text(tail) && tail.split(".").every((part) => part === "0" || !part.startsWith("0"))))
-    return false;
-  const plain = hasIpv4 ? `${text.slice(0, lastColon + 1)}0:0` : text;
-  const halves = plain.split("::");
-  if (halves.length > 2) return false;
-  const groups = halves.flatMap((half) => (half === "" ? [] : half.split(":")));
-  if (!groups.every((group) => /^[0-9A-Fa-f]{1,4}$/.test(group))) return false;
-  return halves.length === 2 ? groups.length < 8 : groups.length === 8;
-}
+const isIpv4Text = (text: string): boolean => !/\d{9}/.test(text) && isIPv4(text.replaceAll(/\b0+(?=\d)/g, ""));
 
 export const isIpv4 = (text: string): boolean => isIpv4Text(text) || (text.includes(".") && isIpv6(text));
 
-export const isIpv6 = (text: string): boolean => text.includes(":") && isIpv6Text(text);
+/** Unlike Node, Go takes no zone, as in `fe80::1%eth0`. */
+export const isIpv6 = (text: string): boolean => isIPv6(text) && !text.includes("%");
 
 export function isCidr(text: string): boolean {
   const slash = text.indexOf("/");

@@ -1,5 +1,6 @@
 // The assumptions on which a guard (an auth filter or IP allow list) relies and which Envoy cannot verify, such as that
 // no client can forge its address. See docs/reference/commands/exposure.md#conditions
+import { parseIpRange } from "@gatewright/crd-types/internal";
 import {
   type AddressRange,
   balancerTrafficPolicyOf,
@@ -7,7 +8,6 @@ import {
   type Proxy,
   type WarningRule,
 } from "../../core/ir/index.ts";
-import { parseIpRange } from "../../core/lib/index.ts";
 import { isPublicIssuer } from "../../filters/index.ts";
 
 /** Its texts name no object and no value, since the owner of a guard may not be allowed to read them. */

@@ -1,7 +1,7 @@
 // Evaluates a boolean condition on one example request.
 import { isIPv6 } from "node:net";
+import { parseIpRange } from "@gatewright/crd-types/internal";
 import { bytesOf, compileRegex } from "../regex/index.ts";
-import { parseIpRange } from "../lib/index.ts";
 import type { PartTest, RequestCondition, RequestPart } from "./condition.ts";
 
 /** A request, as the values of its parts. Only a repeated header has several values. */

@@ -1,7 +1,7 @@
 // A small constraint solver: finds an HTTP request that meets a boolean condition, or proves that there is none. It
 // tells whether route matches overlap or shadow each other.
+import { type IpRange, parseIpRange } from "@gatewright/crd-types/internal";
 import { escapeRegex } from "../regex/index.ts";
-import { type IpRange, parseIpRange } from "../lib/index.ts";
 import { CannotSay, inlineHeaders } from "../replay/index.ts";
 import { findShortestMatchingText, type SearchBudget, spendSteps } from "./automaton.ts";
 import { not, type PartTest, type RequestCondition, type RequestPart } from "./condition.ts";

@@ -1,5 +1,6 @@
 import { BlockList, isIP, SocketAddress } from "node:net";
-import { compareText, parseCidr, parseIpRange } from "../lib/index.ts";
+import { parseIpRange } from "@gatewright/crd-types/internal";
+import { compareText, parseCidr } from "../lib/index.ts";
 
 export type AddressRange = { readonly address: string; readonly prefixLength: number };
 

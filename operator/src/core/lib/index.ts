@@ -18,7 +18,7 @@ export {
 } from "./certificates.ts";
 export { isRenewalDue, onEachTick, tickMs, type TimePeriod } from "./tick.ts";
 export { claimPaths } from "./claim-paths.ts";
-export { type IpRange, isAddressOrCidr, isAnyAddress, parseCidr, parseIpRange } from "./ip-range.ts";
+export { isAddressOrCidr, isAnyAddress, parseCidr } from "./ip-range.ts";
 export { userCacheFolder } from "./cache-folder.ts";
 export { type Clock, systemClock } from "./clock.ts";
 export {

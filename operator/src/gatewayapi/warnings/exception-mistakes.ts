@@ -1,6 +1,6 @@
 // Exceptions of an HTTPFilter that match every request, or miss the requests that they were meant for.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
-import { parseIpRange } from "../../core/lib/index.ts";
+import { parseIpRange } from "@gatewright/crd-types/internal";
 import { objectKey, type Store } from "../../core/store/index.ts";
 import { coversHostname } from "../attach/index.ts";
 import type { Problem } from "../problem.ts";

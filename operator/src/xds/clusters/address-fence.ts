@@ -7,8 +7,9 @@
 // are not affected. This needs no privilege, and also covers TCPRoutes, health checks and the calls of filters.
 import { ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { SocketOption_SocketIpVersion as IpVersion } from "@gatewright/crd-types/proto/envoy/config/core/v3/socket_option_pb";
+import { parseIpRange } from "@gatewright/crd-types/internal";
 import { type Cluster, urlClusterMarker } from "../../core/ir/index.ts";
-import { localRanges, parseCidr, parseIpRange } from "../../core/lib/index.ts";
+import { localRanges, parseCidr } from "../../core/lib/index.ts";
 import { appendFields, type EncodedResource } from "../resource.ts";
 
 /** The option `TCP_MD5SIG_EXT` with a `struct tcp_md5sig` of linux/tcp.h, for a little-endian machine. */

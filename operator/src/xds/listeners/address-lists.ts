@@ -2,8 +2,9 @@
 // byte, by which time a backend that speaks first has already sent data. So the choice of the filter chain enforces
 // address lists instead: gatewayapi/filters/address-lists.ts
 import { hash } from "node:crypto";
+import { parseIpRange } from "@gatewright/crd-types/internal";
 import { type AddressList, type AddressRange, withMappedRanges } from "../../core/ir/index.ts";
-import { memoize, parseIpRange } from "../../core/lib/index.ts";
+import { memoize } from "../../core/lib/index.ts";
 import { allPredicates, anyPredicate, clientIsIn, notPredicate, type Predicate } from "../filters/index.ts";
 
 /** Ranges that together cover all addresses. The narrowest range that contains an address decides about it. */
