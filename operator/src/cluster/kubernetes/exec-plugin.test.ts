@@ -40,6 +40,7 @@ describe("createExecPlugin()", () => {
     [printing({ clientKeyData: "s3cr3t" })]:
       "invalid output of the plugin /bin/sh: it has a certificate or a key, not both",
     [printing({}, { status: null })]: "invalid output of the plugin /bin/sh: it has neither a token nor a certificate",
+    [printing({ token: 7 })]: "invalid output of the plugin /bin/sh: it has neither a token nor a certificate",
     "echo s3cr3t; exit 3": "the plugin /bin/sh failed (3)",
   };
   for (const [script, message] of Object.entries(failures))

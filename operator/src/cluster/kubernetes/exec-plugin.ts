@@ -1,13 +1,14 @@
-// Runs a kubeconfig's `exec` credential plugin, as kubectl does, to get a token or a client certificate.
-import { type ChildProcess, spawn } from "node:child_process";
+// Runs a kubeconfig's `exec` credential plugin, as kubectl does, to get a token or a client certificate. client-node
+// would hide the plugin's prompts and links for signing in, tell it nothing about the cluster, and quote its output.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import type { RequestOptions } from "node:https";
-import { Readable } from "node:stream";
 import { isatty } from "node:tty";
-import { ExecAuth } from "@kubernetes/client-node/dist/exec_auth.js";
-import { fieldsOf, messageOf } from "../../core/lib/index.ts";
+import { fieldOf, parseJson, readUpTo, textOf } from "../../core/lib/index.ts";
 import type { ExecFields } from "./kubeconfig-file.ts";
 
 type PluginEnv = Readonly<Record<string, string | undefined>>;
+type PluginCredentials = { readonly options: RequestOptions; readonly expiresAtMs: number };
 
 const apiVersions = ["client.authentication.k8s.io/v1", "client.authentication.k8s.io/v1beta1"];
 const maxOutputBytes = 2 ** 24;
@@ -15,7 +16,7 @@ const maxOutputBytes = 2 ** 24;
 const maxStderrLength = 500;
 
 /**
- * Returns a function that adds a plugin's credentials to a request. client-node runs the plugin, and again when they have expired.
+ * Returns a function that adds a plugin's credentials to a request. The plugin runs again when they have expired.
  * `cluster` has the form of the ExecCredential API.
  * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins
  */
@@ -23,69 +24,52 @@ export function createExecPlugin(
   exec: ExecFields,
   env: PluginEnv,
 ): (request: RequestOptions, cluster: object) => Promise<void> {
-  const { command = "", apiVersion = "", interactiveMode, installHint = "" } = exec;
-  const auth = new ExecAuth();
+  let last: PluginCredentials | undefined;
   return async (request, cluster) => {
-    if (!apiVersions.includes(apiVersion))
-      throw new Error(
-        `the plugin ${command} has the apiVersion ${JSON.stringify(apiVersion)}: ${apiVersions.join(" and ")} are supported`,
-      );
-    const interactive = interactiveMode !== "Never" && isatty(0) && isatty(2);
-    if (interactiveMode === "Always" && !interactive)
-      throw new Error(`the plugin ${command} needs a terminal, but there is none`);
-    let child: ChildProcess | undefined;
-    // We start the plugin ourselves, by replacing a private function of client-node. Its own function would tell the
-    // plugin nothing about the cluster, and would hide the plugin's prompts and links for signing in.
-    auth["execFn"] = () =>
-      (child = spawnPlugin(exec, env, { interactive, ...(exec.provideClusterInfo && { cluster }) }));
-    const error: unknown = await auth.applyAuthentication({ name: "user", exec }, request).catch((why: unknown) => why);
-    const hasFailed = child !== undefined && child.exitCode !== 0;
-    const outputError = hasFailed ? undefined : outputProblem(auth["tokenCache"]["user"], apiVersion);
-    if (!hasFailed && outputError === undefined) return;
-    // Clears client-node's cache, so that the next request runs the plugin again.
-    auth.setPolicy();
-    if (!hasFailed) throw new Error(`invalid output of the plugin ${command}: ${outputError}`);
-    const words = [`the plugin ${command} ${describePluginFailure(child, error)}`, installHint.trim()];
-    throw new Error(words.filter((text) => text !== "").join(": "));
+    if (last === undefined || last.expiresAtMs <= Date.now()) last = parseOutput(await run(exec, env, cluster), exec);
+    Object.assign(request, last.options);
   };
 }
 
-function spawnPlugin(
-  { command = "", args = [], env: pluginEnv = [], apiVersion }: ExecFields,
-  env: PluginEnv,
-  spec: { interactive: boolean },
-) {
-  const info = JSON.stringify({ apiVersion, kind: "ExecCredential", spec });
+async function run(exec: ExecFields, env: PluginEnv, cluster: object): Promise<string> {
+  const { command = "", args = [], env: pluginEnv = [], apiVersion = "", interactiveMode, installHint = "" } = exec;
+  const pluginError = (...parts: readonly string[]) =>
+    new Error(`the plugin ${command} ${parts.filter((part) => part !== "").join(": ")}`);
+  if (!apiVersions.includes(apiVersion))
+    throw pluginError(`has the apiVersion ${JSON.stringify(apiVersion)}`, `${apiVersions.join(" and ")} are supported`);
+  const interactive = interactiveMode !== "Never" && isatty(0) && isatty(2);
+  if (interactiveMode === "Always" && !interactive) throw pluginError("needs a terminal, but there is none");
+  const spec = { interactive, ...(exec.provideClusterInfo && { cluster }) };
   const variables = Object.fromEntries(pluginEnv.map(({ name = "", value = "" }) => [name, value]));
   const child = spawn(command, args, {
-    env: { ...env, ...variables, KUBERNETES_EXEC_INFO: info },
-    stdio: [spec.interactive ? "inherit" : "ignore", "pipe", isatty(2) ? "inherit" : "pipe"],
+    env: { ...env, ...variables, KUBERNETES_EXEC_INFO: JSON.stringify({ apiVersion, kind: "ExecCredential", spec }) },
+    stdio: [interactive ? "inherit" : "ignore", "pipe", isatty(2) ? "inherit" : "pipe"],
   });
-  for (const pipe of [child.stdout, child.stderr]) {
-    let length = 0;
-    pipe?.on("data", (chunk: string) => (length += chunk.length) > maxOutputBytes && pipe.destroy());
-  }
-  return Object.assign(child, { stderr: child.stderr ?? Readable.from([]) });
+  const read = async (pipe: typeof child.stdout) => (pipe ? (await readUpTo(pipe, maxOutputBytes)).toString() : "");
+  const [output, stderr] = await Promise.all([read(child.stdout), read(child.stderr), once(child, "close")]).catch(
+    (error: unknown) => {
+      const code = textOf(fieldOf(error, "code"));
+      throw pluginError(`${code === "ENOENT" ? "was not found" : "failed"} (${code})`, installHint.trim());
+    },
+  );
+  if (child.exitCode === 0) return output;
+  const status = child.exitCode ?? child.signalCode;
+  throw pluginError(`failed (${status})`, stderr.trim().slice(0, maxStderrLength), installHint.trim());
 }
 
-/** client-node throws Node's error if the plugin did not start, and otherwise one with the plugin's stderr. */
-function describePluginFailure(child: ChildProcess | undefined, error: unknown): string {
-  const { code } = fieldsOf(error);
-  if (typeof code === "string") return `${code === "ENOENT" ? "was not found" : "failed"} (${code})`;
-  const stderr = messageOf(error).trim().slice(0, maxStderrLength);
-  return `failed (${child?.exitCode ?? child?.signalCode})${stderr && `: ${stderr}`}`;
-}
-
-/**
- * Says what is wrong with a plugin's output, if anything. We check it ourselves, because client-node accepts any JSON,
- * and its error for other output would quote secrets.
- */
-function outputProblem(output: unknown, apiVersion: string): string | undefined {
-  if (output === undefined || output === null) return "it is not JSON";
-  if (fieldsOf(output)["apiVersion"] !== apiVersion) return `its apiVersion is not ${apiVersion}`;
-  const { token, clientCertificateData: certificate, clientKeyData: key } = fieldsOf(fieldsOf(output)["status"]);
-  if ([token, certificate, key].some((value) => typeof (value ?? "") !== "string"))
-    return "its credentials are not text";
-  if (!certificate !== !key) return "it has a certificate or a key, not both";
-  return token || key ? undefined : "it has neither a token nor a certificate";
+/** Errors never quote the output, which has secrets. */
+function parseOutput(text: string, { command, apiVersion }: ExecFields): PluginCredentials {
+  const invalidError = (why: string) => new Error(`invalid output of the plugin ${command}: ${why}`);
+  const output = parseJson(text);
+  if (output === undefined) throw invalidError("it is not JSON");
+  if (fieldOf(output, "apiVersion") !== apiVersion) throw invalidError(`its apiVersion is not ${apiVersion}`);
+  const [token, cert, key, expiry] = ["token", "clientCertificateData", "clientKeyData", "expirationTimestamp"].map(
+    (name) => textOf(fieldOf(fieldOf(output, "status"), name)),
+  );
+  if (!cert !== !key) throw invalidError("it has a certificate or a key, not both");
+  if (!token && !key) throw invalidError("it has neither a token nor a certificate");
+  return {
+    options: { ...(token && { headers: { Authorization: `Bearer ${token}` } }), ...(key && { cert, key }) },
+    expiresAtMs: expiry ? Date.parse(expiry) || 0 : Number.POSITIVE_INFINITY,
+  };
 }

@@ -1,9 +1,9 @@
-// Gets and refreshes the ID token of a kubeconfig's `oidc` auth-provider.
+// Gets and refreshes the ID token of a kubeconfig's `oidc` auth-provider. client-node would send no client secret, and
+// mistake the lifetime of a token for its time of expiry.
 import { readFile } from "node:fs/promises";
 import http from "node:http";
 import https from "node:https";
-import { OpenIDConnectAuth } from "@kubernetes/client-node/dist/oidc_auth.js";
-import { awaitResponse, fieldsOf, messageOf, readUpTo, textOf } from "../../core/lib/index.ts";
+import { awaitResponse, fieldsOf, messageOf, parseJson, readUpTo, textOf } from "../../core/lib/index.ts";
 import type { UserFields } from "./kubeconfig-file.ts";
 
 type OidcConfig = Readonly<Record<string, string>>;
@@ -17,25 +17,21 @@ const timeoutMs = 30_000;
  * https://kubernetes.io/docs/reference/access-authn-authz/authentication/#option-1-oidc-authenticator
  */
 export function createOidcTokenSource({ name, config = {} }: NonNullable<UserFields["auth-provider"]>) {
-  const auth = new OpenIDConnectAuth();
-  // A missing or malformed token is replaced by one that counts as expired. Otherwise client-node would not refresh a
-  // missing token, and would quote a malformed one in its error.
-  const token = expiryOf(config["id-token"] ?? "") > 0 ? config["id-token"] : "expired";
-  const user = { name: "", authProvider: { name, config: { ...config, "id-token": token } } };
+  let token = config["id-token"] ?? "";
+  let refreshToken = config["refresh-token"];
+  let validUntilSeconds = expiryOf(token);
   return async (): Promise<string> => {
-    if (!auth.isAuthProvider(user))
+    if (name !== "oidc")
       throw new Error(`the auth-provider ${name} is no longer supported: kubectl uses a plugin (exec) instead`);
-    const headers: Record<string, string> = {};
-    await auth.applyAuthentication(user, { headers }, { refresh: (latest: string) => refreshIdToken(config, latest) });
-    if (headers["Authorization"] === undefined) throw new Error("the id-token has expired, and cannot be refreshed");
-    return headers["Authorization"].replace("Bearer ", "");
+    if (Date.now() / 1_000 <= validUntilSeconds) return token;
+    if (!refreshToken || !config["client-id"] || !config["idp-issuer-url"])
+      throw new Error("the id-token has expired, and cannot be refreshed");
+    ({ token, refreshToken } = await refreshIdToken(config, refreshToken));
+    validUntilSeconds = expiryOf(token) - marginSeconds;
+    return token;
   };
 }
 
-/**
- * Gets a new ID token from the issuer. We do not use client-node's code for this, because it sends no client secret,
- * and mistakes the lifetime of a token for its time of expiry.
- */
 async function refreshIdToken(config: OidcConfig, refreshToken: string) {
   const issuer = config["idp-issuer-url"] ?? "";
   const data = config["idp-certificate-authority-data"];
@@ -51,19 +47,16 @@ async function refreshIdToken(config: OidcConfig, refreshToken: string) {
     });
     const token = textOf(tokens["id_token"]);
     if (token === "") throw new Error("it returned no id_token");
-    const next = textOf(tokens["refresh_token"]) || refreshToken;
-    return { id_token: token, refresh_token: next, expires_at: expiryOf(token) - marginSeconds };
+    return { token, refreshToken: textOf(tokens["refresh_token"]) || refreshToken };
   } catch (error) {
     throw new Error(`the id-token could not be refreshed at ${issuer}: ${messageOf(error)}`, { cause: error });
   }
 }
 
+/** When a JWT expires, in seconds. A missing or malformed one has expired long ago. */
 function expiryOf(token: string): number {
-  try {
-    return OpenIDConnectAuth.expirationFromToken(token) || 0;
-  } catch {
-    return 0;
-  }
+  const [, claims = ""] = token.split(".");
+  return Number(fieldsOf(parseJson(Buffer.from(claims, "base64url").toString()))["exp"]) || 0;
 }
 
 async function fetchJson(
@@ -82,5 +75,5 @@ async function fetchJson(
   const content = await readUpTo(response, Infinity);
   // The response may contain a token, so it is not quoted.
   if (response.statusCode !== 200) throw new Error(`the response is ${response.statusCode}`);
-  return fieldsOf(JSON.parse(content.toString()));
+  return fieldsOf(parseJson(content.toString()));
 }
