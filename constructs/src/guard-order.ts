@@ -1,5 +1,5 @@
-// Makes cdk8s write a guard (a filter that may refuse requests) before its targets. kubectl applies a file from top to
-// bottom, and a target is unprotected until its filter exists.
+// Makes cdk8s write a guard before its targets. kubectl applies a file from top to bottom, and a target is unprotected
+// until its filter exists.
 import { ApiObject, type Chart } from "cdk8s";
 import type { IConstruct } from "constructs";
 import { listAt, textAt, valueAt } from "./json.ts";

@@ -1,5 +1,5 @@
-// Warns if a route is also attached to another controller's Gateway, as during a migration, and lacks its guards (auth
-// filters) there. Neither controller applies the other's filters; `check` finds those that only the other has.
+// Warns if a route is also attached to another controller's Gateway, as during a migration, and lacks its guards there.
+// Neither controller applies the other's filters; `check` finds those that only the other has.
 import { checkObjects, type Finding } from "@gatewright/check";
 import { findKind } from "@gatewright/crd-types";
 import { entriesIn, listAt, textAt, valueAt } from "./json.ts";

@@ -1,7 +1,7 @@
 // Some backends take the method from `X-HTTP-Method-Override`, or the path from `X-Original-URL`, although Envoy has
-// chosen the route, and so the guards (auth filters and limits), by the real ones. This file closes that gap.
-// Legitimate clients send the method override, so it stays, and the request must pass the guards of both methods. The
-// path override is removed wherever it could bypass a guard.
+// chosen the route, and so the guards, by the real ones. This file closes that gap. Legitimate clients send the method
+// override, so it stays, and the request must pass the guards of both methods. The path override is removed wherever it
+// could bypass a guard.
 import { holdsForSample, type PartTest } from "../core/conditions/index.ts";
 import {
   type FilterException,

@@ -1,5 +1,5 @@
 // The result of planning a virtual host: routes with extra header matchers, from which `xds` builds Envoy's routes.
-// Each is served, or refused because its requests could bypass a guard (an auth filter or limit).
+// Each is served, or refused because its requests could bypass a guard.
 import type { HeaderTest, PathMatch, Route, RouteMatch } from "../core/ir/index.ts";
 import { regexTokens } from "../core/regex/index.ts";
 import {

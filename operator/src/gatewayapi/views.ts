@@ -1,5 +1,5 @@
 // The types of the tables that translation steps pass to each other. A view is the validated, resolved form of one
-// Kubernetes object. A guard is a filter that must fail closed, such as authentication or authorization.
+// Kubernetes object.
 import type { ReportedBackendKind } from "./backend-objects.ts";
 import type { MeshConfig } from "@gatewright/crd-types/config/v1";
 import type { HTTPRouteRule, ParentReference } from "@gatewright/crd-types/gateway/v1";

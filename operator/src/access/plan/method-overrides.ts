@@ -1,6 +1,5 @@
-// Plans the routes that keep `X-HTTP-Method-Override` from bypassing a guard (an auth filter). If the rule for DELETE
-// (`guarded`) has a guard that the rule for POST (`matched`) lacks, it also gets the POSTs that name DELETE, or they
-// are refused.
+// Plans the routes that keep `X-HTTP-Method-Override` from bypassing a guard. If the rule for DELETE (`guarded`) has a
+// guard that the rule for POST (`matched`) lacks, it also gets the POSTs that name DELETE, or they are refused.
 import { hasValueConditions, matchesByPathAlone } from "../../core/ir/index.ts";
 import { otherMethodsPattern } from "../../filters/index.ts";
 import {

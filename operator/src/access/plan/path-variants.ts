@@ -1,8 +1,8 @@
-// Builds the routes that keep variants of a path from bypassing a guard (an auth filter or limit). Servlet containers
-// read `/admin;x` as `/admin`, many backends read `//` and `%2F` as one slash, and Express and ASP.NET are
-// case-insensitive. Envoy does none of that. So if a rule would let such a variant bypass a guard, the guarded rule
-// gets a second route before that rule. Every Gateway has the routes for `//` and `%2F`, even if it normalizes them:
-// after a change of that setting, open connections get new routes but keep the old normalization.
+// Builds the routes that keep variants of a path from bypassing a guard. Servlet containers read `/admin;x` as
+// `/admin`, many backends read `//` and `%2F` as one slash, and Express and ASP.NET are case-insensitive. Envoy does
+// none of that. So if a rule would let such a variant bypass a guard, the guarded rule gets a second route before that
+// rule. Every Gateway has the routes for `//` and `%2F`, even if it normalizes them: after a change of that setting,
+// open connections get new routes but keep the old normalization.
 //
 // Envoy's `ignore_path_parameters_in_path_matching` does not match `/a;x/b/c` to `/a/b`, and would change unguarded
 // rules too. Its `case_sensitive` would let an unguarded `/Admin` capture the requests of `/admin`. Refusing or

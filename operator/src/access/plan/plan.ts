@@ -1,6 +1,6 @@
-// Orders a virtual host's routes for Envoy, and adds those that keep requests from bypassing a guard (an auth filter or
-// limit). Envoy selects the `matched` rule for a request, but the backend may read it as one for the `guarded` rule.
-// The routes for such requests directly precede the matched rule.
+// Orders a virtual host's routes for Envoy, and adds those that keep requests from bypassing a guard. Envoy selects the
+// `matched` rule for a request, but the backend may read it as one for the `guarded` rule. The routes for such requests
+// directly precede the matched rule.
 import type { VirtualHost } from "../../core/ir/index.ts";
 import {
   createRemovedHeaderFinder,

@@ -1,5 +1,5 @@
 // The shared state for planning one virtual host's routes: its rules, and a quota for each namespace on the routes that
-// are added to keep requests from bypassing a guard (an auth filter or limit).
+// are added to keep requests from bypassing a guard.
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { caseInsensitivePathMatch, fitsEnvoyRegexLimit } from "../../filters/index.ts";
 import { headerTestForPathMatch, type PlannedRoute, withHeaderTests, withMatchConditions } from "../planned-route.ts";

@@ -1,5 +1,5 @@
-// A rule that rewrites `/de` to `/` must not serve `/de/admin` without the guards (auth filters) of the rule `/admin`.
-// This file copies (borrows) those filters for it. They run before the rewrite, so they see `/de/admin`.
+// A rule that rewrites `/de` to `/` must not serve `/de/admin` without the guards of the rule `/admin`. This file
+// copies (borrows) those filters for it. They run before the rewrite, so they see `/de/admin`.
 import { never } from "../../core/conditions/index.ts";
 import {
   type FilterList,

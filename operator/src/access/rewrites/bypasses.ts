@@ -1,5 +1,5 @@
-// A rule that rewrites `/de` to `/` would serve `/de/admin` without the guard (auth filter) that `/admin` has at the
-// same backend. This file finds such bypasses, and chooses a remedy for each guard that is bypassed:
+// A rule that rewrites `/de` to `/` would serve `/de/admin` without the guard that `/admin` has at the same backend.
+// This file finds such bypasses, and chooses a remedy for each guard that is bypassed:
 //
 //   the rewriting rule                       its requests for the guarded paths
 //   is excepted from the guard               ignore that exception

@@ -1,6 +1,6 @@
-// Builds the routes for requests that a rule rewrites to the paths of a rule with a guard (an auth filter). They are
-// refused, or served with copies of that rule's filters (borrowed), unless that rule exempts them too. Envoy flags a
-// request that matches a filter's exception, and a route's `marks` match those flags.
+// Builds the routes for requests that a rule rewrites to the paths of a rule with a guard. They are refused, or served
+// with copies of that rule's filters (borrowed), unless that rule exempts them too. Envoy flags a request that matches
+// a filter's exception, and a route's `marks` match those flags.
 import {
   appliesToRule,
   type ExceptionBypass,

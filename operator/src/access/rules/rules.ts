@@ -1,6 +1,5 @@
-// Indexes a virtual host's rules with their backends and guards (auth filters and limits). `bypassesGuards` says
-// whether a request that Envoy gives to the `matched` rule could reach what the `guarded` rule protects:
-// docs/reference/protections.md
+// Indexes a virtual host's rules with their backends and guards. `bypassesGuards` says whether a request that Envoy
+// gives to the `matched` rule could reach what the `guarded` rule protects: docs/reference/protections.md
 import {
   destinationsOf,
   type FilterException,

@@ -1,5 +1,5 @@
-// The assumptions on which a guard (an auth filter or IP allow list) relies and which Envoy cannot verify, such as that
-// no client can forge its address. See docs/reference/commands/exposure.md#conditions
+// The assumptions on which a guard relies and which Envoy cannot verify, such as that no client can forge its address.
+// See docs/reference/commands/exposure.md#conditions
 import { parseIpRange } from "@gatewright/crd-types/internal";
 import {
   type AddressRange,

@@ -1,5 +1,5 @@
-// Decides whether an unauthenticated client reaches a route's backends, from the effects of its filters. A guard is a
-// filter that blocks such clients. See docs/reference/commands/exposure.md#open-or-guarded
+// Decides whether an unauthenticated client reaches a route's backends, from the effects of its filters. See
+// docs/reference/commands/exposure.md#open-or-guarded
 import {
   exceptedRouteKey,
   type FilterException,

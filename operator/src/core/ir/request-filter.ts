@@ -1,4 +1,4 @@
-// The IR of an HTTP filter on a listener, rule or backend. A guard is one that authenticates or refuses requests.
+// The IR of an HTTP filter on a listener, rule or backend.
 import type { Cause } from "./cause.ts";
 import { appliesToRule, type FilterException, isSameRule } from "./filter-exception.ts";
 import type { Origin } from "./origin.ts";

@@ -1,5 +1,4 @@
-// The IR of what a route does: forward, redirect or respond. A guard is a filter that authenticates or refuses
-// requests.
+// The IR of what a route does: forward, redirect or respond.
 import type { Cause } from "./cause.ts";
 import type { HeaderChange } from "./header-change.ts";
 import type { Origin } from "./origin.ts";

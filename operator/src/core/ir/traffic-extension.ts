@@ -1,5 +1,5 @@
-// The IR of TrafficExtensions: users' Lua, wasm or dynamic modules in Envoy's filter chains. A guard is one in the
-// phase AUTHN or AUTHZ.
+// The IR of TrafficExtensions: users' Lua, wasm or dynamic modules in Envoy's filter chains. Those in the phase
+// AUTHN or AUTHZ are guards.
 import { objectKey } from "../kubernetes-facts/index.ts";
 import type { ScriptFailClosedMode, ScriptLimitOverrides } from "./lua-sandbox.ts";
 import type { Origin } from "./origin.ts";

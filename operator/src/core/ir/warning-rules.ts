@@ -1,7 +1,7 @@
 /**
- * The warnings that both a status and `check` show, by the name of their rule in `gatewright check`. A guard is a
- * filter that authenticates or refuses requests. A new kind of warning needs a new name: an app with `strict: true`
- * fails on warnings with existing names, and must keep synthesizing.
+ * The warnings that both a status and `check` show, by the name of their rule in `gatewright check`.
+ * A new kind of warning needs a new name: an app with `strict: true` fails on warnings with existing names, and must
+ * keep synthesizing.
  */
 export const warningRules = {
   // Routes that get no requests, or cannot serve them

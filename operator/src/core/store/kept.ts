@@ -1,6 +1,6 @@
 // Detects and marks objects that the operator keeps in force although the cluster has lost them, or a CRD has pruned
-// their fields, so that no guard (auth filter) vanishes by accident. The API server prunes the marks `kept` and
-// `pruned`, so no user can set them.
+// their fields, so that no guard vanishes by accident. The API server prunes the marks `kept` and `pruned`, so no user
+// can set them.
 import { fieldOf, isFields, listOf, textOf } from "../lib/index.ts";
 import type { StoredKind } from "./kinds.ts";
 

@@ -11,8 +11,8 @@ import {
 } from "../kit/index.ts";
 
 /**
- * Tells the backend the client's country or ASN in headers. It counts as a guard (a filter that fails closed), because
- * if it were left out, a client could send these headers itself.
+ * Tells the backend the client's country or ASN in headers. It counts as a guard, because if it were left out, a
+ * client could send these headers itself.
  */
 export const geoIP: FilterDefinition<GeoIpLookup["headers"]> = {
   name: "geoIP",

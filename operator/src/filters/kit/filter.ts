@@ -1,6 +1,5 @@
 // `FilterDefinition` is the interface that each of our HTTP filters implements: it builds Envoy's filters, and
-// describes the filter by traits, such as whether it authenticates. A guard is a filter that authenticates or refuses
-// requests.
+// describes the filter by traits, such as whether it authenticates.
 //
 // Other code asks for a filter's traits and never looks at its name: if a filter needs something new,
 // `FilterDefinition` gets a member that any filter may use. Traits are not stored in the IR, where each route would

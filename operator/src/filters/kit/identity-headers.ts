@@ -1,4 +1,4 @@
-// Strips spoofed identity headers, in which a guard (an authentication filter) tells the backend who the client is.
+// Strips spoofed identity headers, in which a guard tells the backend who the client is.
 import { framingHeaders } from "../../core/envoy-facts/index.ts";
 import type { NamedFilter } from "./filter.ts";
 import { removeHeader } from "./messages.ts";

@@ -1,5 +1,4 @@
-// Traits describe a filter's behaviour, from which translation derives the order of filters and how they fail. A guard
-// is an authentication, authorization or other filter that fails closed.
+// Traits describe a filter's behaviour, from which translation derives the order of filters and how they fail.
 
 /**
  * What a filter can get only at some positions in the order:

@@ -1,5 +1,4 @@
-// Translates a port of a Service to an Envoy cluster, with its protocol, BackendTLSPolicy and ServicePolicy. A guard is
-// an authentication or other fail-closed filter.
+// Translates a port of a Service to an Envoy cluster, with its protocol, BackendTLSPolicy and ServicePolicy.
 import type { ServicePolicySpec } from "@gatewright/crd-types/config/v1";
 import type { Service, ServicePort } from "@gatewright/crd-types/core/v1";
 import type { EndpointSlice } from "@gatewright/crd-types/discovery/v1";

@@ -1,5 +1,5 @@
-// Finds backends, such as an XBackend, that reach a Service's pods and so would bypass its guards (authentication or
-// other fail-closed filters). Such a backend is served only if the same guards target it.
+// Finds backends, such as an XBackend, that reach a Service's pods and so would bypass its guards. Such a backend is
+// served only if the same guards target it.
 //
 // Inheriting the guards, or leaving out the guarded pods, would leave a gap: Envoy applies endpoints and routes at
 // different times, so a pod would get unguarded requests in between. We watch an XBackend's pods ourselves, and so list

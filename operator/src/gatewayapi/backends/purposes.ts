@@ -1,6 +1,6 @@
-// Only requests that a rule forwards pass through a backend's guards (authentication or other fail-closed filters).
-// This file decides which other uses, such as mirrors, are allowed although they skip them. Every reference must state
-// its purpose: with a check in each feature, a forgotten one would let requests bypass a guard whose status is fine.
+// Only requests that a rule forwards pass through a backend's guards. This file decides which other uses, such as
+// mirrors, are allowed although they skip them. Every reference must state its purpose: with a check in each feature, a
+// forgotten one would let requests bypass a guard whose status is fine.
 import { type BackendObject, describeBackend, formatBackendName } from "../backend-objects.ts";
 import { describeLossAt, type GuardLoss } from "../guard-losses.ts";
 import type { GrantFrom } from "../refs/index.ts";

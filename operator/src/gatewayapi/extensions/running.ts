@@ -1,5 +1,5 @@
 // Decides which TrafficExtensions run at each workload (a Gateway, or a Service in the mesh), in which order, and with
-// which code or fail strategy. A guard is an extension of phase AUTHN or AUTHZ.
+// which code or fail strategy.
 import { hash } from "node:crypto";
 import type { TrafficExtension as Stated, TrafficExtensionSpec } from "@gatewright/crd-types/extensions/v1alpha1";
 import type {

@@ -1,10 +1,9 @@
 // Translates an `rbac` HTTPFilter to an IP allowlist or denylist (an address list) for TCP, TLS and UDP.
 //
-// Only address lists can be enforced there. Any other guard (a fail-closed filter, such as authentication) on a whole
-// Gateway leaves these listeners unprotected and reports that, because Gateways with both authentication and a TCP port
-// are common. We do not apply only the address policies of a mixed `rbac`, since an `ALLOW` by claims would then block
-// these ports. The mesh selects filter chains by namespace and not by address range, so a mesh route with an address
-// list fails closed.
+// Only address lists can be enforced there. Any other guard on a whole Gateway leaves these listeners unprotected and
+// reports that, because Gateways with both authentication and a TCP port are common. We do not apply only the address
+// policies of a mixed `rbac`, since an `ALLOW` by claims would then block these ports. The mesh selects filter chains
+// by namespace and not by address range, so a mesh route with an address list fails closed.
 import type { HTTPFilterSpec, RBAC } from "@gatewright/crd-types/config/v1";
 import { type AddressList, type FilterException, originAt, parseRanges } from "../../core/ir/index.ts";
 import { fieldOf } from "../../core/lib/index.ts";

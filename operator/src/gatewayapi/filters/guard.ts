@@ -1,5 +1,4 @@
-// Decides whether an invalid HTTPFilter fails closed, from what its author meant it to be. A guard is a filter that can
-// refuse requests: authentication, authorization, or a rate or body limit.
+// Decides whether an invalid HTTPFilter fails closed, from what its author meant it to be.
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { schemas } from "@gatewright/crd-types/schemas";
 import { originAt, type RouteExtension } from "../../core/ir/index.ts";

@@ -1,5 +1,4 @@
-// Collects the HTTPFilters that target each Service or other backend, and resolves their conflicts. A guard is an
-// authentication or other filter without which requests must not be served.
+// Collects the HTTPFilters that target each Service or other backend, and resolves their conflicts.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
 import { type FilterServer, maxPausingServiceFilters, type RouteExtension } from "../../core/ir/index.ts";

@@ -1,5 +1,4 @@
-// Parses an HTTPFilter's `targetRefs`, and reports targets that are missing or unsupported. A guard is an
-// authentication or other fail-closed filter.
+// Parses an HTTPFilter's `targetRefs`, and reports targets that are missing or unsupported.
 import {
   type HTTPFilter,
   type TargetRef,

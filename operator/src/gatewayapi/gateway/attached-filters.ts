@@ -1,9 +1,9 @@
 // HTTPFilters that target a Gateway, a ListenerSet or one listener. They run before the listener's own filters, and so
 // before a route is selected.
 //
-// If a Gateway's guard (a fail-closed filter, such as authentication) were merged into routes, a route could replace
-// it, since the most specific setting wins in Envoy. A `sectionName` that matches no listener makes no listener fail
-// closed; otherwise removing one listener would take the others down.
+// If a Gateway's guard were merged into routes, a route could replace it, since the most specific setting wins in
+// Envoy. A `sectionName` that matches no listener makes no listener fail closed; otherwise removing one listener would
+// take the others down.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { acknowledgedBy } from "@gatewright/crd-types/internal";
 import type { RouteExtension } from "../../core/ir/index.ts";

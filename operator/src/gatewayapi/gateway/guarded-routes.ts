@@ -1,7 +1,6 @@
 // Decides whether a broken listener must keep its hostname from wildcard listeners, because one of its routes has or
-// needs a guard (authentication or another fail-closed filter) and is not attached to those. Attachments and rules
-// depend on the result, so this reads the stored routes directly. It runs only for such listeners, so only their
-// Gateways depend on routes.
+// needs a guard and is not attached to those. Attachments and rules depend on the result, so this reads the stored
+// routes directly. It runs only for such listeners, so only their Gateways depend on routes.
 import type { BackendObjectReference, HTTPRouteFilter, ParentReference } from "@gatewright/crd-types/gateway/v1";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { namespaceOf, objectKey } from "../../core/kubernetes-facts/index.ts";

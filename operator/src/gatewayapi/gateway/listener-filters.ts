@@ -1,5 +1,5 @@
-// Resolves, validates and orders a listener's filters (GEP-5224), and the HTTPFilters that target it. If a guard (an
-// authentication or other fail-closed filter) is unusable, the listener refuses all requests.
+// Resolves, validates and orders a listener's filters (GEP-5224), and the HTTPFilters that target it. If a guard is
+// unusable, the listener refuses all requests.
 import {
   type HTTPExternalAuthFilter,
   HTTPProtocolType,

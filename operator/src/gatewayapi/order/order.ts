@@ -1,6 +1,6 @@
-// Sorts the HTTP filters of a listener, rule or backend into running order. A guard is any filter that fails closed.
-// A list that cannot run as written is refused instead of reordered: the Gateway API forbids moving a listener's
-// filters, and a reordered list would no longer say what happens.
+// Sorts the HTTP filters of a listener, rule or backend into running order. A list that cannot run as written is
+// refused instead of reordered: the Gateway API forbids moving a listener's filters, and a reordered list would no
+// longer say what happens.
 import type { FilterList, RequestFilter } from "../../core/ir/index.ts";
 import {
   authenticates,

@@ -1,5 +1,5 @@
-// Warns if a guard (an authentication or authorization filter) protects a rule only under an assumption, such as that
-// clients cannot forge their address, and no other guard of the rule blocks unauthenticated clients.
+// Warns if a guard protects a rule only under an assumption, such as that clients cannot forge their address, and no
+// other guard of the rule blocks unauthenticated clients.
 import type { HTTPFilterSpec } from "@gatewright/crd-types/config/v1";
 import { filtersOfRoute, keyOfOrigin, type WarningRule } from "../../core/ir/index.ts";
 import type { Graph } from "../../core/lib/index.ts";

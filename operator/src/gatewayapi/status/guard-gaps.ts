@@ -1,6 +1,5 @@
-// Finds valid guards (fail-closed HTTPFilters, such as authentication) that protect nothing, because no served route
-// uses them or no Envoy runs them. The guard's status says so, but `check` does not, since the routes and Envoys may be
-// created later.
+// Finds valid guards that protect nothing, because no served route uses them or no Envoy runs them. The guard's status
+// says so, but `check` does not, since the routes and Envoys may be created later.
 //
 // Such a guard stays `Accepted`: a tool that waits for that condition before it creates the routes would wait for ever.
 // A condition is False only if requests can reach the backend unchecked.

@@ -1,5 +1,5 @@
-// Builds the status of each HTTPFilter: whether it is accepted, overall and at each Gateway, and its warnings. A guard
-// is a filter that fails closed. A "lost" target is one that is missing or cannot have the filter.
+// Builds the status of each HTTPFilter: whether it is accepted, overall and at each Gateway, and its warnings. A "lost"
+// target is one that is missing or cannot have the filter.
 import {
   type HTTPFilter,
   HTTPFilterConditionAccepted,

@@ -1,5 +1,5 @@
-// Warns where pods can reach a Service without passing its HTTPFilter in the mesh, such as a guard (a fail-closed
-// filter) on a headless Service.
+// Warns where pods can reach a Service without passing its HTTPFilter in the mesh, such as a guard on a headless
+// Service.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { Service } from "@gatewright/crd-types/core/v1";
 import { nodesConfiguration } from "../../core/ir/index.ts";

@@ -1,5 +1,5 @@
-// Warns in the status of a Service's guard (a fail-closed filter) of what reaches the Service without passing it, such
-// as TCPRoutes and the calls of filters. The Service's owner can permit these: `backends/purposes.ts`.
+// Warns in the status of a Service's guard of what reaches the Service without passing it, such as TCPRoutes and the
+// calls of filters. The Service's owner can permit these: `backends/purposes.ts`.
 import { describeRoute, filtersOfRoute, type RequestFilter } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { describeBackend, formatBackendName } from "../backend-objects.ts";

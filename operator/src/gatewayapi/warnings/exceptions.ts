@@ -1,5 +1,4 @@
-// Warns if the `except` of a guard (an authentication or authorization filter) opens more to unauthenticated clients
-// than it names: docs/reference/exceptions.md
+// Warns if the `except` of a guard opens more to unauthenticated clients than it names: docs/reference/exceptions.md
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import { isForAcmeChallenges } from "../../access/index.ts";

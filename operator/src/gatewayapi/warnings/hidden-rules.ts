@@ -1,6 +1,6 @@
-// Warns of matches that earlier rules shadow, and reports the regexes that reach into the paths of a guard (such as
-// authentication). It searches for sample requests, as `exposure` does, within a budget of steps. A match that may be
-// shadowed, but is undecided, gets no warning.
+// Warns of matches that earlier rules shadow, and reports the regexes that reach into the paths of a guard. It searches
+// for sample requests, as `exposure` does, within a budget of steps. A match that may be shadowed, but is undecided,
+// gets no warning.
 import { acknowledgeAnnotation } from "@gatewright/crd-types/internal";
 import {
   exceptedRouteKey,

@@ -1,5 +1,5 @@
-// Warns if a listener takes a host from a wildcard listener, but lacks its guards (authentication, authorization, rate
-// limits). A host passes only the filters of its most specific listener: docs/reference/isolation.md
+// Warns if a listener takes a host from a wildcard listener, but lacks its guards. A host passes only the filters of
+// its most specific listener: docs/reference/isolation.md
 import { isNonRefusingScript } from "../../access/index.ts";
 import { keyOfOrigin, type Origin, type RequestFilter } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";

@@ -1,5 +1,5 @@
 // Warns if a route is protected at one listener and open at another: it is served over plain HTTP despite a redirect to
-// HTTPS, or lacks a guard (such as authentication) there.
+// HTTPS, or lacks a guard there.
 import { isForAcmeChallenges, matchesAllRequests } from "../../access/index.ts";
 import {
   exceptedRouteKey,

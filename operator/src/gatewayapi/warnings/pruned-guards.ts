@@ -1,5 +1,5 @@
-// Warns if a Gateway or route is protected from pruning by Argo CD, Flux or Helm, but its guard (such as an
-// authentication filter) is not. A sync could then delete only the guard: docs/guides/gitops.md
+// Warns if a Gateway or route is protected from pruning by Argo CD, Flux or Helm, but its guard is not. A sync could
+// then delete only the guard: docs/guides/gitops.md
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { TrafficExtension } from "@gatewright/crd-types/extensions/v1alpha1";
 import { argoSyncOptions, fluxPrune } from "@gatewright/crd-types/internal";

@@ -1,5 +1,5 @@
-// Warns of guards (authentication and authorization filters) that refuse requests which should pass: ACME challenges,
-// CORS preflights, and requests that are excepted from an earlier filter.
+// Warns of guards that refuse requests which should pass: ACME challenges, CORS preflights, and requests that are
+// excepted from an earlier filter.
 import {
   type FilterException,
   type FilterList,

@@ -1,4 +1,4 @@
-// Warns of URL rewrites that lead to paths which another rule protects with a guard, such as authentication.
+// Warns of URL rewrites that lead to paths which another rule protects with a guard.
 import {
   checksRewrittenPath,
   createBypassFinder,

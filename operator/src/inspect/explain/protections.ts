@@ -1,5 +1,5 @@
-// Explains the built-in protections against bypassing a guard (an authentication or other fail-closed filter): why a
-// request is rerouted, loses a header, or gets no exception from a filter. See docs/reference/protections.md.
+// Explains the built-in protections against bypassing a guard: why a request is rerouted, loses a header, or gets no
+// exception from a filter. See docs/reference/protections.md.
 import type { Route as SentRoute } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import { exceptionHeaderTests, headerRemovalReason, matchesPath, refusals } from "../../access/index.ts";
 import type { FilterException, HeaderTest, PathMatch, RequestFilter, Route } from "../../core/ir/index.ts";

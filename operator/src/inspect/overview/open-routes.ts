@@ -1,5 +1,5 @@
 // For migrations: finds the routes that lose the protection of another implementation's policy, such as an Envoy
-// Gateway SecurityPolicy. A guard is an authentication or other fail-closed filter; a route without one is open.
+// Gateway SecurityPolicy. A route without a guard is open.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import type { ForeignPolicy, PolicyTarget, Substitute } from "../../cluster/source/index.ts";
 import { type Fields, fieldOf, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";

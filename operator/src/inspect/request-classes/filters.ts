@@ -1,5 +1,4 @@
-// Reduces each filter to a fingerprint and its effects on requests, for `diff` and `exposure`. A guard is an
-// authentication or other fail-closed filter.
+// Reduces each filter to a fingerprint and its effects on requests, for `diff` and `exposure`.
 import { type Cause, filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import {
   checksPreRewritePaths,

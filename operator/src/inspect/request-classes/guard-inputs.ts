@@ -1,5 +1,5 @@
-// Warns in `diff` of edits that may disable a guard (an authentication or other fail-closed filter) without touching
-// it: a filter before it changes the headers or metadata that it reads.
+// Warns in `diff` of edits that may disable a guard without touching it: a filter before it changes the headers or
+// metadata that it reads.
 import { filtersToBackend, type RequestFilter } from "../../core/ir/index.ts";
 import { headerUseOf, traitsOf } from "../../filters/index.ts";
 import type { RequestClass } from "./derive.ts";

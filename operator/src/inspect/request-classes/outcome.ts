@@ -1,6 +1,6 @@
 // What happens to a set of requests, in a form that `diff` can compare; names of routes and filters do not count. A
-// share is a weighted part of the traffic. A guard is an authentication or other fail-closed filter. An aspect is a
-// group of settings that is compared and reported as one; `remainder` has those that no other aspect covers.
+// share is a weighted part of the traffic. An aspect is a group of settings that is compared and reported as one;
+// `remainder` has those that no other aspect covers.
 import type { Cause } from "../../core/ir/index.ts";
 import { compareText, sumOf } from "../../core/lib/index.ts";
 import { accessVerdictOf, type ClientAccess, codeRefusesAnonymous, type Judgement } from "../../access/index.ts";

@@ -1,5 +1,5 @@
 // Computes from the IR what a rule does with its requests, for `diff` and `exposure`. A share is a weighted part of the
-// traffic. A guard is an authentication or other fail-closed filter.
+// traffic.
 import {
   casesForAllRequests,
   type ClientNetwork,

@@ -1,5 +1,5 @@
 // Classifies how a request class (a set of requests that are routed alike) changes in `diff`: added, removed, other
-// backends, or a lost guard. A guard is an authentication or other fail-closed filter.
+// backends, or a lost guard.
 import { filtersToBackend } from "../../core/ir/index.ts";
 import { originToRef } from "../explain/index.ts";
 import { namespaceOf } from "../overview/index.ts";

@@ -1,5 +1,5 @@
 // Computes `gatewright exposure`: a table of all requests that Gateways serve, and whether each is open or passes a
-// guard (an authentication or other fail-closed filter). A gap is a part of the input whose effect is unknown.
+// guard. A gap is a part of the input whose effect is unknown.
 import { compareText } from "../../core/lib/index.ts";
 import { routeKeyOf } from "../explain/index.ts";
 import { namespaceOf, type ObjectFieldRef } from "../overview/index.ts";

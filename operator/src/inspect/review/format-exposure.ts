@@ -1,4 +1,4 @@
-// Formats the result of `gatewright exposure`, which requests need authentication (a guard), as text or Markdown.
+// Formats the result of `gatewright exposure`, which requests need authentication, as text or Markdown.
 import { counted, printable } from "../../core/lib/index.ts";
 import { formatAllowListEntry } from "./allowed.ts";
 import {

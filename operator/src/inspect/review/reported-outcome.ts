@@ -1,5 +1,5 @@
 // Converts the requests and outcomes that `diff` and `exposure` have analyzed to the form of their reports. A share is
-// a weighted part of the traffic. A guard is an authentication or other fail-closed filter.
+// a weighted part of the traffic.
 import { listenersOfGateway } from "../../gatewayapi/index.ts";
 import type { ObjectFieldRef } from "../overview/index.ts";
 import {

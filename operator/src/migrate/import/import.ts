@@ -1,5 +1,5 @@
-// Converts the Ingresses of ingress-nginx to Gateway API manifests, for `gatewright import`. A guard is a setting that
-// authenticates or refuses requests, and the proof is the test run of `--prove`.
+// Converts the Ingresses of ingress-nginx to Gateway API manifests, for `gatewright import`. The proof is the test run
+// of `--prove`.
 //
 // The import models what nginx does, converts that model, and compares a real Envoy with it. Serving Ingresses instead
 // would tie us to a retired API and to nginx's behaviour for ever. The proof runs no nginx, because that needs the

@@ -1,5 +1,5 @@
 // Reconciles a non-leader replica's last known good objects with the copies that the leader saves in ConfigMaps.
-// `shelves` has those copies, by topic. A guard is an authentication or authorization filter.
+// `shelves` has those copies, by topic.
 import { type Clock, deepEqual } from "../../core/lib/index.ts";
 import { lastKnownGoodKey, type LastKnownGoodName, supersedes } from "../../gatewayapi/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";

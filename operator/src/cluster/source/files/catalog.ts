@@ -1,4 +1,4 @@
-// Tracks which objects of the manifest files are in effect. A guard is a filter that refuses or authenticates.
+// Tracks which objects of the manifest files are in effect.
 import { deepEqual, more } from "../../../core/lib/index.ts";
 import { type Change, isStoredKind, storedKinds } from "../../../core/store/index.ts";
 import { type FileContent, type FilePosition, formatObjectName, maxDetailedProblems } from "./file-content.ts";

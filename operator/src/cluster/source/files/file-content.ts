@@ -1,4 +1,4 @@
-// Parses a manifest file into objects and problems. A guard is a filter that refuses or authenticates requests.
+// Parses a manifest file into objects and problems.
 import { hash } from "node:crypto";
 import type { StoredKind } from "../../../core/store/index.ts";
 import { decode } from "@gatewright/crd-types/text";

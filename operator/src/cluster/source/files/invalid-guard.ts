@@ -1,5 +1,4 @@
-// Keeps an invalid guard from a file, so that its targets fail closed instead of being served unprotected. A guard is
-// an object that refuses or authenticates requests, such as an HTTPFilter.
+// Keeps an invalid guard from a file, so that its targets fail closed instead of being served unprotected.
 //
 // Its last valid version still takes precedence, and a syntax error makes nothing fail closed. Otherwise each
 // half-written edit would cause an outage. At startup there is no last valid version, so standalone mode does not start

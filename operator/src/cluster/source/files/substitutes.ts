@@ -1,5 +1,4 @@
-// Suggests the Gatewright feature that replaces a policy of Envoy Gateway, Istio or Traefik. A guard is a filter that
-// refuses or authenticates requests.
+// Suggests the Gatewright feature that replaces a policy of Envoy Gateway, Istio or Traefik.
 import { fieldOf, listOf } from "../../../core/lib/index.ts";
 
 export type Substitute = {

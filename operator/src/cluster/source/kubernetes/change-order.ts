@@ -1,8 +1,7 @@
-// Delays watch events so that a route is never served without a guard (an auth or other fail-closed filter) that was
-// stored before it. Each kind has its own watch, which may be late: if a user creates an HTTPFilter and then its route,
-// we may see the route first. So a risky change waits for a confirmation round, in which the watches of the kinds that
-// matter to it catch up. Ordering all changes by resourceVersion would take seconds, since it needs a bookmark of every
-// kind.
+// Delays watch events so that a route is never served without a guard that was stored before it. Each kind has its own
+// watch, which may be late: if a user creates an HTTPFilter and then its route, we may see the route first. So a risky
+// change waits for a confirmation round, in which the watches of the kinds that matter to it catch up. Ordering all
+// changes by resourceVersion would take seconds, since it needs a bookmark of every kind.
 import { isOlderVersion } from "../../kubernetes/index.ts";
 import { type Clock, createBackoff, sleep } from "../../../core/lib/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";

@@ -1,7 +1,7 @@
-// Makes routes and Gateways fail closed if their guards (auth or other fail-closed filters) may have been deleted with
-// their CRD or namespace before the operator started. It recognizes them by a terminating namespace, or by a status
-// that still says that an HTTPFilter affects them. They get an entry in `unread`, as objects with an unreadable field
-// do, for which translation fails closed.
+// Makes routes and Gateways fail closed if their guards may have been deleted with their CRD or namespace before the
+// operator started. It recognizes them by a terminating namespace, or by a status that still says that an HTTPFilter
+// affects them. They get an entry in `unread`, as objects with an unreadable field do, for which translation fails
+// closed.
 import type { ApiServer } from "../../kubernetes/index.ts";
 import { fieldOf, fieldsOf, listOf, type Logger, textOf } from "../../../core/lib/index.ts";
 import { namespaceOf } from "../../../core/kubernetes-facts/index.ts";

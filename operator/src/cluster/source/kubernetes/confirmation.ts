@@ -1,5 +1,5 @@
 // Confirms that a delayed change is safe to apply. Each kind has its own watch, which may be late, so this makes the
-// relevant watches catch up: first those of guards (auth and other fail-closed filters), and then those of routes.
+// relevant watches catch up: first those of guards, and then those of routes.
 import { kinds } from "@gatewright/crd-types";
 import {
   type ApiServer,

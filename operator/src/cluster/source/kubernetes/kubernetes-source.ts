@@ -1,5 +1,5 @@
 // The operator's input: lists and watches all kinds that it reads, and reports changes in an order that never leaves a
-// route without its guards (auth and other fail-closed filters).
+// route without its guards.
 import {
   type Clock,
   createBackoff,

@@ -1,5 +1,4 @@
-// Classifies the changes that can expose a route if they are applied before an earlier change of another kind. A guard
-// is a filter or extension that refuses or authenticates requests.
+// Classifies the changes that can expose a route if they are applied before an earlier change of another kind.
 import { deepEqual, fieldOf, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
 import { isImpossibleKey, namespaceOf, objectKey, parseDurationMs } from "../../../core/kubernetes-facts/index.ts";
 import type { Change, StoredKind } from "../../../core/store/index.ts";

@@ -1,5 +1,5 @@
-// Keeps a guard (an auth or other fail-closed filter) in force when it is deleted along with its namespace or CRD.
-// Kubernetes deletes such objects in any order, so its routes could otherwise be served unprotected.
+// Keeps a guard in force when it is deleted along with its namespace or CRD. Kubernetes deletes such objects in any
+// order, so its routes could otherwise be served unprotected.
 import type { ApiServer } from "../../kubernetes/index.ts";
 import type { Clock, Logger } from "../../../core/lib/index.ts";
 import { namespaceOf } from "../../../core/kubernetes-facts/index.ts";

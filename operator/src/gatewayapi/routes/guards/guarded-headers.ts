@@ -1,5 +1,5 @@
-// Keeps later filters from changing the identity headers and JWT claims that guards (authentication and authorization
-// filters) set or rely on. A tenant owns a ListenerSet in another namespace than its Gateway.
+// Keeps later filters from changing the identity headers and JWT claims that guards set or rely on. A tenant owns a
+// ListenerSet in another namespace than its Gateway.
 import {
   filterListsOfBackend,
   filterPathOf,

@@ -1,5 +1,5 @@
-// Finds the guards (fail-closed HTTPFilters, such as authentication) whose `sectionName` matches no listener or port of
-// their target, as after a rename. Such a guard may have been meant for any section.
+// Finds the guards whose `sectionName` matches no listener or port of their target, as after a rename. Such a guard may
+// have been meant for any section.
 import type { HTTPFilter } from "@gatewright/crd-types/config/v1";
 import { routeBackendsOf } from "../../../core/ir/index.ts";
 import type { Graph } from "../../../core/lib/index.ts";

@@ -1,6 +1,6 @@
-// Enforces `requireGuards`: a rule fails closed unless it is declared public, or has a guard, which is a filter that
-// refuses unauthenticated clients. Without the setting, a rule fails closed if it has lost its guard.
-// See docs/reference/require-guards.md
+// Enforces `requireGuards`: a rule fails closed unless it is declared public, or has a guard that refuses
+// unauthenticated clients. Without the setting, a rule fails closed if it has lost its guard. See
+// docs/reference/require-guards.md
 import { type Cause, keyOfOrigin } from "../../../core/ir/index.ts";
 import type { Graph, Table } from "../../../core/lib/index.ts";
 import type { Store } from "../../../core/store/index.ts";

@@ -1,5 +1,4 @@
 // Classifies each rule at each listener as guarded, declared public or unguarded, for `requireGuards` and warnings.
-// Here a guard is a filter or check that keeps unauthenticated clients from the backends.
 import {
   type ClientSettings,
   filtersOfRoute,

@@ -1,5 +1,5 @@
-// Replaces an invalid match of a rule that has a guard (such as authentication) by a wider, valid one, whose requests
-// are then refused unless they go to another team. If it matched nothing, another rule would serve them unguarded.
+// Replaces an invalid match of a rule that has a guard by a wider, valid one, whose requests are then refused unless
+// they go to another team. If it matched nothing, another rule would serve them unguarded.
 import type { PathMatch, RouteMatch } from "../../../core/ir/index.ts";
 import { literalPrefix } from "../../../core/regex/index.ts";
 import type { RequestMatch } from "./grpc.ts";

@@ -1,5 +1,5 @@
-// Combines the filters of a backendRef with those that target its Service. If a guard (a fail-closed filter, such as
-// authentication) is invalid or not allowed, the backend's requests fail.
+// Combines the filters of a backendRef with those that target its Service. If a guard is invalid or not allowed, the
+// backend's requests fail.
 import {
   type BackendFilters,
   filterListsOfBackend,

@@ -1,5 +1,5 @@
-// Translates one rule of an HTTPRoute or GRPCRoute into a route for each match. A guard is a fail-closed filter, such
-// as authentication. A gate is a filter that marks the requests which are excepted from a setting.
+// Translates one rule of an HTTPRoute or GRPCRoute into a route for each match. A gate is a filter that marks the
+// requests which are excepted from a setting.
 import type { HTTPRouteMatch, HTTPRouteRule } from "@gatewright/crd-types/gateway/v1";
 import {
   alwaysRespondsWithError,

@@ -1,4 +1,4 @@
-// Matches the HTTPFilters that target a route against its rule names. A guard is a fail-closed filter.
+// Matches the HTTPFilters that target a route against its rule names.
 import type { RulesView, TargetingFilter } from "../../views.ts";
 
 type NamedRule = { readonly name?: string };

@@ -1,5 +1,5 @@
-// Converts the basic, external and client certificate authentication of ingress-nginx. A location whose guard (a
-// setting that refuses requests) cannot be imported fails closed: it returns 403.
+// Converts the basic, external and client certificate authentication of ingress-nginx. A location whose guard cannot be
+// imported fails closed: it returns 403.
 import { normalizeHtpasswd } from "../../../core/envoy-facts/index.ts";
 import { dataOf, namespacedName } from "../input/objects.ts";
 import { isConfigEnabled, realIpRanges } from "../nginx/controller.ts";

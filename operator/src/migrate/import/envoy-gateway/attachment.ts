@@ -1,10 +1,10 @@
 // Attaches the HTTPFilters that Envoy Gateway's policies become to Gateways, routes and rules. There, the most specific
 // policy replaces the others. Our filters add up, so a filter gets exceptions where another replaces it.
 //
-// An excepted route could get more paths later, so a guard (a filter that refuses or authenticates) gets exceptions
-// only with the user's consent. Attaching the Gateway's filters to each route would leave new routes unprotected.
-// Selectors cannot exclude a route by name, miss new namespaces, and apply at all parents. A field that switches a
-// Gateway's filter off would let any route remove its guards.
+// An excepted route could get more paths later, so a guard gets exceptions only with the user's consent. Attaching the
+// Gateway's filters to each route would leave new routes unprotected. Selectors cannot exclude a route by name, miss
+// new namespaces, and apply at all parents. A field that switches a Gateway's filter off would let any route remove its
+// guards.
 //
 // The import writes a second Gateway: each parent has one controller, and tools such as external-dns rely on that.
 import { namespacedName, type SourceObject } from "../input/objects.ts";

@@ -1,7 +1,6 @@
-// Finds the guards (auth filters and rate limits) that would see other request headers after an import from Envoy
-// Gateway, which has a single filter chain. In Gatewright, the filters of a Gateway run before those of a route, and
-// header_mutation runs after guards. If a guard would therefore see the client's own value, the requests get 403 until
-// the user decides.
+// Finds the guards that would see other request headers after an import from Envoy Gateway, which has a single filter
+// chain. In Gatewright, the filters of a Gateway run before those of a route, and header_mutation runs after guards. If
+// a guard would therefore see the client's own value, the requests get 403 until the user decides.
 import { namespacedName, type SourceObject } from "../input/objects.ts";
 import { denyChoice } from "../report/notes.ts";
 import { describeObject, failClosedFilter } from "./conversion.ts";

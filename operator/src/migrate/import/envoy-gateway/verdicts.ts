@@ -1,5 +1,5 @@
-// Records for the import's report what becomes of each field of an Envoy Gateway object: its verdict. If a guard (a
-// feature that authenticates or refuses requests) cannot be converted, its routes return 403.
+// Records for the import's report what becomes of each field of an Envoy Gateway object: its verdict. If a guard cannot
+// be converted, its routes return 403.
 import type { Fields } from "../../../core/lib/index.ts";
 import type { SourceObject } from "../input/objects.ts";
 import { blockedChoices, type Choices, type ImportNotes } from "../report/notes.ts";

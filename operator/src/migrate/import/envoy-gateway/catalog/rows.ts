@@ -1,5 +1,5 @@
 // Builds the catalogs: tables that say for each field of Envoy Gateway's kinds what the import does with it. A feature
-// is a top-level field of a spec, and a guard is a feature that refuses or authenticates requests.
+// is a top-level field of a spec.
 import { type Fields, fieldsOf, isFields } from "../../../../core/lib/index.ts";
 import { deepMerge, nestUnder, type SpecField } from "../field.ts";
 
