@@ -77,7 +77,8 @@ describe("packages that are installed from tarballs", function () {
       check: [
         /^luaparse .*\(MIT\)\n\n.*Oskar/m,
         /^re2js /m,
-        /^yaml /m,
+        /^js-yaml /m,
+        /^@exodus\/bytes /m,
         /^@bufbuild\/protobuf (?:(?!={9})[^])*Google(?:(?!={9})[^])*END OF TERMS/m,
       ],
       operator: [

@@ -57,8 +57,8 @@ export const startBudgets = {
     "translation with all warnings and the containment of its bugs, Envoy's messages, the xDS server and the API's client",
   ),
   "commands/cli/run-check.ts": code(
-    1_541,
-    3_710,
+    1_520,
+    3_652,
     "translation with its safe defaults, Envoy's messages, YAML, and the schemas of the CRDs",
   ),
 };
