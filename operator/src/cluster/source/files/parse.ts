@@ -33,16 +33,20 @@ export function parseDocument({ text, isJson, refusal }: DocumentText): ParseRes
     return { kind: "value", value: read.value, warnings: read.remarks.map((warning) => withPosition(text, warning)) };
   // At a bracket that is never closed, the parser gives up behind the last line.
   const offset = Math.min(read.offset, text.trimEnd().length);
-  return { kind: "problem", ...withPosition(text, findTemplate(text, offset) ?? { ...read, offset }) };
+  return { kind: "problem", ...withPosition(text, findHiddenCause(text, offset) ?? { ...read, offset }) };
 }
 
-/** Finds an action of a template, such as `{{ .Values.name }}`, up to the end of the line where the parser gave up. */
-function findTemplate(text: string, failedAt: number): OffsetMessage | undefined {
-  const offset = text.search(/(?<=^|[\s:[,-])\{\{/);
-  return offset === -1 || text.slice(failedAt, offset).includes("\n")
-    ? undefined
-    : { message: "this is a template, not YAML: render it first (as `helm template` does)", offset };
-}
+/** Mistakes to which neither the parser's reason nor its position would lead the reader. */
+const hiddenCauses = [
+  [/(?<=^|[\s:[,-])\{\{/, "this is a template, not YAML: render it first (as `helm template` does)"],
+  [/(?<=^|[\s:-])\u00A0/, "this is a no-break space, U+00A0: YAML takes only plain spaces"],
+] as const;
+
+/** Finds one of them, up to the end of the line where the parser gave up. */
+const findHiddenCause = (text: string, failedAt: number): OffsetMessage | undefined =>
+  hiddenCauses
+    .map(([pattern, message]) => ({ message, offset: text.search(pattern) }))
+    .find(({ offset }) => offset !== -1 && !text.slice(failedAt, offset).includes("\n"));
 
 /** Parses a text that is a single YAML document. */
 export const parseText = (text: string): ParseResult => parseDocument({ text, linesBefore: 0, isJson: false });

@@ -50,6 +50,7 @@ const mistakes: Readonly<Record<string, readonly [text: string, said: string]>> 
     "a: b: c\nd: |\n  {{ e }}\n",
     "1:5 bad indentation of a mapping entry",
   ],
+  "a no-break space": ["a: b\nc:\u00A0d\ne: f\n", "2:3 this is a no-break space, U+00A0: YAML takes only plain spaces"],
   "text after the end": [
     "a: 1\n...\nb: 2\n",
     "2:1 kubectl ignores everything from here on: begin the next document with `---`",
