@@ -1,4 +1,4 @@
-# Proposes updates of dependencies: docs/contributing/dependencies.md.
+# Proposes updates of dependencies: packaging/README.md.
 version: 2
 updates:
   - package-ecosystem: github-actions

@@ -1,4 +1,4 @@
-# Looks for known vulnerabilities in what we ship, and for a newer Envoy: docs/contributing/dependencies.md.
+# Looks for known vulnerabilities in what we ship, and for a newer Envoy: packaging/README.md.
 name: scan
 
 on:

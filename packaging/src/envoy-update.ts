@@ -1,4 +1,4 @@
-// The text replacements of `npm run envoy:update`, which pins another Envoy version: docs/contributing/dependencies.md.
+// The text replacements of `npm run envoy:update`, which pins another Envoy version: packaging/README.md.
 
 export type Wheel = { readonly platform: string; readonly sha256: string; readonly megabytes: number };
 

@@ -23,7 +23,8 @@ function linkFrom(page, href) {
   const readme = path.posix.join(target, "README.md");
   const shown = existsSync(path.join(root, readme)) ? readme : target;
   const fragment = anchor === undefined ? "" : `#${anchor}`;
-  if (shown.endsWith(".md") && !/^(test|image|packaging)\/|\/src\//.test(shown)) return `/${pageOf(shown)}${fragment}`;
+  if (shown.endsWith(".md") && !/^(test|image|packaging)\/|\/(src|go)\//.test(shown))
+    return `/${pageOf(shown)}${fragment}`;
   return sources === undefined ? undefined : `${sources}/${target}${fragment}`;
 }
 

@@ -93,9 +93,14 @@ for (const command of "check dev diff doctor explain exposure import standalone 
   });
 }
 
-it("docs/reference/commands/check.md names every rule that has no condition's name, with what it means", async () => {
+it("docs/reference/commands/check.md has each rule in its table, in its text, or on a page that it links to", async () => {
   const text = await readFile(join(commands, "check.md"), "utf8");
-  for (const [id, meaning] of Object.entries(rules)) assert(text.includes(`| \`${id}\` | ${meaning} |\n`), id);
+  for (const [id, meaning] of Object.entries(rules)) {
+    const [, page = "check.md"] = new RegExp(String.raw`\[\x60${id}\x60\]\(([^)#]+)`).exec(text) ?? [];
+    const row = new RegExp(String.raw`^\| \x60${id}\x60 \| (.*) \|$`, "m").exec(text);
+    if (row !== null) assert.equal(row[1], meaning);
+    else assert((await readFile(join(commands, page), "utf8")).includes(`\`${id}\``), `${page} lacks ${id}`);
+  }
 });
 
 /** Whether `part` is a subset of `whole`, with list elements in any position. */

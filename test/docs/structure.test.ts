@@ -46,7 +46,7 @@ describe("the Markdown of the repository", () => {
 
   for (const [files, maxWords] of [
     ["ARCHITECTURE.md", 2_500],
-    ["docs/*.md", 129_000],
+    ["docs/*.md", 110_000],
   ] as const)
     it(`has at most ${maxWords} words in ${files}`, () => {
       const words = filesOf(files).flatMap((page) => read(page).match(/\S+/g) ?? []).length;
@@ -75,7 +75,7 @@ describe("the Markdown of the repository", () => {
     // Pages for contributors may leave out the start of a path. Those for users also name files of the user's.
     const isOurs = (page: string, [first = "", ...rest]: readonly string[]) =>
       (rest.length > 0 && top.has(first)) ||
-      (/^[A-Z]|^docs\/(adr|contributing)\//.test(page) &&
+      (/^[A-Z]|^docs\/(adr|contributing)\/|^crd-types\/go\/|\/(recipes|words)\.md$/.test(page) &&
         ((rest.length > 0 && ofOperator.has(first)) || /\w\.(ts|lua)$/.test(rest.at(-1) ?? first)));
     const isThere = (name: string) =>
       exists(name) || files.some((file) => file.includes(`/${name}/`) || file.includes(`/${name}.ts/`));

@@ -1,6 +1,6 @@
 // Objects of Envoy Gateway in (`envoy-gateway/*.in.yaml`), and what `import` makes of them; and its lists of fields.
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import {
   type CatalogRow,
   fieldCatalogsByKind,
@@ -10,7 +10,7 @@ import {
 import { fieldOf } from "../../operator/src/core/lib/index.ts";
 import { check } from "../../operator/src/inspect/check/index.ts";
 import { importDocuments, settings } from "../import/support/envoy-gateway.ts";
-import { checkGolden, checkOrphans, goldenCases } from "../support/golden.ts";
+import { checkGolden, checkOrphans, checkPage, goldenCases } from "../support/golden.ts";
 import { bareManifest } from "../support/manifest.ts";
 
 const folder = "envoy-gateway";
@@ -41,6 +41,13 @@ function listItem(text: string): string {
   const lines = text.match(new RegExp(String.raw`\S.{0,${maxLineLength - 3}}(?= |$)`, "g")) ?? [];
   assert.equal(lines.join(" "), text);
   return `- ${lines.join("\n  ")}\n`;
+}
+
+/** Checks what follows the mark on a page. */
+function checkRest(file: string, rest: string): void {
+  const page = new URL(`../../${file}`, import.meta.url);
+  const mark = "<!-- npm run golden writes the rest of this page. -->\n";
+  checkPage(page, `${readFileSync(page, "utf8").split(mark)[0]}${mark}\n${rest}`);
 }
 
 describe("import from Envoy Gateway", function () {
@@ -92,8 +99,7 @@ describe("import from Envoy Gateway", function () {
   }
   it("has no output without an input", () => checkOrphans(folder));
 
-  it("has every field that is not converted exactly, and every general difference, in its reference", () => {
-    const page = new URL("../../docs/reference/commands/import-envoy-gateway.md", import.meta.url);
+  it("has every field that is not converted exactly, and every general difference, on its pages", () => {
     const topicsOf = (ruling: CatalogRow) => fieldsOfRow(ruling).map((field) => field.split("=")[0]);
     const isExact = ({ verdict }: CatalogRow) => verdict === "same" || verdict === "no effect";
     // A row for some values of a field stays, if the row for its other values does.
@@ -101,17 +107,23 @@ describe("import from Envoy Gateway", function () {
       all.some((other) => !isExact(other) && topicsOf(other).some((topic) => topicsOf(ruling).includes(topic)));
     const ofKinds = [...fieldCatalogsByKind].map(([kind, { rulings }]) => [kind, rulings.filter(needsRow)] as const);
     const isShared = (ruling: CatalogRow) => ofKinds.filter(([, rulings]) => rulings.includes(ruling)).length > 1;
-    const sections = [
+    const groups = [
       ["Several kinds", [...new Set(ofKinds.flatMap(([, rulings]) => rulings.filter(isShared)))]] as const,
       ...ofKinds.map(([kind, rulings]) => [kind, rulings.filter((ruling) => !isShared(ruling))] as const),
-    ].map(([kind, rulings]) => `### ${kind}\n\n${listsByVerdict(rulings)}`);
+    ];
+    const sections = groups.map(([kind, rulings]) => `## ${kind}\n\n${listsByVerdict(rulings)}`);
+    checkRest("operator/src/migrate/import/envoy-gateway/catalog/README.md", sections.join("\n"));
+
+    const refused = groups.flatMap(([kind, rulings]) => {
+      const names = rulings.filter(({ verdict }) => verdict === "refused").flatMap(namesOf);
+      return names.length === 0 ? [] : listItem(`**${kind}**: ${names.join(", ")}`);
+    });
     const general = Object.values(generalDifferences).map(
       (text) => `- ${text.replace(/^[a-z]/, (first) => first.toUpperCase()).replaceAll("*", String.raw`\*`)}.\n`,
     );
-    const mark = "<!-- npm run golden writes the rest of this page. -->\n";
-    const present = readFileSync(page, "utf8");
-    const text = `${present.split(mark)[0]}${mark}\n${sections.join("\n")}\n## Differences for all Gateways\n\n${general.join("")}`;
-    if (process.env["UPDATE_GOLDEN"] === "1") writeFileSync(page, text);
-    else assert.equal(present, text);
+    checkRest(
+      "docs/reference/commands/import-envoy-gateway.md",
+      `${refused.join("")}\n## Differences for all Gateways\n\n${general.join("")}`,
+    );
   });
 });

@@ -19,14 +19,18 @@ const definitions = [
 const intro = `# Fields of HTTPFilter, MeshConfig, ServicePolicy, TrafficExtension and EnvoyFilter
 
 Each kind has a page with every field of \`spec\`, with its type, its limits and its default. \`kubectl explain httpfilter.spec\` shows the same descriptions in a
-cluster. To find the field for a task, see [Where do I set …?](where.md). \`npm run golden\` writes these pages from the Go types and the code.
+cluster. To find the field for a task, see [Where do I set …?](where.md).
 
 Write a *duration* like \`500ms\`, \`10s\` or \`1h30m\`. A *size* is a number of bytes, like \`1048576\`, \`512Ki\` or \`8Mi\`. *String ≤253* means at most 253 characters.
+Unless a field says otherwise, a \`name\`, \`sectionName\` or \`group\` is such a string, a \`namespace\` or \`kind\` has at most 63, and the default is off or empty.
 
 ## References
 
 A reference to a Secret or ConfigMap has the object's \`name\`, and usually the \`key\` of an entry. Its \`namespace\` defaults to that of the referring object,
-and another one needs a ReferenceGrant. Where both kinds are allowed, \`kind\` defaults to \`Secret\`.`;
+and another one needs a ReferenceGrant. Where both kinds are allowed, \`kind\` defaults to \`Secret\`.
+
+A *server* has the \`name\` and \`port\` of a Service (not the port of its pods), and such a \`namespace\`. With \`group\` and \`kind\`, it names a ServiceImport or an
+XBackend.`;
 
 const tables = async () => ({
   HTTPFilter: `### Where each form attaches
@@ -38,8 +42,8 @@ objects by \`targetRefs\` or \`targetSelectors\`. Where the table says no, a sta
 ${await attachmentTable()}`,
   MeshConfig: `### What a Gateway may set
 
-The MeshConfig of a class can set every field. If a Gateway's own MeshConfig has a field that it may not set, the Gateway reports \`InvalidParameters\`. In the
-operator's namespace, where a MeshConfig can also serve a class, the Gateway ignores the fields of the last row, with a warning.
+A Gateway's own MeshConfig overrides that of its class, but \`requireGuards\` and \`hostOwners\` only add to it. With a field that it may not set, the Gateway
+reports \`InvalidParameters\`. In the operator's namespace, it instead ignores the fields of the last row, with a warning.
 
 ${gatewaySettingsTable()}`,
 });

@@ -12,21 +12,24 @@ import { checkPage } from "../support/golden.ts";
 const short = (name: string) => name.slice(name.lastIndexOf(".") + 1);
 const yesOrNo = (value: boolean | undefined) => (value ? "yes" : "no");
 
+/** The catalogue says which filters are allowed. A page only gives the risk of one that is not. */
 const allowance = ({ reason, byDefault }: KnownFilter) =>
-  `It is [${byDefault ? "allowed" : "not allowed"} by default](../httpfilter.md#allowed-filters), because ${reason.startsWith("a ") ? reason : `it ${reason}`}.`;
+  byDefault
+    ? ""
+    : ` It is [not allowed by default](../httpfilter.md#allowed-filters), because ${reason.startsWith("a ") ? reason : `it ${reason}`}.`;
 
 /** A typed form's page ends with Envoy's filter. Any other page begins with it. */
 function withFacts(text: string, filter: KnownFilter): string {
   const { name, does, perRoute } = filter;
   if (!(short(name) in typedFormOf))
-    return `# ${short(name)}\n\n${wrap(`\`${name}\` ${does}. ${allowance(filter)}`, "")}\n\n${text.slice(text.indexOf("## Example"))}`;
+    return `# ${short(name)}\n\n${wrap(`\`${name}\` ${does}.${allowance(filter)}`, "")}\n\n${text.slice(text.indexOf("## Example"))}`;
   const facts = `The [opaque form](../httpfilter.md#two-forms) is \`${name}\`, with the \`@type\` \`type.googleapis.com/${perRoute.typeName}\`.`;
   const [before, after = ""] = text.split("\n## Envoy's own form\n\n");
   const rest = after.slice(after.indexOf("\n\n"));
-  return `${before}\n## Envoy's own form\n\n${wrap(filter.byDefault ? facts : `${facts} ${allowance(filter)}`, "")}${rest}`;
+  return `${before}\n## Envoy's own form\n\n${wrap(facts + allowance(filter), "")}${rest}`;
 }
 
-function rowOf({ name, does, byDefault }: KnownFilter): string {
+function rowOf({ name, byDefault }: KnownFilter): string {
   const traits = traitsOfName(name);
   const onService = reroutesByRequestData(traits)
     ? "never"
@@ -34,17 +37,14 @@ function rowOf({ name, does, byDefault }: KnownFilter): string {
       ? "after"
       : "before";
   const form = typedFormOf[short(name)];
-  const purpose = form === undefined ? does : `as \`${form}\``;
   const link = form === undefined ? `${short(name)}.md` : `${form}.md#envoys-own-form`;
-  return `| [${short(name)}](${link}) | ${purpose} | ${[byDefault, traits.isGuard, !traits.isInstant].map(yesOrNo).join(" | ")} | ${onService} |`;
+  return `| [${short(name)}](${link}) | ${[byDefault, traits.isGuard, !traits.isInstant].map(yesOrNo).join(" | ")} | ${onService} |`;
 }
 
 /** The title of a typed form's page, as a link. */
 const itemOf = (form: string) => `- [${/^# (.*)/.exec(readFileSync(filterPage(form), "utf8"))?.[1]}](${form}.md)`;
 
-const unavailable = [...Map.groupBy(unavailableFilters, ([, reason]) => reason)].map(
-  ([reason, filters]) => `| ${filters.map(([name]) => short(name)).join(", ")} | ${reason} |`,
-);
+const unavailable = [...unavailableFilters].map(([name]) => short(name)).join(", ");
 
 const index = () => `# Catalogue of filters
 
@@ -64,15 +64,13 @@ The [opaque form](../httpfilter.md#two-forms) takes these HTTP filters of Envoy 
 [may make a request wait](../httpfilter.md#number-of-filters). On a Service, a filter runs before or after the rule's filters. One with "never" works on neither
 a Service nor a backendRef.
 
-| filter | what it does | allowed | guard | waits | on a Service |
-|---|---|---|---|---|---|
+| filter | allowed | guard | waits | on a Service |
+|---|---|---|---|---|
 ${[...knownFilters.values()].map(rowOf).join("\n")}
 
 ## Not available
 
-| filter | why |
-|---|---|
-${unavailable.join("\n")}
+${wrap(`The opaque form refuses these filters, with a message that gives the reason and any alternative: ${unavailable}.`, "")}
 `;
 
 describe("docs/reference/filters", () => {

@@ -176,7 +176,7 @@ describe("The fields of the Gateway API", function () {
         .join("; ");
       return `| ${kind} | ${count} | ${paths.length - count} | ${remarks || "none"} |\n`;
     });
-    const page = new URL("../../docs/reference/gateway-api.md", import.meta.url);
+    const page = new URL("../../operator/src/gatewayapi/fields.md", import.meta.url);
     const text = readFileSync(page, "utf8");
     const [, head, table] = /(\| Kind \| Standard fields .*\n.*\n)((?:\|.*\n)*)/.exec(text) ?? assert.fail("no table");
     if (process.env["UPDATE_GOLDEN"] === "1")

@@ -17,8 +17,8 @@ function flagsOfEnvoy(): readonly string[] {
 
 function rowOf({ symptom, cuts, flags = [], details, text, field = "", cure, page }: Reason): readonly string[] {
   const signs = [...flags, ...details].map((sign) => `\`${sign.replaceAll(/^[{_]|[_.]$/g, "")}\``);
-  const link = page === undefined ? "" : ` [More](../reference/${page})`;
-  return [symptom + (cuts ? ", or a cut response" : ""), signs.join(", "), text, field, cure + link];
+  const reason = page === undefined ? text : `[${text}](../reference/${page})`;
+  return [symptom + (cuts ? ", or a cut response" : ""), signs.join(", "), reason, field, cure];
 }
 
 const table = (head: readonly string[], rows: readonly (readonly string[])[]) =>
@@ -36,13 +36,14 @@ describe("the catalogue of reasons", () => {
     const rows = all
       .toSorted((left, right) => left.symptom.slice(0, 3).localeCompare(right.symptom.slice(0, 3), "en"))
       .map(rowOf);
-    const flags = Object.entries(otherFlags).map(([flag, meaning]) => [`\`${flag}\``, meaning]);
+    // Only a failure gets its cure. For a refusal, the reason and its field say enough.
+    const failures = rows.filter(([symptom = ""]) => symptom.startsWith("5"));
+    const others = rows.filter((row) => !failures.includes(row)).map((row) => row.slice(0, -1));
+    const head = ["The client gets", "In the log", "Reason", "Field"];
     const wanted = text
-      .replace(/^\| The client gets .*\n(\|.*\n)*/m, () =>
-        table(["The client gets", "In the log", "Reason", "Field", "Cure"], rows),
-      )
-      .replace(/^\| Flag .*\n(\|.*\n)*/m, () => table(["Flag", "Meaning"], flags));
-    assert.match(wanted, /`UMSDR`[^]*`RFCF`/);
+      .replace(/^\| The client gets .* Cure \|\n(\|.*\n)*/m, () => table([...head, "Cure"], failures))
+      .replace(/^\| The client gets .* Field \|\n(\|.*\n)*/m, () => table(head, others));
+    for (const flag of flagsOfEnvoy()) assert.ok(wanted.includes(`\`${flag}\``), flag);
     if (process.env["UPDATE_GOLDEN"] === "1") writeFileSync(page, wanted);
     else assert.equal(text, wanted);
   });

@@ -22,7 +22,7 @@ export type ParsedArguments =
 export const usage = `Usage: npm run lab -- [--name NAME] COMMAND
 
 A Kubernetes cluster on this host without containers: the real API server, controllers, scheduler, kube-proxy and etcd in a network
-namespace, and a node that runs pods as processes. See docs/contributing/lab.md for what it needs.
+namespace, and a node that runs pods as processes. See test/lab/README.md for what it needs.
 
   up [--without-cluster-trust-bundle | --with-cluster-trust-bundle] [--max-grace SECONDS] [--second-node] [--kubernetes RELEASE]
                             starts the lab, restarts exited components, and applies changed options

@@ -1,6 +1,6 @@
 // An HTTPFilter's `except` names requests that skip the filter, such as those for `/public`. Envoy tests it before a
 // rule rewrites the path, so a rule that rewrites `/public` to `/admin` would expose `/admin`. This file finds such
-// rules, on which the exception is then ignored or narrowed. See docs/adr/0120-exceptions.md
+// rules, on which the exception is then ignored or narrowed. See README.md.
 import {
   appliesToRule,
   coversHost,

@@ -1,5 +1,5 @@
 // Defines the last known good copies of settings, certificates and specs, which stay in effect when an object is
-// deleted or becomes invalid, and picks the newer of two: docs/adr/0116-a-class-keeps-its-settings.md
+// deleted or becomes invalid, and picks the newer of two: operator/src/operator/README.md
 import type { MeshConfig, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { Gateway, GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import type { TlsCertificate } from "../core/ir/index.ts";

@@ -1,5 +1,5 @@
 // Reports "unread" fields: those of an object that this release does not know or cannot parse. The part with such a
-// field fails closed, because that field may be the one that protects it. docs/adr/0046.
+// field fails closed, because that field may be the one that protects it. gatewayapi/unread-fields.md.
 import { type MaybeUnread, type UnreadField, unreadFieldsOf } from "../core/store/index.ts";
 import { joinProblems, type Problem } from "./problem.ts";
 

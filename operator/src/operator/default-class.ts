@@ -1,5 +1,5 @@
 // Creates the installation's GatewayClass and its empty MeshConfig (the class's parameters) at the first start:
-// docs/adr/0116-a-class-keeps-its-settings.md
+// operator/src/operator/README.md
 import { kinds } from "@gatewright/crd-types";
 import type { GatewayClass } from "@gatewright/crd-types/gateway/v1";
 import { type ApiServer, resourcePath } from "../cluster/kubernetes/index.ts";

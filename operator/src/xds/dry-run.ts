@@ -1,6 +1,6 @@
 // Builds dry runs of routes and ECDS resources (stages), to find the object behind a NACK. A dry run is a resource that
 // Envoy builds completely and then rejects, because its last part is deliberately invalid. The error tells whether
-// Envoy got that far, and Envoy keeps serving what it had: docs/adr/0004-quarantine.md
+// Envoy got that far, and Envoy keeps serving what it had: operator/src/serve/quarantine.md
 import { create } from "@bufbuild/protobuf";
 import { VirtualHostSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { Origin, RouteTable, TrafficExtension, VirtualHost } from "../core/ir/index.ts";

@@ -1,4 +1,4 @@
-// A class that enables the mesh keeps its settings: docs/adr/0116-a-class-keeps-its-settings.md
+// A class that enables the mesh keeps its settings: operator/src/operator/README.md
 import assert from "node:assert/strict";
 import path from "node:path";
 import { buildReleaseFiles } from "../../../charts/src/release.ts";

@@ -1,4 +1,5 @@
-// Only the filters that can write a header run between the scripts that protect headers: docs/adr/0075.
+// Only the filters that can write a header run between the scripts that protect headers:
+// operator/src/gatewayapi/routes/guards/README.md.
 import assert from "node:assert/strict";
 import { classWith, ask as explain, manifest, tablesOf } from "../../explain/support/tables.ts";
 import { allowing, gatewayWith, listener, route as routeOfShop, rule } from "../../review/support/site.ts";

@@ -36,7 +36,7 @@ export function securityContextsOf(proxy: Proxy, providesUser: boolean): Securit
       runAsNonRoot: !isRoot,
       ...(user !== undefined && { runAsUser: user, runAsGroup: user }),
       // In the host's network, connections of the group root would bypass mTLS, so Envoy gets another group:
-      // docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
+      // operator/src/mesh/README.md
       ...(proxyNetwork(proxy) === "Host" && { runAsGroup: imageUser }),
       seccompProfile: { type: "RuntimeDefault" },
       // Lets Envoy bind ports below 1024 without privileges. Every pod with a network of its own may set this sysctl.

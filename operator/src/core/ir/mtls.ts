@@ -1,5 +1,5 @@
 // The IR of mTLS in the mesh. The receiver is the Envoy on the called pod's node, which terminates mTLS. An enrolled
-// port is a Service port that uses mTLS. See docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
+// port is a Service port that uses mTLS. See operator/src/mesh/README.md
 import type { CapturedPort } from "./capture.ts";
 import { nodesConfiguration } from "./configuration.ts";
 import { routeTableKey } from "./keys.ts";

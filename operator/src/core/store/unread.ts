@@ -1,4 +1,4 @@
-/** A field of a stored object that we do not understand, because its CRD is from another release. docs/adr/0046. */
+/** A field of a stored object that we do not understand, because its CRD is from another release. */
 export type UnreadField = {
   /** The path of the field, such as `spec.rules[0].retry`. */
   readonly field: string;

@@ -1,6 +1,6 @@
 // Regexes and filter state keys for an HTTPFilter's `except`, which lets matching requests skip the filter:
-// docs/adr/0120-exceptions.md. The regexes keep a crafted path, such as `/public/../admin`, from passing as an excepted
-// one. A flag in filter state records each skip. A gate is a no-op filter that only sets such a flag.
+// operator/src/access/README.md. The regexes keep a crafted path, such as `/public/../admin`, from passing as an
+// excepted one. A flag in filter state records each skip. A gate is a no-op filter that only sets such a flag.
 import { hash } from "node:crypto";
 import type { ExceptionBypass, FilterException, RequestFilter } from "../../core/ir/index.ts";
 import { escapeRegex, literalPrefix } from "../../core/regex/index.ts";

@@ -1,5 +1,5 @@
 // Saves and restores request headers around other teams' filters, so that those cannot change the headers that an
-// authentication filter or a Service has set: docs/adr/0075.
+// authentication filter or a Service has set: gatewayapi/routes/guards/README.md.
 import { HeaderValueOption_HeaderAppendAction as Action } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import type { Header, HeaderChange, RequestFilter } from "../../core/ir/index.ts";
 import { fieldsOf, textOf } from "../../core/lib/index.ts";

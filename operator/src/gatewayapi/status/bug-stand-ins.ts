@@ -1,5 +1,5 @@
 // What takes the place of an object on which a step of translation throws. Each stand-in fails closed by the rules for
-// fields that we cannot read (docs/adr/0046), and each has less of the object than the one before it.
+// fields that we cannot read (gatewayapi/unread-fields.md), and each has less of the object than the one before it.
 import { hash } from "node:crypto";
 import { kinds } from "@gatewright/crd-types";
 import { type Fields, fieldsOf, listOf, textOf } from "../../core/lib/index.ts";

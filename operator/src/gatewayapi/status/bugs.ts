@@ -1,4 +1,4 @@
-// Makes a step of translation that throws fail closed, without any code in the steps: docs/adr/0002.
+// Makes a step of translation that throws fail closed, without any code in the steps: ../README.md.
 //
 // The result of such a step is unknown, and so is all that follows from it. So we replace as little as we can until no
 // step throws any more: objects by stand-ins that fail closed, or else a host by one that returns 500. If that does

@@ -1,5 +1,5 @@
-// Serves `/api/tables`, a debug view of the operator's tables, which cache each step of translation by key:
-// docs/guides/troubleshooting.md#looking-at-the-operators-tables
+// Serves `/api/tables`, a debug view of the operator's tables, which cache each step of translation by key.
+// README.md says how to use it.
 import { type EntryRef, type InspectedTable, nearestName } from "../../core/lib/index.ts";
 import { storedKinds } from "../../core/store/index.ts";
 import type { Reconciler } from "../../serve/reconcile/index.ts";

@@ -1,6 +1,6 @@
 // Builds the nftables rules that enforce mTLS on a mesh node: they redirect mTLS connections to the receiver (the
 // node's Envoy), refuse plain text, and delay pods that Envoy does not know yet. See
-// docs/adr/0107-the-node-of-a-pod-checks-its-callers.md
+// operator/src/mesh/README.md
 import { meshPort } from "../../core/ir/index.ts";
 import { type CapturePoint, receivedFirewallMark } from "../../xds/index.ts";
 import { type EnforcedMtls, podsWithIdentity } from "./enforcement.ts";

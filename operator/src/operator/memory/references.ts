@@ -1,5 +1,5 @@
 // Writes back a GatewayClass's `parametersRef` when a tool applies the class without it:
-// docs/adr/0116-a-class-keeps-its-settings.md
+// operator/src/operator/README.md
 import { kinds } from "@gatewright/crd-types";
 import { type ApiServer, resourcePath } from "../../cluster/kubernetes/index.ts";
 import { classifyResponse, createApplyQueue, type EventRecorder } from "../../cluster/writer/kubernetes/index.ts";

@@ -1,6 +1,6 @@
 // Saves the last known good objects (the "memory") in ConfigMaps and Secrets, so that a new replica serves the same as
 // an old one. They include guards: auth filters, which stay in force if their CRD is deleted.
-// docs/adr/0116-a-class-keeps-its-settings.md
+// operator/src/operator/README.md
 import type { KubernetesSource } from "../../cluster/source/kubernetes/index.ts";
 import type { EventRecorder } from "../../cluster/writer/kubernetes/index.ts";
 import { type Change, isStoredKind, prunedFieldsOf, retentionCauseOf } from "../../core/store/index.ts";

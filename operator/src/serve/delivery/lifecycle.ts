@@ -5,7 +5,7 @@
 // - It runs on canary Envoys (`first` in stored records).
 // - It is promoted to all Envoys, or rolled back (a `Withdrawal`).
 //
-// See docs/adr/0086-one-life-cycle-of-modules.md
+// See operator/src/serve/delivery/README.md
 import {
   effectiveSettings,
   hasAllValues,

@@ -68,7 +68,7 @@ const downloadFailure: ModuleFailure = {
 /**
  * Envoy gets a dynamic module only after a probe has loaded it, which also starts its download. If a module is late or
  * fails, Envoy gets the last good revision that it can load, or else a filter that allows or denies everything, as the
- * extension's fail strategy says. docs/adr/0086-one-life-cycle-of-modules.md
+ * extension's fail strategy says. operator/src/serve/delivery/README.md
  */
 export class EnvoyModules {
   readonly #supply: ModuleSupply;

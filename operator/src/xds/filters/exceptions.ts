@@ -1,7 +1,7 @@
 // Implements `except` of HTTPFilters, which lets matching requests skip a filter. Envoy's matchers decide once, before
 // the filter runs, and set a skip flag in filter state. A request that has skipped a guard (an auth filter) is refused
 // if a later filter rewrites it so that the exception no longer applies. A step is a group of Envoy filters:
-// docs/adr/0120-exceptions.md
+// operator/src/access/README.md
 import { exceptionHeaderTests } from "../../access/index.ts";
 import {
   type ExceptionBypass,

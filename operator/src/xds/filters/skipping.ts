@@ -1,6 +1,6 @@
 // Lets requests that match an HTTPFilter's `except` skip that filter on a listener. Envoy wraps each filter of a nested
 // list in the matcher of its container. That matcher skips filters while a switch in filter state is on. So a filter
-// with exceptions sits between one filter that sets the switch and one that clears it: docs/adr/0120-exceptions.md
+// with exceptions sits between one filter that sets the switch and one that clears it: operator/src/access/README.md
 import { ActionSchema } from "@gatewright/crd-types/proto/envoy/config/rbac/v3/rbac_pb";
 import { ExtensionWithMatcherPerRouteSchema } from "@gatewright/crd-types/proto/envoy/extensions/common/matching/v3/extension_matcher_pb";
 import { SkipFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/common/matcher/action/v3/skip_action_pb";

@@ -1,5 +1,5 @@
 // Finds the fields that we cannot read, because a cluster's CRDs may be from another release or channel than our
-// schemas: docs/adr/0046.
+// schemas: gatewayapi/unread-fields.md.
 import { kinds } from "@gatewright/crd-types";
 import { formatPath, type Schema, type SchemaProblem, unknownFields, validate } from "@gatewright/crd-types/schema";
 import { fieldsOf } from "../../../core/lib/index.ts";

@@ -1,5 +1,5 @@
 // Protects `x-forwarded-client-cert` (XFCC), which backends trust, from being forged across namespaces. A tenant is the
-// owner of a ListenerSet in another namespace than its Gateway, and may have its own client CA: docs/adr/0075.
+// owner of a ListenerSet in another namespace than its Gateway, and may have its own client CA: README.md.
 import {
   type ClientSettings,
   type FilterList,

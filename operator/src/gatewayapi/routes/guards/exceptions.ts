@@ -1,5 +1,5 @@
 // Narrows each filter's `except`, the requests that skip it, to what can match on one virtual host and rule. A gate is
-// a filter that only marks the requests that match such exceptions: docs/adr/0120-exceptions.md
+// a filter that only marks the requests that match such exceptions: operator/src/access/README.md
 import {
   createUnsafeExceptionTest,
   matchesAllRequests,

@@ -1,6 +1,6 @@
 // Finds a rule's changes of `x-forwarded-for` and similar headers that must be undone. With mTLS, a Service's access
 // checks (guards) run on its pod's node, after the route's filters, and may rely on these headers. So a route of
-// another namespace must not change them: docs/adr/0075.
+// another namespace must not change them: README.md.
 import { mayHaveReceiverGuards, type Route, routeBackendsOf } from "../../../core/ir/index.ts";
 import { namespaceOfCluster } from "../../backends/index.ts";
 import { headersChangedByAuthor } from "../added-headers.ts";

@@ -1,6 +1,6 @@
 // Keeps routes from reading the headers that a Service's filters add, such as credentials. Where hiding them
 // (`owned-headers.ts`) is not enough, this rejects the rule, or removes the mirrors and response headers that could
-// leak them. It also warns of changes that have no effect: docs/adr/0075.
+// leak them. It also warns of changes that have no effect: README.md.
 import {
   filterListsOfBackend,
   mapRuleFilters,

@@ -1,6 +1,6 @@
 // Copies a rule's routes for the requests that are excepted from a direct response, timeout, rewrite or CORS policy,
 // since Envoy applies these to a whole route. A gate is the filter that marks such requests:
-// docs/adr/0120-exceptions.md
+// operator/src/access/README.md
 import {
   defaultIdleMs,
   type FilterList,
