@@ -5,6 +5,7 @@ import path from "node:path";
 import { build, type Plugin } from "esbuild";
 import { writeBundleContents } from "../packaging/src/bundle-contents.ts";
 import { writeNotices } from "../packaging/src/notices.ts";
+import { parsedRules } from "../packaging/src/parsed-rules.ts";
 import { bundlePage } from "./src/inspect/dashboard/page.ts";
 
 const sources = path.join(import.meta.dirname, "src");
@@ -84,7 +85,7 @@ const { metafile } = await build({
   minifyWhitespace: true,
   lineLimit: 200,
   banner: { js: 'const require = process.getBuiltinModule("node:module").createRequire(import.meta.url);' },
-  plugins: [ownPlaces, lazyHttp, kubeconfigsOnly],
+  plugins: [ownPlaces, lazyHttp, kubeconfigsOnly, parsedRules],
   metafile: true,
   logLevel: "warning",
 });

@@ -23,6 +23,7 @@ const bundleInputs = [
   "operator",
   "packaging/src/bundle-contents.ts",
   "packaging/src/notices.ts",
+  "packaging/src/parsed-rules.ts",
   "LICENSE",
 ];
 

@@ -1,4 +1,3 @@
-export { envoyVersion, resolveEnvoy } from "../serve/envoy/index.ts";
 export { runStandalone, type StandaloneEnd } from "./run.ts";
 export type { Terminal } from "./terminal-display.ts";
 export { createLogDisplay } from "./display.ts";

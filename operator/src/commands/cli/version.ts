@@ -19,7 +19,7 @@ export function versionCommand(io: Io, finish: SetExitCode): Command {
     .option("--envoy <path>", "print the version of this Envoy")
     .addHelpText("after", "\nExamples:\n  gatewright version\n  gatewright version -o json\n")
     .action(async ({ output, envoy: path }: { output: string; envoy?: string }) => {
-      const { envoyVersion, resolveEnvoy } = await import("../../standalone/index.ts");
+      const { envoyVersion, resolveEnvoy } = await import("../../serve/envoy/index.ts");
       const envoy = await resolveEnvoy({ path, env: io.env, offline: true });
       const versions = {
         gatewright: productVersion(),

@@ -15,14 +15,15 @@ import { importOf } from "@gatewright/crd-types/protobuf";
  * types: a configuration uses a quarter of Envoy's 400 files.
  */
 export function createLazyRegistry(set: Uint8Array): Registry {
-  const descriptorIndex = indexDescriptors(set);
+  let index: DescriptorIndex | undefined;
+  const descriptorIndex = () => (index ??= indexDescriptors(set));
   const builtTypes = createMutableRegistry();
   const files = new Map<string, DescFile>();
 
   function build(name: string): DescFile {
     const known = files.get(name);
     if (known !== undefined) return known;
-    const proto = parseFile(descriptorIndex.files.get(name), name);
+    const proto = parseFile(descriptorIndex().files.get(name), name);
     for (const dependency of proto.dependency) build(dependency);
     const file = createFileRegistry(proto, (dependency) => imported(files.get(dependency))).getFile(name);
     if (file === undefined) throw new Error(`${name} describes another file`);
@@ -37,7 +38,7 @@ export function createLazyRegistry(set: Uint8Array): Registry {
    */
   function registryContaining(typeName: string): Registry {
     for (let name = typeName; name !== ""; name = name.slice(0, Math.max(0, name.lastIndexOf(".")))) {
-      const file = descriptorIndex.fileOfType.get(name);
+      const file = descriptorIndex().fileOfType.get(name);
       if (file === undefined) continue;
       build(file);
       break;
@@ -53,11 +54,11 @@ export function createLazyRegistry(set: Uint8Array): Registry {
     getExtension: (typeName) => registryContaining(typeName).getExtension(typeName),
     getService: (typeName) => registryContaining(typeName).getService(typeName),
     getExtensionFor: (extendee, number) => {
-      for (const file of descriptorIndex.filesWithExtensions) build(file);
+      for (const file of descriptorIndex().filesWithExtensions) build(file);
       return builtTypes.getExtensionFor(extendee, number);
     },
     [Symbol.iterator]: () => {
-      for (const file of descriptorIndex.files.keys()) build(file);
+      for (const file of descriptorIndex().files.keys()) build(file);
       return builtTypes[Symbol.iterator]();
     },
   };
@@ -121,4 +122,5 @@ function descriptorName(descriptor: Uint8Array): string {
   throw new Error("a type without a name");
 }
 
-const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
+const decoder = new TextDecoder();
+const textOf = (bytes: Uint8Array): string => decoder.decode(bytes);

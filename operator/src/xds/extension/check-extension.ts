@@ -67,6 +67,8 @@ function readConfig(knownFilter: KnownFilter, typedConfig: unknown): ParsedConfi
   if (!isPlainObject(typedConfig)) {
     return invalid({ reason: "InvalidValue", location: [], message: "must be an object with @type" });
   }
+  // The usual type needs no search among all of Envoy's.
+  if (typedConfig["@type"] === typeUrl(perRoute)) return readProtoJson(perRoute, typedConfig);
   const type = readType(typedConfig, []);
   const typeName = typeNameIn(typedConfig);
   // An unknown type can be one of Envoy's that we do not need. A known type with a different prefix is merely

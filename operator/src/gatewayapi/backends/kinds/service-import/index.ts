@@ -9,8 +9,15 @@ import { type BackendDefinition, noTlsRefs } from "../definition.ts";
 
 // Some implementations, such as Cilium's, write no EndpointSlices, but balance connections to the import's IPs.
 
+/** Made on first use, since each takes milliseconds. */
+const guards = new Map<boolean, ReturnType<typeof createAddressGuard>>();
+
 /** The API server rejects addresses such as link-local ones in EndpointSlices, but not in `spec.ips`. */
-const addressChecks = { ofCluster: createAddressGuard(), ofFiles: createAddressGuard({ allowsLoopback: true }) };
+function refusalOf(address: string, allowsLoopback: boolean): string | undefined {
+  const guard = guards.get(allowsLoopback) ?? createAddressGuard({ allowsLoopback });
+  guards.set(allowsLoopback, guard);
+  return guard(address);
+}
 
 /** Adds the address of the import to its resolved port. */
 function withImportedAddress(
@@ -23,7 +30,7 @@ function withImportedAddress(
   if (view.kind === "invalid" || slices === "Present") return view;
   // A second IP leads to the same pods in another family.
   const [address] = spec?.ips ?? [];
-  const refusal = address === undefined ? undefined : addressChecks[isFromFiles ? "ofFiles" : "ofCluster"](address);
+  const refusal = address === undefined ? undefined : refusalOf(address, isFromFiles);
   const isOnly = slices === "Absent";
   if (address !== undefined && refusal === undefined)
     return { ...view, endpoints: { ...view.endpoints, imported: { address, port: backend.port, isOnly } } };
