@@ -67,7 +67,7 @@ function compileChecker(schema: Schema): Checker | undefined {
   const convert = (value: unknown) => (converter ??= compileConverter(schema))(value);
   const isKnown = (field: string) => Object.hasOwn(schema.properties ?? {}, field);
 
-  return (value, given, path, report) => {
+  const checkValue: Checker = (value, given, path, report) => {
     if (value === undefined || value === null) return;
     rules ??= sources.flatMap(compileRule);
     const self = given ?? (rules.length > 0 ? convert(value) : undefined);
@@ -84,6 +84,27 @@ function compileChecker(schema: Schema): Checker | undefined {
         if (!isKnown(field))
           other(value[field], inner(field), [...path, field], (problem) => report(atMapKey(path, field, problem)));
     }
+  };
+  return sources.length === 0 ? checkValue : skippingKnownValues(checkValue);
+}
+
+const maxKnownValues = 64;
+const maxKnownLength = 512;
+
+/** Remembers the last small values that have passed, since many objects have the same parents, filters and matches. */
+function skippingKnownValues(check: Checker): Checker {
+  const passed = new Set<string>();
+  return (value, self, path, report) => {
+    const text = JSON.stringify(value ?? null);
+    if (passed.has(text)) return;
+    let hasPassed = true;
+    check(value, self, path, (problem) => {
+      hasPassed = false;
+      report(problem);
+    });
+    if (!hasPassed || text.length > maxKnownLength) return;
+    if (passed.size === maxKnownValues) passed.clear();
+    passed.add(text);
   };
 }
 

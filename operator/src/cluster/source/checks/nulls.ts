@@ -11,6 +11,10 @@ const metadataSchema: Schema = {
 
 const zeroValues: Readonly<Record<string, unknown>> = { string: "", integer: 0, boolean: false, object: {}, array: [] };
 
+/** Most objects have none, and need no copy. */
+const hasNull = (value: unknown): boolean =>
+  value === null || (typeof value === "object" && Object.values(value).some(hasNull));
+
 const memberWithoutNulls = (schema: Schema, value: unknown): unknown =>
   value === null ? (zeroValues[schema.type ?? ""] ?? null) : valueWithoutNulls(schema, value);
 
@@ -20,8 +24,9 @@ function valueWithoutNulls(schema: Schema, value: unknown): unknown {
 }
 
 /** A field that is null is absent. An entry of a map or list that is null stays, with the empty value of its type. */
-export const withoutNulls = ({ properties = {}, additionalProperties }: Schema, fields: Fields): Fields =>
-  Object.fromEntries(
+export function withoutNulls({ properties = {}, additionalProperties }: Schema, fields: Fields): Fields {
+  if (!hasNull(fields)) return fields;
+  return Object.fromEntries(
     Object.entries(fields).flatMap(([name, value]) => {
       if (typeof additionalProperties === "object") return [[name, memberWithoutNulls(additionalProperties, value)]];
       const schema = Object.hasOwn(properties, name) ? properties[name] : undefined;
@@ -30,6 +35,9 @@ export const withoutNulls = ({ properties = {}, additionalProperties }: Schema, 
       return value === null ? [] : [[name, valueWithoutNulls(schema, value)]];
     }),
   );
+}
 
 export const metadataWithoutNulls = (metadata: Fields): Fields =>
-  withoutNulls(metadataSchema, Object.fromEntries(Object.entries(metadata).filter(([, value]) => value !== null)));
+  hasNull(metadata)
+    ? withoutNulls(metadataSchema, Object.fromEntries(Object.entries(metadata).filter(([, value]) => value !== null)))
+    : metadata;
