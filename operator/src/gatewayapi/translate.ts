@@ -190,7 +190,7 @@ export function createTranslation(graph: Graph, inputs: TranslationInputs): Tran
   const [{ chainLimits }, { splitViews, routeTables }] = [fast, split];
   const smallLimitTables = createSmallBucketTables(graph, { ...chains, virtualHosts });
   const backendSecrets = createBackendSecretUses(graph, clusterUses, clusters);
-  const servedRules = graph.deferrable(() => createServedRules(graph, inputs, { ...gatewaySide, ...routes }));
+  const servedRules = createServedRules(graph, inputs, { ...gatewaySide, ...routes });
   return {
     ir: {
       proxies,

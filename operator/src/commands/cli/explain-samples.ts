@@ -3,7 +3,7 @@ import { formatPlaceholder } from "@gatewright/crd-types/internal";
 import type { Explanation, InvalidInput, Question } from "../../inspect/explain/index.ts";
 import type { Unfilled } from "./unfilled.ts";
 
-type Ask = (question: Question, maxLost: number) => Promise<Explanation | InvalidInput>;
+export type Ask = (question: Question, maxLost: number) => Promise<Explanation | InvalidInput>;
 
 export const askWithSamples =
   (ask: Ask, { decidingFor, restore }: Unfilled): Ask =>

@@ -7,15 +7,13 @@ import {
   type CaseOptions,
   explain,
   type ExplainOptions,
-  type Explanation,
-  type InvalidInput,
   type Question,
   reachableHostsFilter,
 } from "../../inspect/explain/index.ts";
 import { formatDisplayedProblem, invalidObjects } from "../../inspect/overview/index.ts";
 import { assumedModule, type ModuleStore, type WantedModule } from "../../modules/index.ts";
 import type { Io } from "./io.ts";
-import { askWithSamples } from "./explain-samples.ts";
+import { type Ask, askWithSamples } from "./explain-samples.ts";
 import { loadManifests, type ManifestOptions } from "./manifests.ts";
 import { translateObjects } from "./translation.ts";
 
@@ -25,7 +23,7 @@ export class ExplainError extends Error {
 }
 
 export type Explainer = {
-  readonly ask: (question: Question, maxLost: number) => Promise<Explanation | InvalidInput>;
+  readonly ask: Ask;
   readonly ports: CaseOptions["ports"];
   /** Notes that apply to all explanations. */
   readonly notes: readonly string[];
@@ -118,7 +116,7 @@ export async function createClusterExplainer(options: ExplainSourceOptions, io: 
   notes.push(
     `You may not read every ${forbidden.join(", ")}. Those that you cannot see are assumed not to change the answer.`,
   );
-  const ask: Explainer["ask"] = async (question, maxLost) => {
+  const ask: Ask = async (question, maxLost) => {
     const explanation = await explainer.ask(question, maxLost);
     if (explanation.kind === "invalid" || explanation.certainty === "unknown") return explanation;
     const on = [...explanation.on, "assumption" as const];
@@ -155,11 +153,13 @@ async function translateToExplainer(
   const modules = createAssumedModules();
   // As in standalone mode and `check`, no other controller is assumed to read objects that come from files.
   const settings = { controllerName, rootNamespace, ...(isFiles && { isOnlyController: isFiles }) };
-  const { translation, store, xds, ir, bugs, close } = await translateObjects(changes, {
+  const isOneRequest = onlyQuestion?.kind === "request";
+  const { translation, store, xds, ir, bugs, started, close } = await translateObjects(changes, {
     invalid,
     settings,
     modules,
-    needsHost: onlyQuestion?.kind === "request" ? reachableHostsFilter(onlyQuestion) : undefined,
+    needsHost: isOneRequest ? reachableHostsFilter(onlyQuestion) : undefined,
+    startsFast: isOneRequest,
     logger: createLogger({ level: "warn", format: "text", write: io.err }),
     // The notes name them.
     logsBugs: false,
@@ -171,6 +171,18 @@ async function translateToExplainer(
       const chain = captures || quic ? undefined : filterChains.find(({ http }) => http);
       return chain ? [{ port, scheme: chain.tls ? "https" : "http" }] : [];
     });
+  const tables = { ...translation, store, xds };
+  const ask: Ask = async (question, maxLost) => {
+    // Statuses are a quarter of the translation, and few answers about a request need one. They wait until one is read.
+    if (isOneRequest) {
+      let needsStatuses = false;
+      const statuses = { ...tables.statuses, get: () => void (needsStatuses = true) };
+      const answer = explain({ ...tables, statuses }, question, { ...known, maxLost });
+      if (!needsStatuses) return answer;
+      await started();
+    }
+    return explain(tables, question, { ...known, maxLost });
+  };
   return {
     ports,
     notes: [
@@ -181,7 +193,7 @@ async function translateToExplainer(
         : []),
     ],
     close,
-    ask: async (question, maxLost) => explain({ ...translation, store, xds }, question, { ...known, maxLost }),
+    ask,
   };
 }
 

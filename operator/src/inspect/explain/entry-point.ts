@@ -58,6 +58,7 @@ export function gatewayEntryPoints(
           },
         ];
   });
+  if (entries.length < 2) return entries;
   const matchingByAddress = entries.filter(({ owner }) =>
     listOf(context.statuses.get(`Gateway ${owner.key}`)?.status["addresses"]).some(
       (address) => fieldOf(address, "value") === target.host,
