@@ -1,7 +1,9 @@
 // What the annotations of an Ingress and the controller's ConfigMap mean for its paths.
 // https://kubernetes.github.io/ingress-nginx/user-guide/nginx-configuration/annotations/
+import { formatPlaceholder } from "@gatewright/crd-types/internal";
 import { escapeRegex } from "../../../core/regex/index.ts";
 import { dataOf, namespacedName } from "../input/objects.ts";
+import { unfilledUsesIn } from "../input/placeholders.ts";
 import type { NginxController } from "./controller.ts";
 import type { Ingress } from "./ingress.ts";
 import {
@@ -84,6 +86,7 @@ export function parseSettings(
       ...addressListStatements("denylist-source-range", get, false),
       ...addressListStatements(allowlist, get, true),
       ...emptyAddressLists(annotationValues),
+      ...unfilledSettings(ingress, annotationValues, controller),
       ...snippet,
       ...zoneLimits.filter((limit) => "kind" in limit),
       ...customHeaders(get("custom-headers"), ingress, controller),
@@ -144,6 +147,25 @@ function emptyAddressLists(annotationValues: IngressSettings["own"]): readonly N
   ]
     .filter((topic) => annotationValues.get(topic) === "")
     .map((topic) => ({ kind: "unknown", topic, text: topic, mayGuard: true, advice }));
+}
+
+/**
+ * A statement that blocks the location, for each placeholder that is left in a file. As text, `${WAF}` would read as
+ * "off", and a path with one would not be the path that its guards are meant for.
+ */
+function unfilledSettings(
+  ingress: Ingress,
+  annotationValues: IngressSettings["own"],
+  { config, configMap }: NginxController,
+): readonly NginxStatement[] {
+  const defaults = configMap?.locate ? [...config].filter(([name]) => hasGlobalDefault(name)) : [];
+  const own = ingress.locate ? [...annotationValues, ["rules", ingress.value["spec"]] as const] : [];
+  const advice = "it has no value; give it one with --values";
+  return [...new Map<string, unknown>([...defaults, ...own])].flatMap(([topic, value]) =>
+    unfilledUsesIn({ value }).map(
+      ({ name }) => ({ kind: "unknown", topic, text: formatPlaceholder(name), mayGuard: true, advice }) as const,
+    ),
+  );
 }
 
 const headerStatement = (topic: string, of: NginxHeaderEdit["of"], name: string, value: string): NginxStatement => ({
