@@ -77,8 +77,7 @@ describe("a placeholder without a value", function () {
 
   it("causes no finding about its sample, but hides no other", async () => {
     for (const text of [latePort, shop({ servicePort: '"${PORT}"' })])
-      for (const command of ["check", "to-typescript"]) assert.equal((await run(text, command)).code, 0);
-    assert.equal((await run(latePort, "translate")).code, 0);
+      for (const command of ["check", "to-typescript", "translate"]) assert.equal((await run(text, command)).code, 0);
     for (const command of ["check", "to-typescript", "translate"]) {
       const { code, all } = await run(shop({ host: "shop.${DOMAIN}", port: "81" }), command);
       assert.equal(code, 1);
@@ -140,6 +139,28 @@ spec:
     assert.equal(code, 1);
     assert.match(all, /a\.yaml:9: \$\{DOMAIN\} has no value.*--values/);
     assert.doesNotMatch(all, /request_uri\} has no value/);
+  });
+
+  it("blocks the paths of an Ingress in which it is valid as text", async () => {
+    const known = ingress.replace("${DOMAIN}", "example.com");
+    const annotated = (value: string) =>
+      known.replace(/upstream-hash-by: ".*"/, () => `enable-modsecurity: "${value}"`);
+    const controller = `apiVersion: v1
+kind: ConfigMap
+metadata: {name: ingress-nginx-controller, namespace: ingress-nginx}
+data: {enable-modsecurity: "\${WAF}"}
+`;
+    for (const text of [
+      annotated("${WAF}"),
+      known.replace("path: /,", 'path: "/${WAF}",'),
+      `${known}---\n${controller}`,
+    ]) {
+      const { code, all } = await run(text, "import");
+      assert.equal(code, 1);
+      assert.match(all, /"\$\{WAF\}": it has no value/);
+      assert.match(all, /name: shop--shop\.example\.com--blocked/);
+    }
+    for (const text of [known, annotated("false")]) assert.doesNotMatch((await run(text, "import")).all, /blocked/);
   });
 
   it("stops analyze only if it is in an object that names modules", async () => {

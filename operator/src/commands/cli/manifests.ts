@@ -1,5 +1,5 @@
 // Loads the manifests that a command's arguments name, fills their placeholders, and adds a default GatewayClass.
-import { filled, lookupIn, placeholdersIn } from "@gatewright/crd-types/internal";
+import { filled, lookupIn, placeholdersIn, usesIn } from "@gatewright/crd-types/internal";
 import { decodeLeniently } from "@gatewright/crd-types/text";
 import {
   createFileLocator,
@@ -19,6 +19,7 @@ import {
   pathsProblem,
   readStream,
 } from "../../cluster/source/index.ts";
+import { deepEqual } from "../../core/lib/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import {
   classifyFiles,
@@ -26,6 +27,7 @@ import {
   type Input,
   type PlaceholderValues,
   sortAndDeduplicate,
+  valuesAndSamplesFor,
   withRenderedText,
   withValues,
 } from "../../inspect/check/index.ts";
@@ -80,14 +82,17 @@ export async function loadManifests(
     if (hasPlaceholders) documents.push(document);
     return withValues(document, values);
   });
-  if (asWritten.kind === "unreadable" || !hasPlaceholders) return asWritten;
-  const { chooseSamples } = await import("../../inspect/review/index.ts");
-  const { unfilledIn } = await import("./unfilled.ts");
+  const late = documents.filter((object) => usesIn({ name: "", object }).length > 0);
+  if (asWritten.kind === "unreadable" || late.length === 0) return asWritten;
   const { gatewayClass, controllerName } = options;
-  const chosen = chooseSamples(inputs, { gatewayClass, controllerName, rootNamespace, isComplete: false, values });
+  const settings = { gatewayClass, controllerName, rootNamespace, isComplete: false, values };
+  const chosen = valuesAndSamplesFor([{ name: "", values: late }], settings);
+  const { unfilledIn } = await import("./unfilled.ts");
   const unfilled = unfilledIn(documents, chosen.values, chosen.samples);
   if (unfilled === undefined && asWritten.problems.every(({ isWarning }) => isWarning)) return asWritten;
-  const loaded = load(sources, options, (each) => filled(withValues(each, chosen.values), lookupIn(chosen.samples)));
+  const fill = (document: unknown) => filled(withValues(document, chosen.values), lookupIn(chosen.samples));
+  const isSame = late.every((document) => deepEqual(fill(document), withValues(document, values)));
+  const loaded = isSame ? asWritten : load(sources, options, fill);
   return loaded.kind === "read" && unfilled ? { ...loaded, unfilled } : loaded;
 }
 

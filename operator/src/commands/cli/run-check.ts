@@ -10,12 +10,12 @@ import {
   formatFindings,
   type Input,
   type OutputFormat,
+  planCheckWithSamples,
   sortAndDeduplicate,
   withConstructPaths,
 } from "../../inspect/check/index.ts";
 import { type ApiServer, ApiUnreachableError, checkApiServer, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { printable, printableLines } from "../../core/lib/index.ts";
-import { checkWithSamples } from "./check-with-samples.ts";
 import { connectForCommand } from "./connect-command.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { OptionFileError, readPlaceholderValues } from "./option-files.ts";
@@ -101,9 +101,11 @@ async function checkPaths(
     nowMs: Date.now(),
     values: await readPlaceholderValues(options.values, io),
   };
-  const checked = await checkWithSamples(read.inputs, settings, (each) =>
-    options.envoy ? checkWithLocalEnvoy(read.inputs, each, io) : check(read.inputs, each),
-  );
+  const run = async (each: CheckOptions) =>
+    options.envoy ? checkWithLocalEnvoy(read.inputs, each, io) : check(read.inputs, each);
+  const asWritten = await run(settings);
+  const again = asWritten && planCheckWithSamples(read.inputs, settings, asWritten);
+  const checked = again ? await run(again.options).then((result) => result && again.report(result)) : asWritten;
   if (checked === undefined) return exitCodes.failed;
   if (checked.objects.length === 0 && checked.findings.length === 0) {
     io.err(

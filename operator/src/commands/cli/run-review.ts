@@ -3,7 +3,7 @@
 import { filled, lookupIn } from "@gatewright/crd-types/internal";
 import { ApiUnreachableError, ClusterError } from "../../cluster/kubernetes/index.ts";
 import { printable, printableJson } from "../../core/lib/index.ts";
-import { collectInputs, type Input } from "../../inspect/check/index.ts";
+import { collectInputs, type Input, withPlaceholders } from "../../inspect/check/index.ts";
 import {
   adviceForGaps,
   type AllowListEntry,
@@ -27,7 +27,6 @@ import {
   sourceFromInputs,
   translateVersion,
   translateVersions,
-  withPlaceholders,
 } from "../../inspect/review/index.ts";
 import { type ExitCode, exitCodes, type Io } from "./io.ts";
 import { OptionFileError, readAcceptedInputs, readDocuments, readPlaceholderValues } from "./option-files.ts";

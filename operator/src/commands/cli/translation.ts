@@ -5,7 +5,7 @@ import { createReconciler, type Reconciler, type ReconcilerOptions } from "../..
 import type { Change } from "../../core/store/index.ts";
 import { checkExtension } from "../../xds/index.ts";
 
-export type TranslationOptions = Pick<ReconcilerOptions, "modules" | "needsHost" | "logsBugs"> & {
+export type TranslationOptions = Pick<ReconcilerOptions, "modules" | "needsHost" | "logsBugs" | "startsFast"> & {
   readonly settings: TranslationSettings;
   readonly logger: Logger;
   /** The address on which Envoy listens; the Gateways determine the ports. */

@@ -9,8 +9,8 @@ import {
   type Values,
 } from "@gatewright/crd-types/internal";
 import { fieldAt, type Fields, fieldsOf, textOf } from "../../core/lib/index.ts";
-import { objectsInDocument, withValues } from "../../inspect/check/index.ts";
-import { placeholdersThatMayDecide, withPlaceholders } from "../../inspect/review/index.ts";
+import { indexMadeUpPorts, objectsInDocument, withPlaceholders, withValues } from "../../inspect/check/index.ts";
+import { placeholdersThatMayDecide } from "../../inspect/review/index.ts";
 
 export type Unfilled = {
   /** The placeholders whose values could change what happens to a request for this host. */
@@ -51,7 +51,7 @@ export function unfilledIn(documents: readonly unknown[], values: Values, sample
   return {
     restore,
     decidingFor: (host) => namesAfter(withDefaults, host),
-    isAboutSample: (message) => Object.values(samples).includes(Number(/ has no port (\d+)/.exec(message)?.[1])),
+    isAboutSample: indexMadeUpPorts(routing.map(withDefaults), samples),
     note: `no value for ${described.join(", ")}; give the real values with --values`,
   };
 }

@@ -1,6 +1,6 @@
-import type { Change } from "../../core/store/index.ts";
+import { type Change, isStoredKind, storedKinds } from "../../core/store/index.ts";
 import { parseFieldPath } from "./documents.ts";
-import type { Finding } from "./finding.ts";
+import type { Finding, ObjectIdentity } from "./finding.ts";
 import { type Input, type ReadObjects, type ReadOptions, readInputs } from "./read.ts";
 import { createAnyChannelKinds } from "./cluster-kinds.ts";
 import { createFindingCollector } from "./collector.ts";
@@ -16,6 +16,9 @@ export type Manifests = Pick<ReadObjects, "objects" | "written"> & {
   /** `file:line` of an object or one of its fields. For an object in memory, it is the name of its input. */
   readonly place: (kind: string, key: string, field?: string) => string | undefined;
 };
+
+export const isTranslated = ({ kind, group }: ObjectIdentity): boolean =>
+  isStoredKind(kind) && storedKinds[kind].group === group;
 
 export function readManifests(inputs: readonly Input[], options?: ReadOptions): Manifests {
   const collector = createFindingCollector();

@@ -1,5 +1,6 @@
 // Finds the errors that placeholders such as `${DOMAIN}` cause, and the findings that only their samples cause.
 import { isOfForm, isWithin, type Use, usesIn, type Values } from "@gatewright/crd-types/internal";
+import { fieldOf, type Fields, textOf } from "../../core/lib/index.ts";
 import type { CheckResult } from "./check.ts";
 import type { Finding } from "./finding.ts";
 
@@ -13,7 +14,7 @@ function indexUses({ objects }: CheckResult): (finding: Finding) => readonly Use
 }
 
 /** An error in a field that has the placeholder `name`. */
-export type UnfilledError = { readonly error: Finding; readonly name: string };
+type UnfilledError = { readonly error: Finding; readonly name: string };
 
 export function unfilledErrorsIn(result: CheckResult): readonly UnfilledError[] {
   const errors = result.findings.filter(({ severity }) => severity === "error");
@@ -24,13 +25,28 @@ export function unfilledErrorsIn(result: CheckResult): readonly UnfilledError[] 
   );
 }
 
+/**
+ * Returns a test whether a message only says that a Service lacks a port, while its own ports are placeholders or the
+ * missing one is among `samples`. `objects` still have their placeholders.
+ */
+export function indexMadeUpPorts(objects: readonly Fields[], samples: Values = {}): (message: string) => boolean {
+  const lateServices = objects
+    .filter((object) => object["kind"] === "Service")
+    .filter((object) => usesIn({ name: "", object }).some(({ field }) => field.endsWith("].port")))
+    .map(
+      ({ metadata }) => `${textOf(fieldOf(metadata, "namespace")) || "default"}/${textOf(fieldOf(metadata, "name"))}`,
+    );
+  return (message) =>
+    lateServices.some((key) => message.includes(`Service ${key} has no port `)) ||
+    Object.values(samples).includes(Number(/ has no port (\d+)/.exec(message)?.[1]));
+}
+
 /** Leaves out what real values could mend, such as that a Service lacks the port that was made up. */
 export function findingsForAnyValues(result: CheckResult, samples: Values): readonly Finding[] {
   const usesOf = indexUses(result);
-  const latePorts = result.objects
-    .filter(({ kind, unsampled }) => kind === "Service" && unsampled !== undefined)
-    .filter(({ unsampled }) => usesIn({ name: "", object: unsampled }).some(({ field }) => field.endsWith("].port")))
-    .map(({ namespace, name }) => `Service ${namespace}/${name} has no port `);
+  const isAboutMadeUpPort = indexMadeUpPorts(
+    result.objects.flatMap(({ unsampled, value }) => (unsampled ? { ...unsampled, metadata: value["metadata"] } : [])),
+  );
   const quotesSample = (finding: Finding) =>
     usesOf(finding).some(
       ({ name, field }) =>
@@ -39,7 +55,6 @@ export function findingsForAnyValues(result: CheckResult, samples: Values): read
         new RegExp(`(?<!\\w)${RegExp.escape(String(samples[name]))}(?!\\w)`).test(finding.message),
     );
   return result.findings.filter(
-    (finding) =>
-      isOfForm(finding) || !(quotesSample(finding) || latePorts.some((text) => finding.message.includes(text))),
+    (finding) => isOfForm(finding) || !(quotesSample(finding) || isAboutMadeUpPort(finding.message)),
   );
 }

@@ -11,13 +11,7 @@ export {
 export { diffAsMarkdown, diffAsText } from "./format-diff.ts";
 export { exposureAsMarkdown, exposureAsText } from "./format-exposure.ts";
 export * from "./results.ts";
-export {
-  chooseSamples,
-  readSource,
-  readSourcePair,
-  reportSamples,
-  withPlaceholders,
-} from "./samples.ts";
+export { readSource, readSourcePair } from "./samples.ts";
 export { adviceForGaps, unrenderedAmong } from "./unseen/index.ts";
 export {
   applyFilesToCluster,

@@ -16,10 +16,9 @@ import {
   type Finding,
   type Input,
   mentionsOwnGroup,
+  planCheckWithSamples,
   sortAndDeduplicate,
-  unfilledErrorsIn,
 } from "../../inspect/check/index.ts";
-import { chooseSamples, reportSamples } from "../../inspect/review/index.ts";
 import { writeApp } from "./app.ts";
 import { findUnsafeIntegerPath, prepareManifest } from "./manifest.ts";
 
@@ -108,9 +107,8 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
     manifest: prepareManifest(object.value),
   }));
   // The app keeps placeholders, and its synthesis checks them with samples too.
-  const unfilled = unfilledErrorsIn(checked);
-  const chosen = unfilled.length > 0 && chooseSamples(inputs, settings);
-  const judged = chosen ? reportSamples(check(inputs, { ...settings, ...chosen }), chosen.samples, unfilled) : checked;
+  const again = planCheckWithSamples(inputs, settings, checked);
+  const judged = again ? again.report(check(inputs, again.options)) : checked;
   const errors = [
     ...judged.findings.filter((finding) => isError(finding) && finding.rule !== "duplicate-object"),
     ...duplicateFindings(objects, checked.findings),
@@ -171,7 +169,7 @@ export function convertToTypescript(inputs: readonly Input[], nowMs: number): Ty
     ...(sources.some(({ manifest }) => manifest.wasStored)
       ? ["the app leaves out what the cluster sets, such as status and uid"]
       : []),
-    ...(chosen ? ["the app keeps placeholders as they are written; samples were checked in their place"] : []),
+    ...(again ? ["the app keeps placeholders as they are written; samples were checked in their place"] : []),
     ...(hasSecrets ? ["the app contains the values of Secrets; remove them before you commit it"] : []),
     ...skipped
       .slice(0, 1)

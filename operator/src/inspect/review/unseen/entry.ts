@@ -1,7 +1,6 @@
 // Helpers to report gaps: objects in the input of `diff` or `exposure` whose effect on requests is unknown.
 import { basename } from "node:path";
 import { deepEqual, type Fields } from "../../../core/lib/index.ts";
-import { isStoredKind, storedKinds } from "../../../core/store/index.ts";
 import type { Manifests } from "../../check/index.ts";
 import { mapPair, omit, type Pair } from "../../request-classes/index.ts";
 import type { ReviewGap } from "../results.ts";
@@ -10,9 +9,6 @@ import type { ReviewSource, ReviewVersion } from "../versions.ts";
 export type InputObject = Manifests["objects"][number];
 
 export const inputObjects = ({ manifests }: ReviewSource): readonly InputObject[] => manifests?.objects ?? [];
-
-export const isTranslated = ({ kind, group }: InputObject): boolean =>
-  isStoredKind(kind) && storedKinds[kind].group === group;
 
 export const objectTitle = ({ kind, namespace, name, document }: InputObject): string =>
   `${kind} ${[namespace, name || basename(document.file)].filter(Boolean).join("/")}`;

@@ -3,7 +3,7 @@
 import { dirname, normalize, relative, sep } from "node:path";
 import { entriesIn, usesIn } from "@gatewright/crd-types/internal";
 import { deepEqual, fieldOf, fieldsOf, listOf, textOf } from "../../../core/lib/index.ts";
-import { indexGenerators } from "../../check/index.ts";
+import { indexGenerators, isTranslated } from "../../check/index.ts";
 import { omit, type Pair } from "../../request-classes/index.ts";
 import type { ReviewGap } from "../results.ts";
 import type { ReviewVersion } from "../versions.ts";
@@ -13,7 +13,6 @@ import {
   gapForObject,
   type InputObject,
   inputObjects,
-  isTranslated,
   objectTitle,
 } from "./entry.ts";
 

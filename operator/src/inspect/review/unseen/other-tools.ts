@@ -3,7 +3,7 @@ import { hash } from "node:crypto";
 import { basename, dirname, sep } from "node:path";
 import { readForeignPolicy } from "../../../cluster/source/index.ts";
 import { textOf } from "../../../core/lib/index.ts";
-import { secretGeneratedBy } from "../../check/index.ts";
+import { secretGeneratedBy, isTranslated } from "../../check/index.ts";
 import { findReferences } from "../../overview/index.ts";
 import { mapPair, type Pair } from "../../request-classes/index.ts";
 import { kindAndKey } from "../assumptions.ts";
@@ -11,7 +11,7 @@ import type { ReviewGap } from "../results.ts";
 import { locateObject } from "../reported-outcome.ts";
 import { dataRefsOfInvalidFilters } from "../unusable-data.ts";
 import type { ReviewVersion } from "../versions.ts";
-import { differingObjects, gapForObject, type InputObject, inputObjects, isTranslated, objectTitle } from "./entry.ts";
+import { differingObjects, gapForObject, type InputObject, inputObjects, objectTitle } from "./entry.ts";
 
 /** The objects from which an operator generates a Secret that a version refers to, but that the files lack. */
 const secretGenerators = ({ manifests, assumed }: ReviewVersion): readonly InputObject[] =>

@@ -2,13 +2,14 @@
 // value could give another verdict. A field counts as deciding unless it is listed here.
 import { entriesIn, filled, formatPlaceholder, placeholdersIn, usesIn } from "@gatewright/crd-types/internal";
 import { deepEqual, type Fields, fieldOf, textOf } from "../../../core/lib/index.ts";
+import { isTranslated } from "../../check/index.ts";
 import { findReferences } from "../../overview/index.ts";
 import { mapPair, type Pair } from "../../request-classes/index.ts";
 import { hasFailedCondition } from "../gaps.ts";
 import type { ReviewGap } from "../results.ts";
 import { distinct } from "../reported-outcome.ts";
 import type { ReviewVersion } from "../versions.ts";
-import { differingObjects, gapForObject, type InputObject, inputObjects, isTranslated, objectTitle } from "./entry.ts";
+import { differingObjects, gapForObject, type InputObject, inputObjects, objectTitle } from "./entry.ts";
 
 const unfilledContentOf = ({ unsampled, value }: InputObject): Fields => unsampled ?? value;
 const placeholderUsesOf = (each: InputObject) => usesIn({ name: "", object: unfilledContentOf(each) });

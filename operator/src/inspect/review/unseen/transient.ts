@@ -1,6 +1,7 @@
 // Finds the rendered objects that Helm, Argo CD or Flux never applies, never updates, or deletes again, such as hooks.
 // `diff` and `exposure` report them as gaps, since the cluster may differ from their manifests.
 import { fieldOf, fieldsOf, textOf } from "../../../core/lib/index.ts";
+import { isTranslated } from "../../check/index.ts";
 import type { Pair } from "../../request-classes/index.ts";
 import type { ReviewGap } from "../results.ts";
 import type { ReviewVersion } from "../versions.ts";
@@ -10,7 +11,6 @@ import {
   gapForObject,
   type InputObject,
   inputObjects,
-  isTranslated,
   objectTitle,
 } from "./entry.ts";
 
