@@ -4,7 +4,6 @@ import { cpus, release } from "node:os";
 import { parseArgs } from "node:util";
 import type { Layout } from "./routes.ts";
 import { benchChain } from "./chain.ts";
-import { benchChecks, benchDiff } from "./check.ts";
 import { benchReconnect } from "./cluster/fleet-return.ts";
 import { benchCluster } from "./cluster/main.ts";
 import { runComparison } from "./comparison.ts";
@@ -15,6 +14,7 @@ import { benchUnused } from "./counts/unused.ts";
 import { benchDev } from "./dev.ts";
 import { failover } from "./failover/index.ts";
 import { benchImport } from "./import.ts";
+import { benchInterfaces } from "./interfaces/main.ts";
 import { listenerSets } from "./listener-sets.ts";
 import { benchMesh } from "./mesh.ts";
 import { benchMiddleware } from "./middleware.ts";
@@ -33,8 +33,8 @@ import { benchUnattended } from "./unattended/main.ts";
 const usage = `Usage: npm run bench -- [options]
 
 Measures standalone mode with a real Envoy: start-up, and edits of one route among many. \`npm run bench -- cluster --help\`: implementations
-beside each other, on a Kubernetes API server. \`npm run bench -- check [1,1000,10000]\`: \`gatewright check\` of so many routes.
-\`npm run bench -- diff [10000]\`: \`gatewright diff\` of one edit among so many routes, beside \`check\`.
+beside each other, on a Kubernetes API server.
+\`npm run bench -- interfaces --help\`: the CPU and memory of each command, synthesis, assertions, \`dev\` and \`startGateway\`.
 \`npm run bench -- reconnect [Envoys [Services]]\`: the operator's memory, and the wait for an endpoint, while many Envoys reconnect.
 \`npm run bench -- chain [--instructions]\`: what each part of our configuration costs Envoy for a request.
 \`npm run bench -- requests [commit]\`: the instructions of a plain, guarded, logged-in and traced request, with these sources or those of a commit.
@@ -66,6 +66,7 @@ CPU times are those of the scheduler and steady on a busy machine; wall times ar
 const [verb, ...verbArgs] = process.argv.slice(2);
 if (verb === "cluster") process.exit(await benchCluster(verbArgs));
 if (verb === "unattended") process.exit(await benchUnattended(verbArgs));
+if (verb === "interfaces") process.exit(await benchInterfaces(verbArgs));
 if (verb === "conversion") process.exit(await compareConversion(verbArgs));
 const comparisons = [traffic, listenerSets, scale, failover, publicBenchmark, throughput];
 if (verb === "pages") process.exit(await writePages(comparisons));
@@ -75,8 +76,6 @@ if (process.argv.includes("--help")) {
   console.log(usage);
   process.exit(0);
 }
-if (verb === "check") process.exit(await benchChecks(verbArgs[0]));
-if (verb === "diff") process.exit(await benchDiff(verbArgs[0]));
 if (verb === "reconnect") process.exit(await benchReconnect(...verbArgs.map(Number)));
 if (verb === "dev") process.exit(await benchDev(verbArgs[0]));
 if (verb === "import") process.exit(await benchImport());
