@@ -125,6 +125,17 @@ describe("gatewright explain", () => {
     );
   });
 
+  it("computes the statuses for an answer that reads them", async () => {
+    const gateways = ["192.0.2.1", "192.0.2.2"].map((value, index) =>
+      manifest("Gateway", `team-a/gw-${index}`, {
+        gatewayClassName: "gatewright",
+        addresses: [{ value }],
+        listeners: [{ name: "http", port: 80, protocol: "HTTP" }],
+      }),
+    );
+    assert.match((await run(["http://192.0.2.2/", "-"], gateways.join(""))).text, /^404.* team-a\/gw-1, listener http/);
+  });
+
   it("follows a pod's request to a Service", async () => {
     const attached = (kind: string, key: string, name: string, rule: object) =>
       manifest(kind, key, {

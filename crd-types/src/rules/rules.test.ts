@@ -13,6 +13,12 @@ const holds = (rule: string, text: string): boolean => {
 };
 
 describe("ruleProblems()", () => {
+  it("finds the same in a value, whatever it has checked before", () => {
+    const schema = ruled("self != 'bad'");
+    const texts = ["good", "bad", "good", "bad", ...Array.from({ length: 100 }, (_, index) => `a${index}`), "bad"];
+    for (const text of texts) assert.equal(ruleProblems(schema, { text }).length, text === "bad" ? 1 : 0);
+  });
+
   for (const [rule, yes, no] of [
     [
       "isIP(self)",

@@ -4,7 +4,7 @@ import type { InterfaceName } from "./list.ts";
 /** The CPU of an interface at a number of routes, if it was measured. */
 export type CpuOf = (name: InterfaceName, routes: number, isOfLastRelease?: boolean) => number | undefined;
 
-export type Ratio = { readonly of: string; readonly ratio: number; readonly target: number };
+type Ratio = { readonly of: string; readonly ratio: number; readonly target: number };
 
 export function ratiosOf(cpuOf: CpuOf, names: readonly InterfaceName[], sizes: readonly number[]): readonly Ratio[] {
   const ratio = (of: string, target: number, dividend?: number, divisor?: number): readonly Ratio[] =>
