@@ -4,7 +4,6 @@ import path from "node:path";
 import { brotliCompressSync, constants } from "node:zlib";
 import { build, type Plugin } from "esbuild";
 import { writeNotices } from "../packaging/src/notices.ts";
-import { parsedRules } from "../packaging/src/parsed-rules.ts";
 
 const embedding: Plugin = {
   name: "embedded files",
@@ -46,7 +45,7 @@ const { metafile } = await build({
   define: { "import.meta.resolve": "resolveFile", "import.meta.dirname": "kitFolder", "import.meta.url": "undefined" },
   inject: ["src/bundled/files.ts", "src/bundled/rules.ts"],
   external: ["./embedded.js"],
-  plugins: [embedding, compressedSchemas, parsedRules],
+  plugins: [embedding, compressedSchemas],
   metafile: true,
   logLevel: "warning",
 });
