@@ -48,11 +48,12 @@ export const providerDocument = (issuer: string, keys: readonly webcrypto.JsonWe
 const secretOf = (name: string, data: object) => manifestText("Secret", { name, namespace: "team-a" }, { data });
 
 /** The Gateway, and all that the filters refer to. */
-export const surroundings = (port: number, backendPort: number): string =>
+export const surroundings = (port: number, backendPort: number, settings: object = {}): string =>
   joinDocuments(
     allowingClass([], {
       trafficExtensions: { luaNamespaces: ["team-a"] },
       rateLimitService: { name: "limits", port: 80 },
+      ...settings,
     }),
     httpGateway(port),
     service("app", [{ port: backendPort }]),

@@ -5,6 +5,7 @@ import { silentLogger } from "../../operator/src/core/lib/index.ts";
 import { createReconciler } from "../../operator/src/serve/reconcile/index.ts";
 import type { Change } from "../../operator/src/core/store/index.ts";
 import { makeCertificate } from "../support/certificates.ts";
+import { manifest } from "../support/manifest.ts";
 import { admit, checkExtension, controllerName, placed, rootNamespace, toChange } from "../support/translation.ts";
 import {
   endpointSlice,
@@ -20,7 +21,7 @@ import {
   services,
 } from "./cluster/objects.ts";
 import { assertWithin, type Budget } from "./counts/budget.ts";
-import { changeBudgets } from "./counts/budgets.ts";
+import { changeBudgets, partBudget } from "./counts/budgets.ts";
 import { listenerSet, routeOf, secretOf, sharedGateway, tenantOf } from "./tenants.ts";
 
 const proxy = `${namespace}/${gatewayName}`;
@@ -40,7 +41,7 @@ const put = (object: KubernetesObject, generation = 1): Change =>
 const gone = (object: KubernetesObject): Change => ({ ...put(object), object: undefined });
 
 /** Translates and publishes these objects, then measures the cost of further changes. */
-async function openScene(objects: readonly KubernetesObject[]) {
+async function openScene(objects: readonly KubernetesObject[], parameters?: KubernetesObject) {
   let resources = 0;
   let bytes = 0;
   let statuses: readonly string[] = [];
@@ -79,7 +80,8 @@ async function openScene(objects: readonly KubernetesObject[]) {
   };
   await cost(
     [
-      gatewayClass("gatewright", controllerName),
+      gatewayClass("gatewright", controllerName, parameters),
+      ...(parameters ? [parameters] : []),
       secret(certificate, privateKey),
       ...services.map(service),
       ...services.map((name) => endpointSlice(name, port)),
@@ -172,30 +174,44 @@ describe("a route of another implementation", () => {
 });
 
 describe("cost follows the change", () => {
-  const costs = new Map<string, Map<number, Cost>>();
+  const keepsWhole = manifest(
+    "MeshConfig",
+    { name: "whole", namespace: rootNamespace },
+    { spec: { proxy: { splitRouteTables: { enabled: false } } } },
+  );
+  const costs = new Map<string, Cost>();
   before(async () => {
-    for (const routes of [100, 1_000]) {
-      const { cost, close } = await openScene([
-        gateway("gatewright"),
-        ...Array.from({ length: routes }, (_, index) => route(routeName(index))),
-      ]);
-      for (const { name, changes } of edits)
-        costs.set(name, (costs.get(name) ?? new Map<number, Cost>()).set(routes, await cost(changes)));
-      await close();
-    }
+    for (const [form, parameters] of Object.entries({ whole: keepsWhole, split: undefined }))
+      for (const routes of [100, 1_000]) {
+        const all = Array.from({ length: routes }, (_, index) => route(routeName(index)));
+        const { cost, close } = await openScene([gateway("gatewright"), ...all], parameters);
+        for (const { name, changes } of edits) costs.set(`${name} ${form} ${routes}`, await cost(changes));
+        await close();
+      }
   });
+  const costOf = (name: string, form: string, routes: number) =>
+    costs.get(`${name} ${form} ${routes}`) ?? assert.fail();
 
-  for (const { name, resources, budgets, statuses } of edits)
+  for (const { name, resources, budgets, statuses } of edits) {
     it(`of ${name}: as much among 1,000 routes as among 100`, () => {
-      const few = costs.get(name)?.get(100);
-      const many = costs.get(name)?.get(1_000);
-      assert.ok(few && many);
-      assert.deepEqual(many, few);
+      const many = costOf(name, "whole", 1_000);
+      assert.deepEqual(many, costOf(name, "whole", 100));
       assertWithin("computations", many.computations, budgets.computations);
       assertWithin("bytes", many.bytes, budgets.bytes);
       assert.equal(many.resources, resources);
       assert.deepEqual(many.statuses, statuses.toSorted());
     });
+
+    it(`of ${name} in a split table: the same, and the parts that have its hosts`, () => {
+      const [many, whole] = [costOf(name, "split", 1_000), costOf(name, "whole", 1_000)];
+      assert.deepEqual({ ...many, bytes: 0 }, { ...costOf(name, "split", 100), bytes: 0 });
+      assert.deepEqual(many.statuses, whole.statuses);
+      const parts = many.resources - whole.resources;
+      assert.equal(parts, name.includes("all hosts") ? 16 : Math.min(parts, 1));
+      if (parts > 0) assertWithin("computations", (many.computations - whole.computations) / parts, partBudget);
+      assert.ok(many.bytes - whole.bytes <= parts * (1_000 / 16) * 1.5 * changeBudgets.newRoute.bytes.figure);
+    });
+  }
 });
 
 describe("among ListenerSets", () => {

@@ -7,7 +7,7 @@ import type { RequestKind } from "./requests.ts";
 /**
  * Envoy's instructions beyond those of a request to a bare listener in the same process. The margins of the first three are
  * half of what the cheapest filter costs. Those of the others allow for the C library, since their requests copy more bytes.
- * Those of the last three are half of what the cheapest script costs.
+ * Those of the last four are half of what the cheapest script costs.
  */
 export const requestBudgets: Readonly<Record<Exclude<RequestKind, "bare">, Budget>> = {
   plain: {
@@ -35,6 +35,11 @@ export const requestBudgets: Readonly<Record<Exclude<RequestKind, "bare">, Budge
     figure: 109_800,
     margin: 9_000,
     why: "the same, and rbac on the rule without scripts around it",
+  },
+  recommendedSplit: {
+    figure: 108_000,
+    margin: 9_000,
+    why: "the first in a split table: the module's hash, and the search for a scope",
   },
   recommendedLoggedIn: {
     figure: 290_100,
@@ -83,6 +88,9 @@ export const changeBudgets = {
   sameRoute: change(0, 0, "the store drops an equal object"),
   removedRoute: change(6, 0, "the removal of a virtual host, the budget, and two statuses"),
 };
+
+/** Keys that the tables compute again for a change in a split table, beyond those for a whole one. */
+export const partBudget: Budget = { figure: 2, margin: 2, why: "the part, and its resource" };
 
 const built = (filters: number, why: string): Budget => ({ figure: filters, margin: 0, why });
 const inHost = (filters: number) => built(filters, "once, in the virtual host");

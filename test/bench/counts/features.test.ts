@@ -32,7 +32,7 @@ const features: Readonly<Record<keyof typeof featureBudgets, Feature>> = {
 /** Enough for a table to share the lists of its hosts. */
 const hosts = 100;
 
-/** Adds one more host to a table, and counts the work for it. */
+/** Adds one more host to a whole table, and counts the work for it. */
 function countsOf({ rule, ofGateway = [] }: Feature) {
   const world = createWorld((graph, inputs) => ({
     xds: createXdsTables(graph, createTranslation(graph, { ...inputs, checkExtension }).ir),
@@ -44,7 +44,7 @@ function countsOf({ rule, ofGateway = [] }: Feature) {
     metadata: { ...route.metadata, name },
     spec: { ...Object(route["spec"]), hostnames: [`${name}.test`] },
   });
-  world.apply(joinDocuments(surroundings(80, 8080), ...filters));
+  world.apply(joinDocuments(surroundings(80, 8080, { proxy: { splitRouteTables: { enabled: false } } }), ...filters));
   world.apply(Array.from({ length: hosts }, (_, at) => routeAt(`app${at}`)));
   world.place("team-a/gw");
 
@@ -76,7 +76,7 @@ function countsOf({ rule, ofGateway = [] }: Feature) {
   }
 }
 
-describe("the costs of one more host", function () {
+describe("the costs of one more host in a whole table", function () {
   this.timeout(60_000);
   for (const [name, budgets] of Object.entries(featureBudgets))
     it(`are as recorded for ${name}`, () => {

@@ -1,11 +1,12 @@
-// The instructions of a request in examples/production, with and without a guard on its rule, and with `oidc`.
+// The instructions of a request in examples/production, with and without a guard on its rule, in a split table, and with `oidc`.
 import assert from "node:assert/strict";
 import { Agent } from "node:http";
 import { connect } from "node:tls";
-import { joinDocuments, service } from "../../e2e/support/manifests.ts";
+import { classWith, joinDocuments, service } from "../../e2e/support/manifests.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, send } from "../../support/http-client.ts";
 import { filterRef, manifest } from "../../support/manifest.ts";
+import { splitsTables } from "../../support/split-tables.ts";
 import { gatewayClass, gatewayName, hostOf, type KubernetesObject } from "../cluster/objects.ts";
 import { allOfExample, commonObjects, exampleRoute, ofExample, wildcard, withSpec } from "../production/example.ts";
 import { password } from "../production/requests.ts";
@@ -76,11 +77,25 @@ export async function countRecommended(
     return countInstructions(folder, { port, host, headers }, agent);
   }
   const counts = { recommended: await count(plain, password), recommendedGuarded: await count(guarded, password) };
+  /** Only a part removes this header. */
+  const untilSplit = (isSplit: boolean) =>
+    eventually(
+      { port, host: plain, tls: { ca } },
+      "/headers",
+      ({ status, body }) => status === 200 && body.includes("x-gatewright-part") !== isSplit,
+      { ...asUser, headers: { ...password, "x-gatewright-part": "aa" } },
+    );
   await stopCounting();
+  await gateway.write("class.yaml", classWith({ proxy: { splitRouteTables: { minHosts: 0 } } }));
+  await untilSplit(true);
+  const recommendedSplit = await count(plain, password);
+  await stopCounting();
+  await gateway.write("class.yaml", JSON.stringify(plainClass));
+  await untilSplit(splitsTables);
   await gateway.write("all.yaml", manifests(httpPort, port, backendPort, issuer));
   const target = { port, host: plain, tls: { ca } };
   const logIn = await startLogin(target);
   const session = await logIn();
   await warmUpSession(target, session);
-  return { ...counts, recommendedLoggedIn: await count(plain, session) };
+  return { ...counts, recommendedSplit, recommendedLoggedIn: await count(plain, session) };
 }

@@ -25,6 +25,7 @@ export type RequestKind =
   | "tracedWithParent"
   | "recommended"
   | "recommendedGuarded"
+  | "recommendedSplit"
   | "recommendedLoggedIn";
 
 function manifests(port: number, backendPort: number, issuer: string): string {
