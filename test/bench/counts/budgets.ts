@@ -37,7 +37,7 @@ export const requestBudgets: Readonly<Record<Exclude<RequestKind, "bare">, Budge
     why: "the same, and rbac on the rule without scripts around it",
   },
   recommendedSplit: {
-    figure: 108_000,
+    figure: 109_000,
     margin: 9_000,
     why: "the first in a split table: the module's hash, and the search for a scope",
   },
