@@ -27,22 +27,22 @@ export const requestBudgets: Readonly<Record<Exclude<RequestKind, "bare">, Budge
   traced: { figure: 59_900, margin: 2_000, why: "a span that is not sampled, a UUID and one CEL expression" },
   tracedWithParent: { figure: 85_500, margin: 3_000, why: "the same, and two matches of traceparent" },
   recommended: {
-    figure: 101_600,
+    figure: 97_400,
     margin: 9_000,
     why: "examples/production: TLS, a limit in the chain, basic_auth, a log with its tests for odd text, and no script",
   },
   recommendedGuarded: {
-    figure: 109_800,
+    figure: 105_100,
     margin: 9_000,
     why: "the same, and rbac on the rule without scripts around it",
   },
   recommendedSplit: {
-    figure: 109_000,
+    figure: 104_000,
     margin: 9_000,
     why: "the first in a split table: the module's hash, and the search for a scope",
   },
   recommendedLoggedIn: {
-    figure: 290_100,
+    figure: 285_500,
     margin: 9_000,
     why: "the first, with oidc and one claim's header in place of basic_auth",
   },

@@ -54,6 +54,11 @@ function descriptorsByIpv6Prefix({
   };
 }
 
+/** Without IPv6, a request need not be looked up in the two reserved networks, which costs 2 % of it. */
+const withoutReservedNetworks = ({ rateLimits, descriptors }: LimitDescriptors): LimitDescriptors =>
+  rateLimits && descriptors ? { rateLimits: rateLimits.slice(0, 1), descriptors: descriptors.slice(0, 1) } : {};
+
+/** The configuration for any client, and the one for clients with IPv4. */
 const listenerConfigsOf = memoize(({ config, mode, keys }: LocalLimitParameters): readonly Any[] => {
   const needsScript = config.rateLimits.some(({ actions }) =>
     actions.some((each) => digestNameReadBy(each.actionSpecifier)),
@@ -64,20 +69,16 @@ const listenerConfigsOf = memoize(({ config, mode, keys }: LocalLimitParameters)
   // A limit in the listener has no backstop (a second counter that survives route edits), so it must track at least as
   // many clients as the backstop would.
   const maxDynamicDescriptors = Math.max(config.maxDynamicDescriptors ?? 0, backstopBuckets.perPool);
-  return [
-    packAny(LocalRateLimitSchema, {
-      ...fields,
-      ...descriptorOverrides,
-      ...(keys !== "none" && { maxDynamicDescriptors }),
-    }),
-  ];
+  return [descriptorOverrides, withoutReservedNetworks(descriptorOverrides)].map((overrides) =>
+    packAny(LocalRateLimitSchema, { ...fields, ...overrides, ...(keys !== "none" && { maxDynamicDescriptors }) }),
+  );
 });
 
 /**
  * Returns the limit's config for the listener's filter chain. Undefined unless the filter is an enforced limit that
  * counts all requests together, or by their client's address.
  */
-export function listenerLevelLimitConfig(filter: RequestFilter): Any | undefined {
+export function listenerLevelLimitConfig(filter: RequestFilter, hasOnlyIpv4Clients = false): Any | undefined {
   const limitParameters = localLimitParametersOf(filter);
-  return limitParameters && listenerConfigsOf(limitParameters)[0];
+  return limitParameters && listenerConfigsOf(limitParameters)[hasOnlyIpv4Clients ? 1 : 0];
 }

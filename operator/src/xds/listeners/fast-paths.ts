@@ -1,6 +1,7 @@
 // On the fast path, a listener's first local rate limit runs in the HTTP filter chain and not in each host.
+import { isIPv4 } from "node:net";
 import { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
-import { type Ir, isFastPathTableName, resourceUseKey } from "../../core/ir/index.ts";
+import { type Ir, isFastPathTableName, listenerKey, parseRouteTableKey, resourceUseKey } from "../../core/ir/index.ts";
 import type { Graph, Table } from "../../core/lib/index.ts";
 import { listenerLevelLimitConfig } from "../../filters/index.ts";
 import { chainLimitName, disabledLimitConfig, type FastPath } from "../filters/index.ts";
@@ -22,11 +23,18 @@ export function createFastPaths(graph: Graph, ir: Ir) {
   const uses = graph.index("xds chain limit uses", ir.routeTables, ({ proxy, name }, key) =>
     isFastPathTableName(name) ? [resourceUseKey(proxy, chainLimitName(key))] : [],
   );
+  // A proxy in front of a listener can name a client with any address.
+  const ipv4Listeners = graph.map("xds listeners with only IPv4 clients", {
+    from: ir.listeners,
+    compute: ({ bind, clients }) => isIPv4(bind.address) && !clients?.trustedProxies && !clients?.proxyProtocol,
+  });
   const chainLimits: Table<EncodedResource> = graph.map("xds chain limits", {
     from: uses,
     compute: ([table = ""]) => {
       const filter = ir.chainLimits?.get(table)?.filter;
-      const typedConfig = (filter && listenerLevelLimitConfig(filter)) ?? disabledLimitConfig;
+      const { proxy, port } = parseRouteTableKey(table);
+      const isIpv4 = ipv4Listeners.get(listenerKey(proxy, port));
+      const typedConfig = (filter && listenerLevelLimitConfig(filter, isIpv4)) ?? disabledLimitConfig;
       return encodeResource(TypedExtensionConfigSchema, { name: chainLimitName(table), typedConfig });
     },
     equal: (left, right) => left.version === right.version,
