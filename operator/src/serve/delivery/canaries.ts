@@ -3,7 +3,7 @@
 //
 // A build can pass its test load and still fail under traffic. The shared xDS configuration names the new revision, and
 // responses to the other Envoys are rewritten to name the previous one. A second configuration would double statuses
-// and NACKs, and pausing all updates would delay other guards (fail-closed filters). A replaced pod does not restart
+// and NACKs, and pausing all updates would delay other guards. A replaced pod does not restart
 // the wait, so nobody can hold an update back. The wait of 45 s lets Envoy's watchdog end a hung Envoy. A new guard has
 // no previous revision, so it goes to all Envoys at once. If the guard is a network filter, the other Envoys drain
 // twice.

@@ -1,5 +1,5 @@
 // Delays and retries xDS resources on one stream, for TrafficExtensions with dynamic modules. A stage is the ECDS
-// resource with such extensions, and a guard is an extension that authenticates or refuses traffic.
+// resource with such extensions.
 import { withoutBuildSuffix } from "../../core/ir/index.ts";
 import { backoffDelay } from "../../core/lib/index.ts";
 import { pendingModuleHashes, type ResourceType, type XdsResource } from "../../core/envoy-facts/index.ts";

@@ -1,5 +1,5 @@
-// Remembers the last valid settings of GatewayClasses, XMeshes and Gateways, certificates, and access-control objects
-// (guards), for when the cluster loses or breaks them: operator/src/operator/README.md
+// Remembers the last valid settings of GatewayClasses, XMeshes and Gateways, certificates, and guards, for when
+// the cluster loses or breaks them: operator/src/operator/README.md
 import {
   lastKnownGood,
   type LastKnownGood,

@@ -1,5 +1,5 @@
 // Implements `except` of HTTPFilters, which lets matching requests skip a filter. Envoy's matchers decide once, before
-// the filter runs, and set a skip flag in filter state. A request that has skipped a guard (an auth filter) is refused
+// the filter runs, and set a skip flag in filter state. A request that has skipped a guard is refused
 // if a later filter rewrites it so that the exception no longer applies. A step is a group of Envoy filters:
 // operator/src/access/README.md
 import { exceptionHeaderTests } from "../../access/index.ts";

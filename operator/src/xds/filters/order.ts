@@ -1,4 +1,4 @@
-// Defines the order of Envoy's `http_filters`. A stage runs TrafficExtensions, and a guard is an auth filter.
+// Defines the order of Envoy's `http_filters`. A stage runs TrafficExtensions.
 import { RouterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/router/v3/router_pb";
 import { packAny } from "../../core/proto/index.ts";
 import { buildAttemptLogs } from "../observability/access-log.ts";

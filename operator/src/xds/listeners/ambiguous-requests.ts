@@ -1,5 +1,5 @@
 // These HTTP filters return 400 for `..%2F` in paths and for lower-case methods, which a backend may read differently
-// than the guards (authorization filters) do. They cost CPU, so only Gateways whose settings admit these get them.
+// than the guards do. They cost CPU, so only Gateways whose settings admit these get them.
 //
 // A guarded host refuses all methods with lower-case letters. Making each filter case-insensitive instead would not
 // cover scripts, external servers and regexes.

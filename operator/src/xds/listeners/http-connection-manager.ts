@@ -1,5 +1,5 @@
 // Builds Envoy's HttpConnectionManager. Its options apply to all teams of a listener, so one is on only if it weakens
-// no guard (auth filter) and breaks no request. These stay off:
+// no guard and breaks no request. These stay off:
 // - Upgrades by CONNECT, or to HTTP or TLS: the requests in the tunnel would pass no guard.
 // - `allow_connect` (WebSockets over HTTP/2): Envoy sends the backend no `Sec-WebSocket-Key`, and a client takes a
 //   plain 200 for a handshake. Browsers use HTTP/1.1 instead.

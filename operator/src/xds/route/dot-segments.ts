@@ -3,7 +3,7 @@
 // route instead.
 //
 // A host needs no check if all its rules forward every path unchanged and without filters: a client could ask for the
-// resolved path anyway. Having no guard (auth filter) is not enough, since a rule for `/public` alone is meant to hide
+// resolved path anyway. Having no guard is not enough, since a rule for `/public` alone is meant to hide
 // the rest. The route costs 0.2 %, but Envoy compiles its regex for each host at each edit, so only hosts with filters
 // get it. It arrives in one resource with their guards. The filter is on by default, and stays on under filters and
 // extensions of the listener, which can move a request that has matched no route.

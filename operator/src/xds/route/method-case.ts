@@ -1,4 +1,4 @@
-// Returns 400 for lower-case methods. Over HTTP/2 and HTTP/3, Envoy accepts any method. A guard (auth filter) for
+// Returns 400 for lower-case methods. Over HTTP/2 and HTTP/3, Envoy accepts any method. A guard for
 // `POST` lets `post` through, but Django and Flask read it as `POST`. We cannot tell whether a script or server decides
 // by the method, so each host with a guard refuses such methods, as Envoy does over HTTP/1.1.
 import { filtersOfRoute, type RequestFilter, type Route, type VirtualHost } from "../../core/ir/index.ts";
