@@ -369,66 +369,22 @@ the last spec with except:
       tokens_per_fill: 4294967295
     filter_enabled.default_value.numerator: 100
     filter_enforced.default_value.numerator: 100
-    descriptors:
-      - entries:
-          - key: remote_address
-            value: any
-          - key: masked_remote_address
-        token_bucket:
-          max_tokens: 150
-          tokens_per_fill: 100
-          fill_interval: 60s
-      - entries:
-          - key: remote_address
-            value: any
-          - key: masked_remote_address
-            value: ::/56
-        token_bucket:
-          max_tokens: 4294967295
-          tokens_per_fill: 4294967295
-          fill_interval: 1s
-      - entries:
-          - key: remote_address
-            value: any
-          - key: masked_remote_address
-            value: ::/56
-          - key: remote_address
-        token_bucket:
-          max_tokens: 150
-          tokens_per_fill: 100
-          fill_interval: 60s
-      - entries:
-          - key: remote_address
-            value: any
-          - key: masked_remote_address
-            value: 64:ff9b::/56
-        token_bucket:
-          max_tokens: 4294967295
-          tokens_per_fill: 4294967295
-          fill_interval: 1s
-      - entries:
-          - key: remote_address
-            value: any
-          - key: masked_remote_address
-            value: 64:ff9b::/56
-          - key: remote_address
-        token_bucket:
-          max_tokens: 150
-          tokens_per_fill: 100
-          fill_interval: 60s
+    descriptors.0:
+      entries:
+        - key: remote_address
+          value: any
+        - key: masked_remote_address
+      token_bucket:
+        max_tokens: 150
+        tokens_per_fill: 100
+        fill_interval: 60s
     always_consume_default_token_bucket: false
-    rate_limits:
-      - actions:
-          - (as in localRateLimit, 1484c56c)
-          - masked_remote_address:
-              v4_prefix_mask_len: 32
-              v6_prefix_mask_len: 56
-      - actions:
-          - (as in localRateLimit, 1484c56c)
-          - masked_remote_address:
-              v4_prefix_mask_len: 32
-              v6_prefix_mask_len: 56
-          - remote_address: {}
+    rate_limits.0:
+      actions:
+        - (as in localRateLimit, 1484c56c)
+        - masked_remote_address:
+            v4_prefix_mask_len: 32
+            v6_prefix_mask_len: 56
     max_dynamic_descriptors: 100000
     enable_retry_after_header: true
   route shop/web|80+fast+host.typed_per_filter_config.gatewright.limit/shop/filter for Gateway shop/web: (as in localRateLimit, 8e9d850c)
