@@ -91,9 +91,9 @@ describe("the Markdown of the repository", () => {
   });
 
   it("has the pages and headings that code, messages and comments name", () => {
-    const pattern = String.raw`(^|[^a-z/]|\.\./)docs/[A-Za-z0-9/_-]+\.md(#[a-z0-9-]+)?`;
+    const pattern = String.raw`(^|[^a-z/]|\.\./)(docs|operator/src)/[A-Za-z0-9/_-]+\.md(#[a-z0-9-]+)?`;
     const broken = git("grep", "--untracked", "-IonE", pattern, "--", ":!*.md").filter((mention) => {
-      const [target = "", anchor] = mention.slice(mention.lastIndexOf("docs/")).split("#");
+      const [target = "", anchor] = (/(?:docs|operator\/src)\/[^:]*$/.exec(mention)?.[0] ?? "").split("#");
       return isBroken(target, anchor);
     });
     assert.deepEqual(broken, []);

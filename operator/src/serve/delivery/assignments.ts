@@ -91,7 +91,7 @@ export class Assignments {
   #slots = new Map<string, AssignmentSlot>();
   /**
    * The slots of extensions that were deleted, or have moved to other Gateways. They are kept for `switchGraceMs`,
-   * because Envoys still run such an extension for a moment: docs/adr/0020-extensions-run-in-fixed-stages.md#edits
+   * because Envoys still run such an extension for a moment: operator/src/gatewayapi/extensions/stages.md#edits
    */
   readonly #drainingSlots = new Set<AssignmentSlot>();
   #assignmentsByProxy = new Map<string, Map<string, Assignment>>();

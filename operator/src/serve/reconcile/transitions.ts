@@ -1,6 +1,6 @@
 // Keeps old TrafficExtensions running until the Envoys have ACKed all of an edit (a transition). Envoy gets ECDS
 // resources (stages), routes and listeners one by one, so a request could otherwise miss both the old and the new
-// authentication or other guard: docs/adr/0020-extensions-run-in-fixed-stages.md#edits
+// authentication or other guard: operator/src/gatewayapi/extensions/stages.md#edits
 import {
   type ConfigurationKey,
   extensionName,

@@ -2,7 +2,7 @@
 // all requests, and a matcher skips them.
 //
 // A composite filter would create them only on demand. But Envoy 1.40 crashes if a request reaches one whose stage has
-// been updated since the request began: docs/adr/0020-extensions-run-in-fixed-stages.md
+// been updated since the request began: operator/src/gatewayapi/extensions/stages.md
 import { SkipFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/common/matcher/action/v3/skip_action_pb";
 import { packAny } from "../../core/proto/index.ts";
 import {

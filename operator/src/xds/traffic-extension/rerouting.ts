@@ -1,7 +1,7 @@
 // Keeps TrafficExtensions from bypassing auth filters. An extension can make Envoy select another host or rule, whose
 // filters have not run. So the stages (the three positions of extensions in the chain) record where a request was, and
 // the last one denies it if it has moved to a place with filters. The check reads the route's metadata, because a
-// stage's own filters cannot rely on per-route configuration. docs/adr/0020-extensions-run-in-fixed-stages.md
+// stage's own filters cannot rely on per-route configuration. operator/src/gatewayapi/extensions/stages.md
 import { RBACSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import { filtersOfRoute, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import {
