@@ -21,6 +21,7 @@ describe("the work for an app", () => {
   before(async () => {
     const args = [
       "--conditions=source",
+      `--import=${import.meta.resolve("../../support/resolve-once.ts")}`,
       path.join(import.meta.dirname, "app-calls.ts"),
       `${teams}`,
       `${factor * teams}`,
