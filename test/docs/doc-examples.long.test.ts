@@ -1,7 +1,7 @@
 // Each public class of the constructs, and each public function of the middleware, has an example that compiles.
-// Generated constructs are left out: their comments come from the API types.
+// Those of generated constructs come from codegen/src/api/construct-examples.ts.
 import assert from "node:assert/strict";
-import { symlinkSync, writeFileSync } from "node:fs";
+import { globSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { compilerErrors } from "../codegen/support/generated.ts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
@@ -9,6 +9,8 @@ import { type Block, blocksOf } from "./examples.ts";
 import { filesOf, read } from "./repository.ts";
 
 const root = path.resolve(import.meta.dirname, "../..");
+
+const generatedFiles = globSync("constructs/src/generated/**/*.ts", { cwd: root });
 
 /** The names that the examples of constructs take for granted. */
 const givens = `import * as constructs from "@gatewright/constructs";
@@ -21,7 +23,7 @@ declare global {
 const isFunction = (value: unknown): boolean => typeof value === "function";
 const isClass = (value: unknown): boolean => typeof value === "function" && /^class\b/.test(String(value));
 
-/** The exports of a package's public entry points that need an example. */
+/** The handwritten exports of a package's public entry points that need an example. */
 async function publicNames(name: string, needsExample: (value: unknown) => boolean): Promise<readonly string[]> {
   const load = (file: string): Promise<Record<string, unknown>> => import(path.join(root, name, file));
   const generated = name === "constructs" ? Object.values(await load("src/generated/index.ts")) : [];
@@ -60,7 +62,7 @@ describe("the examples in doc comments", () => {
   let folder: string;
   before(async () => {
     folder = temporaryFolder("doc-examples");
-    for (const file of filesOf("constructs/src/*.ts", "middleware/src/*.ts", ":!*.test.ts"))
+    for (const file of [...filesOf("constructs/src/*.ts", "middleware/src/*.ts", ":!*.test.ts"), ...generatedFiles])
       examples.push(...(await examplesOf(file, folder)));
   });
 
@@ -68,11 +70,19 @@ describe("the examples in doc comments", () => {
     it(`cover the public exports of ${name}`, async () => {
       const names = await publicNames(name, needsExample);
       assert.notEqual(names.length, 0);
-      const covered = new Set(examples.filter(({ file }) => file.startsWith(`${name}/`)).map(({ owner }) => owner));
+      const own = examples.filter(({ file }) => file.startsWith(`${name}/`) && !generatedFiles.includes(file));
+      const covered = new Set(own.map(({ owner }) => owner));
       const missing = names.filter((each) => !covered.has(each));
       assert.deepEqual(missing, [], `add @example, and a \`\`\`ts block on the next line, to: ${missing.join(", ")}`);
     });
   }
+
+  it("cover the generated constructs", () => {
+    const classes = generatedFiles.filter((file) => /^export class /m.test(read(file)));
+    assert.notEqual(classes.length, 0);
+    const missing = classes.filter((each) => !examples.some(({ file, owner }) => file === each && owner !== undefined));
+    assert.deepEqual(missing, [], `add examples to codegen/src/api/construct-examples.ts for: ${missing.join(", ")}`);
+  });
 
   it("compile", () => {
     const save = (name: string, text: string) => writeFileSync(path.join(folder, name), text);

@@ -1,5 +1,6 @@
 // Generates a cdk8s construct class for each Kubernetes kind, for `constructs/src/generated`.
 import { type ClassDeclarationStructure, StructureKind } from "ts-morph";
+import type { ConstructExamples } from "./construct-examples.ts";
 import { emitInputs } from "./emit-inputs.ts";
 import type { ApiKind, ApiModel } from "./model.ts";
 import {
@@ -14,12 +15,17 @@ import {
 import { docsOf, literal } from "./text.ts";
 
 /** The files by name. `sourcesPath` is the relative path to the hand-written sources. */
-export const emitConstructs = (model: ApiModel, sourcesPath = ".."): ReadonlyMap<string, string> => {
+export const emitConstructs = (
+  model: ApiModel,
+  sourcesPath = "..",
+  examples: ConstructExamples = {},
+): ReadonlyMap<string, string> => {
   const docs = new Map(model.modules.flatMap(({ types }) => types.map(({ name, doc }) => [name, doc])));
   const inputs = emitInputs(model, sourcesPath);
   const files = new Map(inputs.files);
   for (const kind of model.kinds) {
-    const statements = emitConstruct(kind, docs.get(kind.kind) ?? "", sourcesPath, inputs.has(kind.module, kind.kind));
+    const comment = { doc: docs.get(kind.kind) ?? "", example: examples[kind.kind] };
+    const statements = emitConstruct(kind, comment, sourcesPath, inputs.has(kind.module, kind.kind));
     files.set(`${fileName(kind.kind)}.ts`, printSource(statements));
   }
   const exports = model.kinds
@@ -45,7 +51,7 @@ const fileName = (kind: string): string =>
 
 const emitConstruct = (
   { kind, group, version, module }: ApiKind,
-  doc: string,
+  comment: Pick<ConstructCode, "doc" | "example">,
   sourcesPath: string,
   hasInput: boolean,
 ): readonly SourceStatement[] => [
@@ -57,7 +63,7 @@ const emitConstruct = (
   { ...constant("identity", emitIdentity(group === "" ? version : `${group}/${version}`, kind)), isExported: false },
   ...emitConstructClass({
     kind,
-    doc,
+    ...comment,
     manifest: "Manifest",
     identity: "identity",
     statics: { apiVersion: "identity.apiVersion", kind: "identity.kind" },
@@ -76,6 +82,8 @@ export const emitIdentity = (apiVersion: string, kind: string): string =>
 type ConstructCode = {
   readonly kind: string;
   readonly doc: string;
+  /** Code of our own, which is not escaped as `doc` is. */
+  readonly example?: string | undefined;
   /** The interface of the kind's objects. */
   readonly manifest: string;
   /** The name of the value with apiVersion and kind. */
@@ -96,7 +104,7 @@ export const localClassName = (kind: string): string => className(kind).replace(
 
 /** The type of a construct's props, and its class. */
 export function emitConstructClass(code: ConstructCode): readonly SourceStatement[] {
-  const { kind, doc, manifest, identity, statics, merged, baseArguments = [], input, base = "" } = code;
+  const { kind, doc, example, manifest, identity, statics, merged, baseArguments = [], input, base = "" } = code;
   const name = className(kind);
   const props = { name: "props", type: `${name}Props` };
   const constructorProps = input === undefined ? props : { ...props, type: `${name}Input` };
@@ -104,7 +112,8 @@ export function emitConstructClass(code: ConstructCode): readonly SourceStatemen
     kind: StructureKind.Class,
     isExported: localClassName(kind) === name,
     name: localClassName(kind),
-    docs: docsOf(doc),
+    docs:
+      example === undefined ? docsOf(doc) : [[...docsOf(doc), `@example\n\`\`\`ts\n${example}\n\`\`\``].join("\n\n")],
     extends: `${base}KubernetesObject<${[constructorProps.type, ...baseArguments].join(", ")}>`,
     properties: Object.entries(statics).map(([member, initializer]) => ({
       isStatic: true,

@@ -1,5 +1,6 @@
 // Collects the files that `npm run generate` writes from the Go API types: TypeScript types, CRDs and constructs.
 import { describeFields } from "./describe-fields.ts";
+import { constructExamples, overlayExamples } from "./construct-examples.ts";
 import { emitConstructs } from "./emit-constructs.ts";
 import { emitCrd, withImportableProperties } from "./emit-crds.ts";
 import { emitFeatures } from "./emit-features.ts";
@@ -66,8 +67,8 @@ const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> => Object.f
 /** All files of `constructs/src/generated` by path. Those of the overlay are in the folder `name`. */
 export const emitConstructsOf = (model: ApiModel, overlay: ApiModel, name: string): ReadonlyMap<string, string> =>
   new Map([
-    ...emitConstructs(model),
+    ...emitConstructs(model, "..", constructExamples),
     ["shapes.ts", printSource(emitShapes(model))],
     ["filter-forms.ts", printSource(emitFilterForms(model))],
-    ...[...emitConstructs(overlay, "../..")].map(([file, text]) => [`${name}/${file}`, text] as const),
+    ...[...emitConstructs(overlay, "../..", overlayExamples)].map(([file, text]) => [`${name}/${file}`, text] as const),
   ]);
