@@ -1,5 +1,5 @@
 // Puts a list of HTTPFilters into each place that can have one, and says in which order they run there.
-import type { RequestFilter, Route, VirtualHost } from "../../operator/src/core/ir/index.ts";
+import { filtersInOrder, type RequestFilter, type Route, type VirtualHost } from "../../operator/src/core/ir/index.ts";
 import { createGraph } from "../../operator/src/core/lib/index.ts";
 import { traitsOf } from "../../operator/src/filters/index.ts";
 import { withEarlyAuthentication } from "../../operator/src/gatewayapi/extensions/authentication.ts";
@@ -89,8 +89,7 @@ export function filterPlaces(kinds: ReadonlyMap<string, FilterView>): Readonly<R
 /** The filters that a request passes on a route. CORS, and filters that run early, have entries at the chain's start. */
 function passedOn({ action, filters = [] }: Route): readonly string[] | undefined {
   if (action.kind !== "forward") return undefined;
-  const { first = [], last = [] } = action.backends[0]?.filters ?? {};
-  const all = [...first, ...filters, ...last];
+  const all = filtersInOrder({ ...action.backends[0]?.filters, rule: filters });
   const cors = all.filter((each) => traitsOf(each).isCors);
   return namesOf([...cors, ...all.filter(({ isEarly }) => isEarly), ...all]);
 }

@@ -19,7 +19,7 @@ export { headerMutation } from "./header-mutation/index.ts";
 export { copiesCertificateNames, withOnlyVerifiedNames } from "./header-mutation/unverified.ts";
 export { issuerRefusal, publicIssuerRefusalAfter, type RefusedIssuers } from "./jwt-authn/issuer-refusal.ts";
 export * from "./kit/index.ts";
-export { externalAuth, lua, oidc, respond, sessionPersistence } from "./list.ts";
+export { backendCredential, externalAuth, lua, oidc, respond, sessionPersistence } from "./list.ts";
 export * from "./lookup.ts";
 export * from "./routing.ts";
 export { limitsOfNamespace, scriptLimitsIn } from "./lua/limits.ts";

@@ -1,7 +1,7 @@
 // The registry of HTTP filters: it finds a filter's definition by name, and answers questions about it for other code.
 import { fromBinary } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
-import type { ExtensionConfig, RequestFilter, VirtualHost } from "../core/ir/index.ts";
+import type { ExtensionConfig, Origin, RequestFilter, VirtualHost } from "../core/ir/index.ts";
 import { compareText, deepEqual, memoize, sumOf } from "../core/lib/index.ts";
 import { type DatabaseKind, isFramingHeader } from "../core/envoy-facts/index.ts";
 import type { FilterReplay } from "../core/replay/index.ts";
@@ -156,6 +156,9 @@ export const databasesOf = (filter: RequestFilter): readonly DatabaseKind[] =>
 
 export const rateOf = (filter: RequestFilter): Rate | undefined =>
   hasDecodableConfig(filter) ? definitionsByName.get(filter.filter)?.rateOf?.(filter.config) : undefined;
+
+export const withheldBy = ({ filter, config }: RequestFilter): Origin | undefined =>
+  definitionsByName.get(filter)?.withheldBy?.(config);
 
 export const isRegisteredFilter = (name: string): boolean => definitionsByName.has(name);
 

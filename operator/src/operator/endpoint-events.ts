@@ -1,6 +1,6 @@
 // Emits Kubernetes events on routes whose backends have no ready endpoints, and again when they recover.
 import type { EventRecorder } from "../cluster/writer/index.ts";
-import { failoverMemberClusters, type Ir } from "../core/ir/index.ts";
+import { failoverMemberClusters, filtersOfBackend, type Ir } from "../core/ir/index.ts";
 import type { Clock } from "../core/lib/index.ts";
 import { backendOfCluster, formatList, parseRouteKey, type RulesView, type Translation } from "../gatewayapi/index.ts";
 import type { Reconciler } from "../serve/reconcile/index.ts";
@@ -156,7 +156,7 @@ function foreignServersOf({ rules }: RulesView, namespace: string): ReadonlySet<
     .flatMap(({ routes }) => routes)
     .flatMap(({ route: { action } }) => (action.kind === "forward" ? action.backends : []));
   const servers = backends
-    .flatMap(({ filters }) => (filters ? [...filters.first, ...filters.last] : []))
+    .flatMap(({ filters }) => filtersOfBackend(filters))
     .flatMap(({ origin, servers: called = [] }) => (origin?.namespace === namespace ? [] : called));
   return new Set(servers.map(({ cluster }) => cluster)).difference(new Set(backends.map(({ cluster }) => cluster)));
 }

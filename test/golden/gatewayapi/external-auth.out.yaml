@@ -150,7 +150,7 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
               filters:
-                first:
+                serviceChecks:
                   - filter: identityRemoval
                     config:
                       - remote-email
@@ -167,7 +167,8 @@ virtualHosts:
                       - x-user-email
                       - x-user-id
                       - x-webauth-user
-                last: []
+                backendRef: []
+                serviceChanges: []
           mirrors: []
         filters:
           - filter: externalAuth
@@ -215,11 +216,12 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
               filters:
-                first:
+                serviceChecks:
                   - filter: identityRemoval
                     config:
                       - x-user
-                last: []
+                backendRef: []
+                serviceChanges: []
           mirrors: []
         filters:
           - filter: externalAuth

@@ -158,8 +158,8 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
               filters:
-                first: []
-                last:
+                serviceChecks: []
+                backendRef:
                   - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
@@ -168,6 +168,7 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: stamp
+                serviceChanges:
                   - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
@@ -176,12 +177,12 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: for-services
-                    isOfService: true
             - cluster: team-a/app|80
               weight: 1
               filters:
-                first: []
-                last:
+                serviceChecks: []
+                backendRef: []
+                serviceChanges:
                   - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
@@ -190,7 +191,6 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: for-services
-                    isOfService: true
           mirrors: []
       - name: team-a/bad/6/0
         origin:
@@ -231,8 +231,9 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
               filters:
-                first: []
-                last:
+                serviceChecks: []
+                backendRef: []
+                serviceChanges:
                   - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
@@ -241,7 +242,6 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: for-services
-                    isOfService: true
           mirrors: []
       - name: team-a/bad/5/0
         origin:
@@ -312,8 +312,9 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
               filters:
-                first: []
-                last:
+                serviceChecks: []
+                backendRef: []
+                serviceChanges:
                   - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
@@ -322,7 +323,6 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: for-services
-                    isOfService: true
           mirrors: []
       - name: team-a/good/0/0
         origin:
@@ -342,8 +342,9 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
               filters:
-                first: []
-                last:
+                serviceChecks: []
+                backendRef: []
+                serviceChanges:
                   - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
@@ -352,7 +353,6 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: for-services
-                    isOfService: true
           mirrors: []
         filters:
           - filter: envoy.filters.http.header_mutation

@@ -778,19 +778,20 @@ virtualHosts:
             - cluster: infra/asker|80
               weight: 1
               filters:
-                first:
+                serviceChecks:
                   - filter: keptHeaders
                     config:
                       place: route
                       names:
                         - x-user
-                last:
+                backendRef:
                   - filter: keptHeaders
                     config:
                       place: route
                       names:
                         - x-user
                       restores: true
+                serviceChanges: []
           mirrors: []
         filters:
           - filter: envoy.filters.http.header_mutation

@@ -124,8 +124,9 @@ virtualHosts:
             - cluster: shop/cart|7070|h2c
               weight: 1
               filters:
-                first: []
-                last:
+                serviceChecks: []
+                backendRef: []
+                serviceChanges:
                   - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
@@ -134,7 +135,6 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: shop
                       name: mark
-                    isOfService: true
           mirrors: []
   nodes|80|shop/cart/*:
     proxy: nodes
@@ -159,8 +159,9 @@ virtualHosts:
             - cluster: shop/cart|80
               weight: 1
               filters:
-                first: []
-                last:
+                serviceChecks: []
+                backendRef: []
+                serviceChanges:
                   - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
@@ -169,7 +170,6 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: shop
                       name: mark
-                    isOfService: true
           mirrors: []
   nodes|81|shop/cart/*:
     proxy: nodes
@@ -194,8 +194,9 @@ virtualHosts:
             - cluster: shop/outside|81
               weight: 1
               filters:
-                first: []
-                last:
+                serviceChecks: []
+                backendRef: []
+                serviceChanges:
                   - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
@@ -204,7 +205,6 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: shop
                       name: mark
-                    isOfService: true
           mirrors: []
 virtualHostsOf:
   nodes|7070|shop/cart:

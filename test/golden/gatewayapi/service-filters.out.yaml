@@ -90,7 +90,7 @@ virtualHosts:
             - cluster: team-a/plain|80
               weight: 1
               filters:
-                first:
+                serviceChecks:
                   - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
@@ -99,7 +99,8 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: younger
-                last: []
+                backendRef: []
+                serviceChanges: []
           mirrors: []
           failing:
             weight: 1
@@ -130,7 +131,7 @@ virtualHosts:
             - cluster: team-a/plain|80
               weight: 1
               filters:
-                first:
+                serviceChecks:
                   - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
@@ -139,7 +140,8 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: younger
-                last: []
+                backendRef: []
+                serviceChanges: []
           mirrors: []
       - name: team-a/web/1/0
         origin:
@@ -159,7 +161,7 @@ virtualHosts:
             - cluster: team-a/app|81
               weight: 1
               filters:
-                first:
+                serviceChecks:
                   - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
@@ -184,7 +186,8 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: admins
-                last:
+                backendRef: []
+                serviceChanges:
                   - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
@@ -193,7 +196,6 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: stamp
-                    isOfService: true
           mirrors: []
       - name: team-a/web/0/0
         origin:
@@ -213,7 +215,7 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
               filters:
-                first:
+                serviceChecks:
                   - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
@@ -230,7 +232,8 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: tenant
-                last:
+                backendRef: []
+                serviceChanges:
                   - filter: envoy.filters.http.header_mutation
                     config:
                       typeUrl: envoy.filters.http.header_mutation
@@ -239,11 +242,10 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: stamp
-                    isOfService: true
             - cluster: team-a/plain|80
               weight: 1
               filters:
-                first:
+                serviceChecks:
                   - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
@@ -252,7 +254,8 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: younger
-                last: []
+                backendRef: []
+                serviceChanges: []
           mirrors: []
   team-a/gw|80/grpc.example.com:
     proxy: team-a/gw
@@ -307,7 +310,7 @@ virtualHosts:
             - cluster: team-a/plain|80
               weight: 1
               filters:
-                first:
+                serviceChecks:
                   - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
@@ -316,7 +319,8 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: younger
-                last: []
+                backendRef: []
+                serviceChanges: []
           mirrors: []
           failing:
             weight: 1
@@ -347,7 +351,7 @@ virtualHosts:
             - cluster: team-a/plain|80
               weight: 1
               filters:
-                first:
+                serviceChecks:
                   - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
@@ -356,7 +360,8 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: younger
-                last: []
+                backendRef: []
+                serviceChanges: []
           mirrors: []
       - name: team-a/web/1/0
         origin:
@@ -402,7 +407,7 @@ virtualHosts:
             - cluster: team-a/app|80
               weight: 1
               filters:
-                first:
+                serviceChecks:
                   - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
@@ -419,11 +424,12 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: tenant
-                last: []
+                backendRef: []
+                serviceChanges: []
             - cluster: team-a/plain|80
               weight: 1
               filters:
-                first:
+                serviceChecks:
                   - filter: envoy.filters.http.csrf
                     config:
                       typeUrl: envoy.filters.http.csrf
@@ -432,7 +438,8 @@ virtualHosts:
                       kind: HTTPFilter
                       namespace: team-a
                       name: younger
-                last: []
+                backendRef: []
+                serviceChanges: []
           mirrors: []
 virtualHostsOf:
   team-a/gw|80:

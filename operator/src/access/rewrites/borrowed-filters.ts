@@ -88,7 +88,7 @@ export function copyGuards(guards: readonly Guard[], rewriting: Route, guarded: 
     if (guard.filter === undefined) return undefined;
     // No script gets the responses of another namespace's rule.
     if (isFilterOf(lua, guard.filter) && guarded.origin.namespace !== rewriting.origin.namespace) return [];
-    const { except: _except, exceptOnHost: _onHost, isEarly: _early, isOfService: _service, ...filter } = guard.filter;
+    const { except: _except, exceptOnHost: _onHost, isEarly: _early, ...filter } = guard.filter;
     // The requests for excepted paths have routes of their own.
     const except = guard.except.flatMap(({ path, isByRoute: _isByRoute, ...entry }) => (path ? [] : entry));
     const copy = { ...filter, ...(except.length > 0 && { except }) };

@@ -65,7 +65,7 @@ export function resultCheckOf(rewriting: HostRule, bypass: RewriteBypass, rules:
   const isOpen = (guard: Guard) => admitsAnonymousClients(guard, guarded.route);
   const policyOf = (guard: Guard): FilterList => {
     if (guard.filter === undefined || !isRbacGuard(guard) || metadataReadBy(guard.filter).length > 0) return [];
-    const { isOfService: _service, isTargeting: _targeting, exceptOnHost: _onHost, except, ...filter } = guard.filter;
+    const { isTargeting: _targeting, exceptOnHost: _onHost, except, ...filter } = guard.filter;
     return except ? [] : [filter];
   };
   // A policy would also judge the paths that only begin like those of a regex.

@@ -14,18 +14,11 @@ type HostFilterList = Pick<VirtualHost, "filters">;
  * The lists of filters that a request passes before it reaches one backend, by their owners. Each list is in its
  * running order.
  */
-export type FilterPath = {
+export type FilterPath = BackendFilters & {
   /** The filters of the Gateway, the ListenerSet and the listener. */
   readonly listener: FilterList;
-  /** The Service's filters that check requests. They run before the rule's, so the rule cannot change their input. */
-  readonly serviceChecks: FilterList;
   readonly rule: FilterList;
-  readonly backendRef: FilterList;
-  /** The Service's filters that change messages. They run last, so no route can undo their changes. */
-  readonly serviceChanges: FilterList;
 };
-
-export type BackendLists = Omit<FilterPath, "listener" | "rule">;
 
 /** The owners of the lists, in the sequence in which a request passes them. */
 export const listOwners = ["listener", "serviceChecks", "rule", "backendRef", "serviceChanges"] as const;
@@ -52,33 +45,28 @@ export const routeWithOnlyAction = (
   filters?: FilterList,
 ): Route => ({ name, origin, match, action, ...(filters && { filters }) });
 
-export const filterListsOfBackend = ({ first, last }: BackendFilters = { first: [], last: [] }): BackendLists => ({
-  serviceChecks: first,
-  backendRef: last.filter(({ isOfService }) => !isOfService),
-  serviceChanges: last.filter(({ isOfService }) => isOfService),
-});
+const noBackendFilters: BackendFilters = { serviceChecks: [], backendRef: [], serviceChanges: [] };
+
+export const filterListsOfBackend = (filters = noBackendFilters): BackendFilters => filters;
 
 /** The filters by which a backend's Service checks requests. */
-export const serviceChecksOf = ({ filters }: Pick<WeightedBackend, "filters">): FilterList => filters?.first ?? [];
+export const serviceChecksOf = ({ filters }: Pick<WeightedBackend, "filters">): FilterList =>
+  filters?.serviceChecks ?? [];
 
 /** Replaces some lists of a backend. */
 export function withBackendFilterLists<Backend extends Pick<WeightedBackend, "filters">>(
   backend: Backend,
-  lists: Partial<BackendLists>,
+  lists: Partial<BackendFilters>,
 ): Backend {
   const { serviceChecks, backendRef, serviceChanges } = { ...filterListsOfBackend(backend.filters), ...lists };
-  const serviceFilters = serviceChanges.map(
-    (filter): RequestFilter => (filter.isOfService ? filter : { ...filter, isOfService: true }),
-  );
-  const filters = { first: serviceChecks, last: [...backendRef, ...serviceFilters] };
-  return backend.filters === undefined && filters.first.length + filters.last.length === 0
-    ? backend
-    : { ...backend, filters };
+  if (backend.filters === undefined && serviceChecks.length + backendRef.length + serviceChanges.length === 0)
+    return backend;
+  return { ...backend, filters: { serviceChecks, backendRef, serviceChanges } };
 }
 
 /** The filters of a backendRef and of its Service. */
 export const filtersOfBackend = (filters: BackendFilters | undefined): FilterList =>
-  filters === undefined ? [] : [...filters.first, ...filters.last];
+  filters === undefined ? [] : [...filters.serviceChecks, ...filters.backendRef, ...filters.serviceChanges];
 
 export const routeBackendsOf = ({ action }: Pick<Route, "action">): readonly WeightedBackend[] =>
   action.kind === "forward" ? action.backends : [];
@@ -151,13 +139,14 @@ export function withRuleFilters<R extends object>(rule: R, filters: FilterList):
 export const mapRuleFilters = <R extends RuleFilterList>(rule: R, map: FilterListMap): R =>
   withRuleFilters(rule, map(filtersOfRule(rule)));
 
-/** Maps the filters of a backendRef and of its Service. The result is empty if no filter remains. */
-export function mapBackendFilters(
-  { first, last }: BackendFilters,
-  map: FilterListMap,
-): Pick<WeightedBackend, "filters"> {
-  const filters = { first: map(first), last: map(last) };
-  return filters.first.length + filters.last.length === 0 ? {} : { filters };
+/** Maps the filters of a backendRef and of its Service. */
+export function mapBackendFilters({ filters, ...backend }: WeightedBackend, map: FilterListMap): WeightedBackend {
+  if (filters === undefined) return backend;
+  return withBackendFilterLists<WeightedBackend>(backend, {
+    serviceChecks: map(filters.serviceChecks),
+    backendRef: map(filters.backendRef),
+    serviceChanges: map(filters.serviceChanges),
+  });
 }
 
 export const mapBackends = <R extends Pick<Route, "action">>(
@@ -170,7 +159,4 @@ export const mapBackends = <R extends Pick<Route, "action">>(
 
 /** Maps the filters of a rule and of all its backends. */
 export const mapRouteFilters = (route: Route, map: FilterListMap): Route =>
-  mapBackends(mapRuleFilters(route, map), ({ filters, ...backend }) => ({
-    ...backend,
-    ...(filters && mapBackendFilters(filters, map)),
-  }));
+  mapBackends(mapRuleFilters(route, map), (backend) => mapBackendFilters(backend, map));

@@ -137,7 +137,7 @@ export {
   isSameRule,
 } from "./filter-exception.ts";
 export type { ExtensionConfig } from "./extension-config.ts";
-export type { ChainLimit, Route, RouteExtension, RouteTable, UnlistedHost, VirtualHost } from "./route.ts";
+export type { ChainLimit, Route, RouteTable, UnlistedHost, VirtualHost } from "./route.ts";
 export {
   alwaysRespondsWithError,
   type BackendReceiver,
@@ -169,6 +169,7 @@ export {
   type KeySource,
   maxPausingServiceFilters,
   type RequestFilter,
+  type RouteExtension,
   type SessionPersistence,
   withRuleExceptions,
 } from "./request-filter.ts";
@@ -250,6 +251,7 @@ export {
   serviceChecksOf,
   withBackendFilterLists,
 } from "./filter-path.ts";
+export { distrusting } from "./filter-placement.ts";
 export { concurrencyOf, defaultTargetCPUPercent } from "./proxy-cpu.ts";
 export { applyPatch, mergeKeysByList, type ProxyPatch } from "./proxy-patch.ts";
 export {

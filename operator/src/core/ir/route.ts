@@ -100,6 +100,3 @@ export type Route = {
 
 /** `listedBy` is the other route that lists the hostname, as `kind namespace/name`. */
 export type UnlistedHost = { readonly guard: Origin; readonly hostname: string; readonly listedBy: string };
-
-/** The filter of an HTTPFilter. */
-export type RouteExtension = RequestFilter & { readonly origin: Origin };

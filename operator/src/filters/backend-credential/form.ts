@@ -15,6 +15,8 @@ export type Credential = {
   /** The header's whole value. If `tokens` is set, it is the OAuth client's secret instead. */
   readonly secret: Sensitive;
   readonly tokens?: TokenSource;
+  /** Set on a route for the credential of a failover backend. */
+  readonly isOfStandby?: true;
 };
 
 const reservedParameters = ["grant_type", "client_id", "client_secret", "scope"];

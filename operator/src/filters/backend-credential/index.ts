@@ -111,7 +111,7 @@ export const backendCredential: FilterDefinition<Credential> = {
   form,
   // Removes what the client sent in the credential's header. If the credential is for a failover backend, the header
   // stays, since the primary may need the client's value.
-  build: ({ config, isOfStandby }) => ({ filters: isOfStandby ? [] : [buildRequestHeaderRemoval([config.header])] }),
+  build: ({ config }) => ({ filters: config.isOfStandby ? [] : [buildRequestHeaderRemoval([config.header])] }),
   buildInCluster: (filter) =>
     filter.config.tokens === undefined
       ? buildCredentialInjector(filter)

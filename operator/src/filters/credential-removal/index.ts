@@ -1,4 +1,5 @@
 // Removes a checked password or API key from a request, before it leaves the namespace of the filter that checked it.
+import type { Origin } from "../../core/ir/index.ts";
 import { type FilterReplay, splitPath } from "../../core/replay/index.ts";
 import {
   buildRequestHeaderRemoval,
@@ -21,7 +22,7 @@ const replayParameterRemoval: FilterReplay = (config, request) => {
   return kept.length < pairs.length ? { text: "removes the API key from the query" } : {};
 };
 
-export const credentialRemoval: FilterDefinition<CredentialPlaces> = {
+export const credentialRemoval: FilterDefinition<CredentialPlaces & { readonly withholds: Origin }> = {
   name: "credentialRemoval",
   traits: { isInstant: true },
   build: ({ config: { headers, cookies = [], parameters = [] } }) => {
@@ -34,5 +35,6 @@ export const credentialRemoval: FilterDefinition<CredentialPlaces> = {
       ],
     };
   },
+  withheldBy: ({ withholds }) => withholds,
   replays: { remove_parameters: replayParameterRemoval },
 };

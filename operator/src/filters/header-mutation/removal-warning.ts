@@ -30,7 +30,8 @@ export function warnOfRemoval(
   { lists }: RouteFilterContext,
   { headersOf, traitsOf }: FilterRegistry,
 ): FilterWarning | undefined {
-  if (!filter.isTargeting && !filter.isOfService) return undefined;
+  const isOfService = lists.at(-1)?.includes(filter);
+  if (!filter.isTargeting && !isOfService) return undefined;
   const all = lists.flat();
   const earlier = all.slice(0, all.indexOf(filter));
   for (const [index, authFilter] of earlier.entries()) {

@@ -7,7 +7,7 @@
 import type { JsonObject } from "@bufbuild/protobuf";
 import type { HTTPFilterSpec, MeshConfigSpec } from "@gatewright/crd-types/config/v1";
 import type { TypedExtensionConfigSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/extension_pb";
-import type { FilterServer, RequestFilter, Route, VirtualHost, WeightedBackend } from "../../core/ir/index.ts";
+import type { FilterServer, Origin, RequestFilter, Route, VirtualHost, WeightedBackend } from "../../core/ir/index.ts";
 import type { DatabaseKind } from "../../core/envoy-facts/index.ts";
 import type { Sensitive } from "../../core/lib/index.ts";
 import type { Init } from "../../core/proto/index.ts";
@@ -201,6 +201,8 @@ export type FilterDefinition<Config = unknown, Settings = unknown> = {
   headersOf?(config: Config): HeaderUse;
   /** For an enforced limit: how many requests it allows, if that is known. */
   rateOf?(config: Config): Rate | undefined;
+  /** For a filter that keeps a password or key from other namespaces: the HTTPFilter that checks it. */
+  withheldBy?(config: Config): Origin | undefined;
   /**
    * For an authentication filter: the headers that are removed from a request which skips it, since backends trust
    * them. Default: all that it writes.

@@ -3,7 +3,7 @@
 import { hash } from "node:crypto";
 import { fromBinary } from "@bufbuild/protobuf";
 import { BasicAuthSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/basic_auth/v3/basic_auth_pb";
-import type { ExtensionConfig } from "../../core/ir/index.ts";
+import type { ExtensionConfig, Origin } from "../../core/ir/index.ts";
 import { memoize } from "../../core/lib/index.ts";
 import { type FilterReplay, headerOf } from "../../core/replay/index.ts";
 import { buildScript, type FilterDefinition, luaFiles } from "../kit/index.ts";
@@ -35,7 +35,7 @@ const replayKnownUserRemoval: FilterReplay = (_, request) => {
 };
 
 /** With `users`, only the passwords of those users are removed. */
-export const passwordRemoval: FilterDefinition<{ readonly users?: readonly string[] }> = {
+export const passwordRemoval: FilterDefinition<{ readonly users?: readonly string[]; readonly withholds?: Origin }> = {
   name: "passwordRemoval",
   traits: { isInstant: true },
   build: ({ config: { users } }) => ({
@@ -49,5 +49,6 @@ export const passwordRemoval: FilterDefinition<{ readonly users?: readonly strin
         : buildScript("remove_password", removeAnyPasswordScript),
     ],
   }),
+  withheldBy: ({ withholds }) => withholds,
   replays: { remove_password: replayAnyPasswordRemoval, remove_own_password: replayKnownUserRemoval },
 };

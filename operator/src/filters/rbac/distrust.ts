@@ -55,10 +55,9 @@ export function withoutCertificateTrust(filter: RequestFilter<ExtensionConfig>):
   return config === filter.config ? undefined : { ...filter, config };
 }
 
-export const foreignCaWarning = ({ distrusts }: RequestFilter): FilterWarning | undefined =>
-  distrusts === undefined
-    ? undefined
-    : [
-        "foreign-authority",
-        `this filter accepts no client certificate where a ListenerSet of namespace ${distrusts} configures the CA; configure the CA in the Gateway instead`,
-      ];
+export function foreignCaWarning({ distrusts }: RequestFilter): FilterWarning | undefined {
+  const authority = distrusts?.find((each) => each.kind === "foreign-authority");
+  if (authority === undefined) return undefined;
+  const message = `this filter accepts no client certificate where a ListenerSet of namespace ${authority.namespace} configures the CA; configure the CA in the Gateway instead`;
+  return [authority.kind, message];
+}

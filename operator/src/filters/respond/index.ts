@@ -28,4 +28,4 @@ export const respond: FilterDefinition<{ readonly status: number }> = {
   replays: {},
 };
 
-export const refuseAll: RequestFilter = { filter: respond.name, config: { status: 500 } };
+export const refuseAll: Pick<RequestFilter, "filter" | "config"> = { filter: respond.name, config: { status: 500 } };

@@ -207,16 +207,12 @@ function withServiceTagFilters(route: Route, extensions: readonly HttpExtension[
   return mapBackends(route, (backend) => {
     const tagFilters = extensions
       .filter((each) => runsForBackend(each, backend))
-      .map(
-        ({ origin, ofService, except }) =>
-          ({
-            filter: extensionMark.name,
-            config: ofService,
-            origin,
-            isOfService: true,
-            ...(except && { except }),
-          }) as const,
-      );
+      .map(({ origin, ofService: config, except }) => ({
+        filter: extensionMark.name,
+        config,
+        origin,
+        ...(except && { except }),
+      }));
     return withBackendFilterLists(backend, {
       serviceChanges: [...filterListsOfBackend(backend.filters).serviceChanges, ...tagFilters],
     });

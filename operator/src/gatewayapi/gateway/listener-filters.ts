@@ -12,7 +12,7 @@ import {
   ListenerReasonUnsupportedValue,
   type LocalObjectReference,
 } from "@gatewright/crd-types/gateway/v1";
-import { keyOfOrigin, type RequestFilter } from "../../core/ir/index.ts";
+import { keyOfOrigin, type RequestFilter, type RouteExtension } from "../../core/ir/index.ts";
 import type { Table } from "../../core/lib/index.ts";
 import { objectKey } from "../../core/store/index.ts";
 import { authenticates, decidesWhoMayPass, refuseAll, traitsOf } from "../../filters/index.ts";
@@ -314,7 +314,7 @@ function filterOrProblem(
   target: ResolvedFilterRef,
   counter: string,
   { allowed }: FilterCheckContext,
-): RequestFilter | Problem {
+): RouteExtension | Problem {
   if (target.kind === "setting")
     return { reason: invalidFilterReason, message: `${target.form} is supported on rules, not on listeners` };
   if (traitsOf(target.extension).rewritesPath)

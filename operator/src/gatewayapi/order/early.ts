@@ -25,7 +25,7 @@ export function flagEarlyFilters(filters: readonly RequestFilter[]): readonly Re
     const isPrecedingLimit = filter.countsFailedLogins === true && traitsOf(filter).limit === "local";
     const followsReader = at >= reader && !authenticates(filter);
     const isEarly = at <= last && (isPrecedingLimit || (canShareSlot(filter) && !followsReader));
-    return isEarly ? { ...filter, isEarly } : filter;
+    return isEarly && filter.origin ? { ...filter, isEarly } : filter;
   });
 }
 

@@ -65,7 +65,7 @@ export function orderFilters(lists: FilterLists, { place, order = [], before = [
 
 const flagLimitsBeforeAuth = (filters: FilterList): FilterList =>
   filters.map((filter, index) =>
-    isRateLimit(traitsOf(filter)) && filters.slice(index + 1).some(authenticates)
+    filter.origin && isRateLimit(traitsOf(filter)) && filters.slice(index + 1).some(authenticates)
       ? { ...filter, countsFailedLogins: true }
       : filter,
   );

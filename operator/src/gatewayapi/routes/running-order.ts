@@ -1,8 +1,8 @@
 // Sorts the filters that a route's requests pass into running order. A guard, such as `rbac`, runs a second time if it
 // has checked a header that a later authentication filter sets.
 import {
+  type BackendFilters,
   type FilterList,
-  filterListsOfBackend,
   type FilterPath,
   filtersBefore,
   filtersOfRoute,
@@ -80,7 +80,7 @@ export function withFiltersInRunOrder(
   const repeated = withRepeatedChecks(rule, listener);
   return mapBackends(repeated.length === rule.length ? ordered : withRuleFilters(ordered, repeated), (backend) => {
     if (backend.filters === undefined) return backend;
-    const lists = withInputsOfChecks(filterListsOfBackend(backend.filters));
+    const lists = withInputsOfChecks(backend.filters);
     const beforeRef = filtersBefore({ ...lists, listener, rule: unorderedFilters }, "backendRef");
     const path = {
       listener,
@@ -93,14 +93,8 @@ export function withFiltersInRunOrder(
   });
 }
 
-function asCheck(mutation: RequestFilter): RequestFilter {
-  const { isOfService: _, ...check } = mutation;
-  return check;
-}
-
 /** Moves the mutations of a Service among its checks, if those may rely on a header that they set. */
-function withInputsOfChecks<Lists extends Pick<FilterPath, "serviceChecks" | "serviceChanges">>(lists: Lists): Lists {
-  const { serviceChecks, serviceChanges } = lists;
+function withInputsOfChecks({ serviceChecks, backendRef, serviceChanges }: BackendFilters): BackendFilters {
   const inputs = serviceChanges.filter((mutation) =>
     serviceChecks.some(
       (guard) =>
@@ -108,10 +102,9 @@ function withInputsOfChecks<Lists extends Pick<FilterPath, "serviceChecks" | "se
         (callsAuthServer(guard) && headersSetByMutation(mutation).onlyCopiesCertificate),
     ),
   );
-  if (inputs.length === 0) return lists;
   return {
-    ...lists,
-    serviceChecks: [...serviceChecks, ...inputs.map(asCheck)],
+    serviceChecks: [...serviceChecks, ...inputs],
+    backendRef,
     serviceChanges: serviceChanges.filter((each) => !inputs.includes(each)),
   };
 }
@@ -121,7 +114,7 @@ function withInputsOfChecks<Lists extends Pick<FilterPath, "serviceChecks" | "se
  * filter that sets its header. A Service's guard is the exception: the rule's list serves all backends, so that guard
  * is repeated among the Service's own last filters.
  */
-function withRepeatedGuards(path: FilterPath): Omit<FilterPath, "listener" | "rule"> {
+function withRepeatedGuards(path: FilterPath): BackendFilters {
   const { listener, serviceChecks, rule, backendRef, serviceChanges } = path;
   const isOfService = (guard: RequestFilter) => serviceChecks.includes(guard);
   const ofService = withRepeatedChecks([...rule, ...backendRef], filtersBefore(path, "rule"), isOfService);

@@ -3,11 +3,10 @@ import { createRegexBypassFinder, hostRulesOf } from "../../access/index.ts";
 import { gatewayOf, keyOfOrigin, type Route, type VirtualHost } from "../../core/ir/index.ts";
 import { namespaceOf } from "../../core/kubernetes-facts/index.ts";
 import { parseRouteKey } from "../../gatewayapi/index.ts";
-import { admittedProxiesOn } from "./bypasses/admitted-proxies.ts";
 import { type ClosedBypass, hostsOf, objectOf, waivable } from "./bypasses/closed-bypass.ts";
 import { findRedirectsBeforeLogins } from "./bypasses/https-redirects.ts";
 import { meantDenialsOn } from "./bypasses/meant-denials.ts";
-import { unverifiedNamesOn } from "./bypasses/unverified-names.ts";
+import { findDistrust } from "./bypasses/distrust.ts";
 import { findWithheldIdentities } from "./bypasses/withheld-identities.ts";
 import { secondRunsOn } from "./second-runs.ts";
 import type { Translated } from "./translate.ts";
@@ -65,10 +64,10 @@ export function closedBypassesOf(translated: Translated): readonly ClosedBypass[
     ...hosts.flatMap(bypassesOn),
     ...hosts.flatMap(secondRunsOn),
     ...copies,
-    ...hosts.flatMap(unverifiedNamesOn),
+    ...findDistrust(hosts, "unverified-header"),
     ...hosts.flatMap((host) => meantDenialsOn(host, store)),
     ...findWithheldIdentities(hosts),
-    ...hosts.flatMap(admittedProxiesOn),
+    ...findDistrust(hosts, "proxy-address"),
   ];
   return [...new Map(all.map((each) => [JSON.stringify(each), each])).values()];
 }

@@ -10,6 +10,7 @@ import {
   pickerHeaderFilterName,
   respond,
   skipFlagOfFilter,
+  withheldBy,
 } from "../../filters/index.ts";
 import { buildRequestFilter, shrinkClientTable } from "../../xds/index.ts";
 import { describeServer } from "./backends.ts";
@@ -136,6 +137,7 @@ export function traceFilters(
 
 function effectText(filter: RequestFilter | undefined, text: string | undefined): string | undefined {
   if (filter?.filter === respond.name) return "an invalid filter blocks all requests";
-  if (filter?.withholds === undefined || text === undefined) return text;
-  return `${text}, since HTTPFilter ${keyOfOrigin(filter.withholds)} lacks forwardPassword: true or forwardKey: true`;
+  const withheld = filter && withheldBy(filter);
+  if (withheld === undefined || text === undefined) return text;
+  return `${text}, since HTTPFilter ${keyOfOrigin(withheld)} lacks forwardPassword: true or forwardKey: true`;
 }

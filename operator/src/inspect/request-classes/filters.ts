@@ -14,8 +14,8 @@ import {
   unconditionalEffect,
   withAssumptions,
 } from "../../access/index.ts";
-import { deepEqual } from "../../core/lib/index.ts";
-import { forwardAuth, isFilterOf, shortNameOf, traitsOf } from "../../filters/index.ts";
+import { deepEqual, fieldsOf } from "../../core/lib/index.ts";
+import { forwardAuth, shortNameOf, traitsOf, withheldBy } from "../../filters/index.ts";
 import { originToRef } from "../explain/index.ts";
 import type { ObjectFieldRef } from "../overview/index.ts";
 import { type ComparedBackend, toComparedBackend } from "./backends.ts";
@@ -62,13 +62,18 @@ export function describeFilter(
 
 /** The members of a filter that say where it comes from, or that are compared in another form. */
 const ignoredMembers = Object.fromEntries(
-  "origin author withholds guardsRedirects causes counter isOfService isTargeting isRepeated secondRun hasSecrets servers config except exceptOnHost"
+  "origin author guardsRedirects causes counter isTargeting isRepeated secondRun hasSecrets servers config except exceptOnHost"
     .split(" ")
     .map((name) => [name, undefined]),
 );
 
+const comparedConfigOf = (filter: RequestFilter): unknown =>
+  filter.filter === forwardAuth.name || withheldBy(filter)
+    ? { ...fieldsOf(filter.config), rewrites: undefined, withholds: undefined }
+    : filter.config;
+
 function toComparedFilter(configuration: Configuration, filter: RequestFilter, network: ClientNetwork): ComparedFilter {
-  const { origin, servers, config } = filter;
+  const { origin, servers } = filter;
   const ref = origin && originToRef(origin);
   if (ref !== undefined && configuration.isAssumed?.(ref)) {
     const name = `${ref.kind} ${ref.key} (not in the input)`;
@@ -87,11 +92,7 @@ function toComparedFilter(configuration: Configuration, filter: RequestFilter, n
     name: ref ? `${ref.kind} ${ref.key} (${type})` : type,
     type,
     ref,
-    id: fingerprint([
-      { ...filter, ...ignoredMembers },
-      calledServers,
-      isFilterOf(forwardAuth, filter) ? { ...filter.config, rewrites: undefined } : config,
-    ]),
+    id: fingerprint([{ ...filter, ...ignoredMembers }, calledServers, comparedConfigOf(filter)]),
     isGuard: guardEffects.cases.every(({ effect }) => effect !== "changes"),
     ...(pages && { pages }),
     ...(filter.causes && { causes: filter.causes }),

@@ -1,6 +1,6 @@
 // Classifies how a request class (a set of requests that are routed alike) changes in `diff`: added, removed, other
 // backends, or a lost guard.
-import { filtersToBackend } from "../../core/ir/index.ts";
+import { filterPathsOf, filtersInOrder, filtersToBackend } from "../../core/ir/index.ts";
 import { originToRef } from "../explain/index.ts";
 import { namespaceOf } from "../overview/index.ts";
 import {
@@ -183,8 +183,11 @@ function rewriteBypassRemarks({
     const { key, field } = originToRef(origin);
     if (action.kind !== "forward" || !action.rewrite?.path) return [];
     if (key !== later.rule?.ref.key || field !== later.rule.ref.field) return [];
-    const filterChain = action.backends.flatMap((backend) => filtersToBackend(host, route, backend));
-    return filterChain.filter((filter) => filter.isOfService || filter.exceptOnHost || host.filters?.includes(filter));
+    return filterPathsOf(host, route).flatMap((path) =>
+      filtersInOrder(path).filter(
+        (each) => path.serviceChanges.includes(each) || each.exceptOnHost || host.filters?.includes(each),
+      ),
+    );
   });
   const names = outerFilters
     .map((filter) => describeFilter(configuration, filter))

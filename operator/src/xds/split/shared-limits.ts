@@ -1,10 +1,10 @@
 // Handles a local rate limit whose hosts are in several parts of a split route table. Each part would count by itself,
 // so only the backstop counts, a second limiter in the filter chain: docs/adr/0129-split-route-tables.md
-import type { RequestFilter, RouteTable, VirtualHost } from "../../core/ir/index.ts";
+import type { RequestFilter, RouteExtension, RouteTable, VirtualHost } from "../../core/ir/index.ts";
 import { memoize } from "../../core/lib/index.ts";
 import { disabledLimitConfig, type FastPath, type LimitInstance } from "../filters/index.ts";
 
-const withSpansParts = memoize((filter: RequestFilter): RequestFilter => ({ ...filter, spansParts: true }));
+const withSpansParts = memoize((filter: RouteExtension): RequestFilter => ({ ...filter, spansParts: true }));
 
 /** The `counter` of each limit that only its backstop counts. A limit in the chain counts for all parts by itself. */
 export const sharedCountersOf = ({ split }: RouteTable, fast: FastPath | undefined): readonly string[] =>
@@ -14,7 +14,7 @@ export const sharedCountersOf = ({ split }: RouteTable, fast: FastPath | undefin
 export function withSharedLimits(host: VirtualHost, sharedCounters: readonly string[]): VirtualHost {
   if (sharedCounters.length === 0 || host.filters === undefined) return host;
   const flagIfShared = (filter: RequestFilter) =>
-    sharedCounters.includes(filter.counter ?? "") ? withSpansParts(filter) : filter;
+    filter.counter !== undefined && sharedCounters.includes(filter.counter) ? withSpansParts(filter) : filter;
   return { ...host, filters: host.filters.map(flagIfShared) };
 }
 

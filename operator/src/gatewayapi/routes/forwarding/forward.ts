@@ -16,7 +16,7 @@ import {
   type WeightedBackend,
 } from "../../../core/ir/index.ts";
 import { deepEqual, sumOf } from "../../../core/lib/index.ts";
-import { restrictsAccess, traitsOf } from "../../../filters/index.ts";
+import { backendCredential, isFilterOf, restrictsAccess, traitsOf } from "../../../filters/index.ts";
 import { ruleRetriesClusterName, upgradeClusterNames } from "../../backends/index.ts";
 import type { RuleNeed, WeightedCluster } from "../../views.ts";
 import { failClosedAction, failingTrafficShare, type HttpRouteKind } from "../close.ts";
@@ -199,7 +199,8 @@ function withUpgradeClusters(
 const credentialsOfStandbys = ({ endpoints }: Cluster): readonly RequestFilter[] =>
   (endpoints.kind === "failover" ? endpoints.members : [])
     .slice(1)
-    .flatMap(({ credentials = [] }) => credentials.map((each) => ({ ...each, isOfService: true, isOfStandby: true })));
+    .flatMap(({ credentials = [] }) => credentials.filter((each) => isFilterOf(backendCredential, each)))
+    .map((each) => ({ ...each, config: { ...each.config, isOfStandby: true } }));
 
 /**
  * Chooses the cluster that the route names for a backend. Envoy keeps a session only within the cluster that a route
@@ -258,8 +259,7 @@ function translateBackendRef(
   }
   if (causes.length > 0) return { weight, causes, hidesGuard: true };
   const cluster = selectRouteCluster(target, field, context);
-  const extensions = [...filters.requests, ...credentialsOfStandbys(cluster)];
-  const own = filtersOfTarget(target, { ...filters, extensions }, field, context);
+  const own = filtersOfTarget(target, { ...filters, ofStandbys: credentialsOfStandbys(cluster) }, field, context);
   const bypass = guardBypassReason([...ruleFilters.requests, ...filters.requests], own.filters);
   if (bypass !== undefined) report.refuse(field, bypass, "IncompatibleFilters");
   const { requestHeaders, responseHeaders, host, path } = filters;

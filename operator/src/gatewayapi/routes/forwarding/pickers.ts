@@ -1,7 +1,6 @@
 // Passes a rule's URL rewrite to the endpoint picker of a backend, which must see a request as the model server
 // will. Envoy's router rewrites only after all filters. `guards/owned-headers.ts` handles header modifiers.
 import {
-  filterListsOfBackend,
   filtersOfBackend,
   mapBackends,
   type PathChange,
@@ -23,7 +22,7 @@ export function withRewritesAtPickers(route: Route): Route {
     const { filters, hostRewrite: host = action.rewrite?.host } = backend;
     if (filters === undefined || (path ?? host) === undefined) return backend;
     const rewritten = { ...(path && { path }), ...(host !== undefined && { host }) };
-    const serviceChanges = filterListsOfBackend(filters).serviceChanges.map((filter) =>
+    const serviceChanges = filters.serviceChanges.map((filter) =>
       isFilterOf(endpointPicker, filter) ? { ...filter, config: { ...filter.config, rewritten } } : filter,
     );
     return withBackendFilterLists(backend, { serviceChanges });

@@ -2,6 +2,7 @@
 // owner of a ListenerSet in another namespace than its Gateway, and may have its own client CA: README.md.
 import {
   type ClientSettings,
+  distrusting,
   type FilterList,
   mapBackends,
   type Route,
@@ -89,7 +90,7 @@ export function withTenantCaDistrusted(host: VirtualHost, tenantOf: () => string
     filters.map((filter) => {
       const isForeign = ![tenant, routeNamespace].includes(filter.origin?.namespace);
       const changed = isForeign && isEnvoyFilter(filter) && withoutCertificateTrust(filter);
-      return changed ? { ...changed, distrusts: tenant } : filter;
+      return changed ? distrusting(changed, { kind: "foreign-authority", namespace: tenant }) : filter;
     });
   const routes = host.routes.map((route) =>
     mapBackends(route, (backend) =>

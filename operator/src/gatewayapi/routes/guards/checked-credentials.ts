@@ -19,12 +19,14 @@ import {
   type RequestFilter,
   type Route,
   routeBackendsOf,
+  serviceChecksOf,
   type VirtualHost,
   type WeightedBackend,
   withBackendFilterLists,
   withRuleFilters,
 } from "../../../core/ir/index.ts";
 import {
+  backendCredential,
   credentialRemoval,
   digestsOfUsers,
   headerUseOf,
@@ -34,6 +36,7 @@ import {
   passwordRemoval,
   shortNameOf,
   traitsOf,
+  withheldBy,
 } from "../../../filters/index.ts";
 import { namespaceOfCluster } from "../../backends/index.ts";
 import { namedHeaderWrites } from "../added-headers.ts";
@@ -62,6 +65,8 @@ const checksToo = ({ places }: Credential, filter: RequestFilter): boolean =>
 
 const writes = ({ places }: Credential, filter: RequestFilter): boolean =>
   namedHeaderWrites(filter).some((name) => places.headers.includes(name));
+
+const isOfStandby = (filter: RequestFilter) => isFilterOf(backendCredential, filter) && filter.config.isOfStandby;
 
 function onlyCompares(filter: RequestFilter): boolean {
   const { isGuard, limit, storesResponses } = traitsOf(filter);
@@ -100,7 +105,7 @@ const mayBeSkippedOn = ({ filter }: Credential, host: VirtualHost, route?: Route
  */
 function removalOf(credential: Credential, passed: FilterList, host: VirtualHost, route?: Route): FilterList {
   const { filter, origin: withholds, places, isPassword } = credential;
-  if (passed.some((each) => keyOfOrigin(each.withholds) === keyOfOrigin(withholds))) return [];
+  if (passed.some((each) => keyOfOrigin(withheldBy(each)) === keyOfOrigin(withholds))) return [];
   if (isSkippedOnRule(filter)) {
     // Browsers send a password to all paths of a host, unless another login has replaced it.
     const isReplaced = passed.some((each) => each.except === undefined && checksToo(credential, each));
@@ -111,15 +116,15 @@ function removalOf(credential: Credential, passed: FilterList, host: VirtualHost
   const mayBeWritten = passed.some((each) => traitsOf(each).changesAnyHeader ?? headerUseOf(each)?.writesUnnamed);
   const isInAuthorization = places.headers.includes("authorization");
   if (isPassword && isInAuthorization && (mayBeSkipped || isWritten || mayBeWritten))
-    return [{ filter: passwordRemoval.name, config: { users: digestsOfUsers(filter.config) }, withholds }];
+    return [{ filter: passwordRemoval.name, config: { users: digestsOfUsers(filter.config), withholds } }];
   const replaced = passed
-    .filter((each) => !each.except && !each.servers && !each.isOfStandby)
+    .filter((each) => !each.except && !each.servers && !isOfStandby(each))
     .flatMap(namedHeaderWrites);
   const headers = places.headers.filter((name) => !replaced.includes(name));
   if (headers.length === 0 && !isInQueryOrCookie(credential)) return [];
   // A key looks like any token, so the requests that skip its check keep their `Authorization`.
   const except = isInAuthorization && mayBeSkipped && filter.except;
-  return [{ filter: credentialRemoval.name, config: { ...places, headers }, withholds, ...(except && { except }) }];
+  return [{ filter: credentialRemoval.name, config: { ...places, headers, withholds }, ...(except && { except }) }];
 }
 
 type ListContext = {
@@ -148,7 +153,7 @@ function withRemovals(list: FilterList, { host, route, before, leaves }: ListCon
     // What is saved before a removal would be restored after it.
     const removals = removalsIf((each) => isExposedBy(each, next) || (saves(each, next) && mayLeave(each)));
     const early = next.isEarly && next.origin && { isEarly: next.isEarly, origin: next.origin };
-    all.push(...removals.map((each) => ({ ...each, ...early })), next);
+    all.push(...removals.map((each) => (early ? { ...each, ...early } : each)), next);
   }
   if (leaves) all.push(...removalsIf(leaves));
   return all.length === before.length + list.length ? list : all.slice(before.length);
@@ -174,8 +179,8 @@ function confinedInRoute(original: Route, host: VirtualHost): Route {
   const leavesRule = (credential: Credential) =>
     backends.length > 0 && backends.every((each) => each.filters === undefined && leavesBy(credential, each));
   const base = filterPathOf(host, checked);
-  const serviceChecks = [...new Set(backends.flatMap(({ filters }) => filters?.first ?? []))].filter(
-    ({ withholds }) => withholds === undefined || backends.length === 1,
+  const serviceChecks = [...new Set(backends.flatMap(serviceChecksOf))].filter(
+    (each) => withheldBy(each) === undefined || backends.length === 1,
   );
   const rule = inList({ ...base, serviceChecks }, "rule", leavesRule);
   const route = mapBackends(rule === filtersOfRule(checked) ? checked : withRuleFilters(checked, rule), (backend) => {
@@ -215,7 +220,7 @@ export function withConfinedCredentials(original: VirtualHost): VirtualHost {
 
 /** The HTTPFilters whose password or key is kept from somebody on a route of a finished host. */
 export const withheldCredentialsOf = (host: VirtualHost, route: Route): readonly Origin[] => [
-  ...filtersOfHost({ ...host, routes: [route] }).flatMap(({ withholds }) => withholds ?? []),
+  ...filtersOfHost({ ...host, routes: [route] }).flatMap((each) => withheldBy(each) ?? []),
   ...(route.action.kind === "forward" ? route.action.mirrors : [])
     .flatMap(({ cluster }) => credentialsAtMirror(host, route, cluster))
     .map(({ origin }) => origin),

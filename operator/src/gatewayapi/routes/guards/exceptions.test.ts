@@ -48,7 +48,11 @@ function holds(stated: Case): boolean {
     action: {
       kind: "forward",
       backends: [
-        { cluster: "a/app|80", weight: 1, ...(place === "service" && { filters: { first: [guard], last: [] } }) },
+        {
+          cluster: "a/app|80",
+          weight: 1,
+          ...(place === "service" && { filters: { serviceChecks: [guard], backendRef: [], serviceChanges: [] } }),
+        },
       ],
       mirrors: [],
       ...more,
@@ -64,7 +68,8 @@ function holds(stated: Case): boolean {
     ...(place === "listener" && { filters: script === "listener" ? [guard, lua] : [guard] }),
   });
   const action = routes[0]?.action;
-  const [fitted] = filters ?? (action?.kind === "forward" ? action.backends[0]?.filters?.first : undefined) ?? [];
+  const [fitted] =
+    filters ?? (action?.kind === "forward" ? action.backends[0]?.filters?.serviceChecks : undefined) ?? [];
   return fitted?.except !== undefined && fitted.except[0]?.unless === undefined;
 }
 

@@ -57,7 +57,7 @@ export function withPasswordLimits(host: VirtualHost, views: Table<FilterView>):
   const routes = host.routes.map((route) => {
     const withChecks = mapBackends(route, (backend) =>
       withBackendFilterLists(backend, {
-        serviceChecks: limited(filterListsOfBackend(backend.filters).serviceChecks, listener, "rules"),
+        serviceChecks: limited(serviceChecksOf(backend), listener, "rules"),
       }),
     );
     const rule = limited(

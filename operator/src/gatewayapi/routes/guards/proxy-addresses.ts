@@ -3,6 +3,7 @@
 import {
   type AddressRange,
   type ClientSettings,
+  distrusting,
   type FilterList,
   filtersOfHost,
   mapRouteFilters,
@@ -41,7 +42,7 @@ function withoutProxies(filter: RequestFilter, trusted: readonly AddressRange[])
     return proxies.length === 0 ? entry : { ...entry, proxies };
   });
   if (config === filter.config && !except?.some(({ proxies }) => proxies)) return filter;
-  return { ...filter, config, ...(except && { except }), needsNamedClient: true };
+  return distrusting({ ...filter, config, ...(except && { except }) }, { kind: "proxy-address" });
 }
 
 /** `proxiesOf` is called only for a host with guards, so that an edit of the proxies recomputes no other. */

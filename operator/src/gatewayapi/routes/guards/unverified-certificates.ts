@@ -1,6 +1,7 @@
 // Keeps the names in an unverified client certificate out of requests. With `AllowInsecureFallback`, any client can
 // show a certificate that it has signed itself.
 import {
+  distrusting,
   type FilterList,
   filtersOfHost,
   keyOfOrigin,
@@ -37,11 +38,12 @@ const mayCopyNames = (filter: RequestFilter): boolean =>
 function withoutUnverifiedNames(filter: RequestFilter): RequestFilter {
   if (filter.filter === headerMutation.name && isEnvoyFilter(filter) && hasDecodableConfig(filter)) {
     const config = withOnlyVerifiedNames(filter.config);
-    return config === filter.config ? filter : { ...filter, config, needsVerifiedCertificate: true };
+    return config === filter.config ? filter : distrusting({ ...filter, config }, { kind: "unverified-header" });
   }
   const key = keyOfOrigin(filter.origin);
   const message = `HTTPFilter ${key} copies names from client certificates, which AllowInsecureFallback does not verify; use a headerMutation, or annotate the filter with gatewright.dev/acknowledge: unverified-header`;
-  return { ...filter, ...refuseAll, causes: [unusableFilterProblem(key, message)], needsVerifiedCertificate: true };
+  const causes = [unusableFilterProblem(key, message)];
+  return distrusting({ ...filter, ...refuseAll, causes }, { kind: "unverified-header" });
 }
 
 export function withVerifiedCertificateNames(

@@ -22,7 +22,7 @@ export function buildInboundRule(
   serviceFilters: readonly ServiceFilter[],
   callers: AdmittedCallers,
 ): ReceivedRule {
-  const { filters, needs } = translateBackendFilters({ extensions: [], needs: [] }, serviceFilters, "spec.mtls");
+  const { filters, needs } = translateBackendFilters({}, serviceFilters, "spec.mtls");
   const broken = invalidGuardProblem(serviceFilters);
   const action: RouteAction = broken
     ? failClosedAction("HTTPRoute", [broken])

@@ -2,7 +2,7 @@
 // backend's requests fail.
 import {
   type BackendFilters,
-  filterListsOfBackend,
+  type FilterList,
   filtersOfBackend,
   type ForwardAction,
   keyOfOrigin,
@@ -27,7 +27,7 @@ export type TranslatedBackendFilters = {
 
 /** `field` is the path of the backendRef, and `serviceFilters` are the Service's filters. */
 export function translateBackendFilters(
-  { extensions, needs }: Pick<TranslatedFilters, "needs"> & { readonly extensions: readonly RequestFilter[] },
+  { requests = [], needs = [], ofStandbys = [] }: Partial<TranslatedFilters & { readonly ofStandbys: FilterList }>,
   serviceFilters: readonly ServiceFilter[],
   field: string,
   session?: SessionPersistence,
@@ -37,8 +37,8 @@ export function translateBackendFilters(
   const isChange = (filter: RequestFilter) => traitsOf(filter).changesMessages;
   const lists = {
     serviceChecks: serviceExtensions.filter((filter) => !isChange(filter)),
-    backendRef: [...extensions, ...(session ? [{ filter: sessionPersistence.name, config: session }] : [])],
-    serviceChanges: [...serviceExtensions.filter(isChange), ...(picker ? [picker] : [])],
+    backendRef: [...requests, ...(session ? [{ filter: sessionPersistence.name, config: session }] : [])],
+    serviceChanges: [...ofStandbys, ...serviceExtensions.filter(isChange), ...(picker ? [picker] : [])],
   };
   return {
     ...withBackendFilterLists({}, lists),
@@ -79,9 +79,7 @@ export function guardBypassReason(
   filters: readonly RequestFilter[],
   backendFilters: BackendFilters | undefined,
 ): string | undefined {
-  const guard = filterListsOfBackend(backendFilters).serviceChecks.find((filter) =>
-    restrictsAccess(traitsOf(filter)),
-  )?.origin;
+  const guard = backendFilters?.serviceChecks.find((filter) => restrictsAccess(traitsOf(filter)))?.origin;
   const rewrite = guard && filters.find((filter) => traitsOf(filter).rewritesPath)?.origin;
   return (
     rewrite &&
@@ -90,7 +88,7 @@ export function guardBypassReason(
 }
 
 /** What runs for a filter if the class does not meet these needs: the filter itself, its fallback, or nothing. */
-export function allowedVariantOf<F extends RequestFilter>(filter: F, unmetNeeds: readonly RuleNeed[]): readonly F[] {
+export function allowedVariantOf(filter: RequestFilter, unmetNeeds: readonly RuleNeed[]): FilterList {
   const need = unmetNeeds.find(({ key }) => key === keyOfOrigin(filter.origin));
   if (need === undefined) return [filter];
   return need.standIn ? [{ ...filter, ...need.standIn }] : [];
@@ -114,16 +112,9 @@ export function withoutDisallowedFilters(
     closed,
   );
   if (served.kind !== "forward") return served;
-  return {
-    ...served,
-    backends: served.backends.map(({ filters, ...backend }) => ({
-      ...backend,
-      ...(filters &&
-        mapBackendFilters(filters, (list) =>
-          list.flatMap((filter) => (isDisallowed(filter, "filter") ? allowedVariantOf(filter, unmetNeeds) : [filter])),
-        )),
-    })),
-  };
+  const allowedIn = (list: FilterList) =>
+    list.flatMap((filter) => (isDisallowed(filter, "filter") ? allowedVariantOf(filter, unmetNeeds) : [filter]));
+  return { ...served, backends: served.backends.map((backend) => mapBackendFilters(backend, allowedIn)) };
 }
 
 /** Removes backends from an action. Their share of the requests fails as `closed` says. */

@@ -30,8 +30,7 @@ export function parentFiltersOf(routeTable: string, serviceFilters: Table<Servic
  */
 export function withParentFilters(rule: RuleView, parentFilters: readonly ServiceFilter[]): RuleView {
   if (parentFilters.length === 0) return rule;
-  const translate = (own: readonly ServiceFilter[]) =>
-    translateBackendFilters({ extensions: [], needs: [] }, own, "spec.parentRefs");
+  const translate = (own: readonly ServiceFilter[]) => translateBackendFilters({}, own, "spec.parentRefs");
   const { filters: all, needs } = translate(parentFilters);
   const broken = invalidGuardProblem(parentFilters);
 
@@ -41,10 +40,10 @@ export function withParentFilters(rule: RuleView, parentFilters: readonly Servic
       ? translate(parentFilters.filter(({ key }) => !receiverFilterKeys.includes(key))).filters
       : all;
     if (filters === undefined) return backend;
-    const [own, ofParent] = [filterListsOfBackend(backend.filters), filterListsOfBackend(filters)];
+    const own = filterListsOfBackend(backend.filters);
     return withBackendFilterLists(backend, {
-      serviceChecks: union(ofParent.serviceChecks, own.serviceChecks),
-      serviceChanges: union(own.serviceChanges, ofParent.serviceChanges),
+      serviceChecks: union(filters.serviceChecks, own.serviceChecks),
+      serviceChanges: union(own.serviceChanges, filters.serviceChanges),
     });
   }
 

@@ -265,7 +265,7 @@ describe("translateRule()", () => {
         {
           cluster: "n/app|80",
           weight: 1,
-          filters: { first: [], last: [extension("f")] },
+          filters: { serviceChecks: [], backendRef: [extension("f")], serviceChanges: [] },
         },
         { cluster: "n/app|80", weight: 1 },
       ]));
