@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mock } from "node:test";
 import { keyOfPart, partKeyOf } from "../../operator/src/core/ir/index.ts";
 import type { ResourceChange } from "../../operator/src/core/envoy-facts/index.ts";
-import { silentLogger } from "../../operator/src/core/lib/index.ts";
+import { silentLogger, sumOf } from "../../operator/src/core/lib/index.ts";
 import { decodeLastKnownGood, encodeLastKnownGood } from "../../operator/src/operator/memory/copies.ts";
 import { createReconciler, type Reconciler } from "../../operator/src/serve/reconcile/index.ts";
 import { checkExtension } from "../../operator/src/xds/index.ts";
@@ -53,6 +53,7 @@ describe("a Gateway with many hostnames", function () {
         remove: () => undefined,
         retry: () => undefined,
         onVerdict: () => () => undefined,
+        tableSubscriptions: { has: () => true, onUnknown: () => () => undefined },
       },
     });
     opened.push(reconciler);
@@ -76,7 +77,8 @@ describe("a Gateway with many hostnames", function () {
         ({ type, name, resource }) => (type === "route" && resource && keyOfPart(name)) || [],
       );
       const listeners = published.filter(({ type }) => type === "listener").length;
-      return { parts, listeners, computations: reconciler.computations() - before };
+      const bytesOfParts = sumOf(published, ({ name, resource }) => (keyOfPart(name) && resource?.body.length) || 0);
+      return { parts, bytesOfParts, listeners, computations: reconciler.computations() - before };
     }
     function condition(): string | undefined {
       type Status = { listeners: { conditions: { type: string; status: string; message: string }[] }[] };
@@ -178,11 +180,12 @@ describe("a Gateway with many hostnames", function () {
         (await open(splitFrom(0), ...limits, ...many(count))).apply(route("new", "new.test"));
       const few = await costBeside(3);
       assert.deepEqual(few.parts, [partKeyOf("new.test", 16)]);
-      assert.deepEqual(await costBeside(400), few);
+      assert.deepEqual({ ...(await costBeside(400)), bytesOfParts: 0 }, { ...few, bytesOfParts: 0 });
     });
 
   const limit = filterRef("limit");
-  const withClients = (clients: object) => allowingClass([], { proxy: { splitRouteTables: { minHosts: 0 } }, clients });
+  const withClients = (clients: object) =>
+    allowingClass(["envoy.filters.http.local_ratelimit"], { proxy: { splitRouteTables: { minHosts: 0 } }, clients });
   const loginExcept = (entry: object) =>
     joinDocuments(
       manifestText("Secret", "users", { data: { ".htpasswd": btoa("a:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=") } }),
@@ -198,6 +201,17 @@ describe("a Gateway with many hostnames", function () {
   }
   /** With two filter chains, no limit can be in the chain. */
   const twoChains = withClients({ trustedProxies: { addresses: ["192.0.2.0/24"] } });
+  const longHeaders = Array.from({ length: 16 }, (_, at) => ({ name: `x-${at}`, value: "v".repeat(4_000) }));
+  const setsLongHeaders = { type: "RequestHeaderModifier", requestHeaderModifier: { set: longHeaders } };
+  const costlyWildcards = ["a", "b", "c"].map((name) => route(name, `*.${name}.test`, setsLongHeaders));
+
+  it("copies no large wildcard into the parts of draining connections", async () => {
+    const { apply } = await open(splitFrom(3), ...many(3));
+    const { parts, bytesOfParts } = await apply(...costlyWildcards);
+    assert.equal(parts.length, 16);
+    assert.ok(bytesOfParts < 16_000, `${bytesOfParts} bytes`);
+  });
+
   const obstacles: Readonly<Record<string, readonly [RegExp, ...string[]]>> = {
     "a limit on a wildcard": [/HTTPFilter team-a\/limit.* counts/, route("a", "*.test", limit)],
     "a limit on two hostnames": [/HTTPFilter team-a\/limit.* counts/, route("a", 'a.test", "b.test', limit)],
@@ -237,6 +251,7 @@ describe("a Gateway with many hostnames", function () {
     ],
     "an extension": [/TrafficExtension/, extension("script", onRequest(""))],
     "many wildcards": [/more than 100 matches/, ...many(101, "*.")],
+    "a few costly wildcards": [/or 512 KiB/, ...costlyWildcards],
   };
   for (const [title, [message, ...documents]] of Object.entries(obstacles))
     it(`keeps a table with ${title} whole, and says why`, async () => {

@@ -4,7 +4,7 @@
 import type { ClientSettings, Ir, Listener, MeshNode, ProviderFetchSpec } from "../core/ir/index.ts";
 import type { Graph, Table } from "../core/lib/index.ts";
 import type { WantedDatabase } from "../modules/index.ts";
-import type { Budgets } from "./budgets/index.ts";
+import { type Budgets, weighRoutes } from "./budgets/index.ts";
 import { createDesiredDatabases } from "./databases.ts";
 import {
   type ExtensionPlans,
@@ -186,7 +186,7 @@ export function createTranslation(graph: Graph, inputs: TranslationInputs): Tran
   });
   const chains = { proxies, http3: http3.views, httpsTables: createHttpsTables(graph, listenerGroups) };
   const fast = createFastTables(graph, { ...routes, ...chains, listenerGroups, shares: gatewaySide.shares });
-  const split = createSplitTables(graph, { ...routes, ...chains, ...fast }, inputs);
+  const split = createSplitTables(graph, { ...routes, ...chains, ...fast, weighRoutes }, inputs);
   const [{ chainLimits }, { splitViews, routeTables }] = [fast, split];
   const smallLimitTables = createSmallBucketTables(graph, { ...chains, virtualHosts });
   const backendSecrets = createBackendSecretUses(graph, clusterUses, clusters);

@@ -189,7 +189,7 @@ export function createXdsTables(
   const tablesOfHosts = graph.map("xds tables of hosts", {
     from: ir.routeTables,
     compute: (table, key) => {
-      const { split: _, ...whole } = table;
+      const { split: _, hasLargeWildcards: __, ...whole } = table;
       return { table: whole, sharedCounters: sharedCountersOf(table, fastPaths.get(key)) };
     },
   });

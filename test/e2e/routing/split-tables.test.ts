@@ -192,6 +192,39 @@ describe("split route tables", function () {
     assert.match(await admin("/stats?filter=host_check.*denied"), /: [1-9]/);
   });
 
+  it("refuse a request that waits at a wildcard host while its own host is added, and no other", async () => {
+    const held: (() => void)[] = [];
+    const server = await startHttpServer(({ headers }, response) =>
+      headers["x-forwarded-uri"] === "/hold" ? void held.push(() => response.end()) : void response.end(),
+    );
+    const forwardAuth = { backendRef: { name: "auth", port: 80 }, timeout: "1m" };
+    const targetRefs = [{ kind: "Gateway", name: "gw" }];
+    try {
+      // The server could set this header, so Envoy selects the route again after it.
+      const byHeader = rules({ matches: [{ headers: [{ name: "x-beta", value: "1" }] }], backendRefs });
+      await apply(
+        service("auth", [server]),
+        typedFilter("auth", { targetRefs, forwardAuth }),
+        httpRoute("beta", undefined, byHeader),
+      );
+      await until(() => control.ads.clients().every(({ isCurrent }) => isCurrent));
+      await untilRoute("admin.test", "rest");
+      const waiting = ["admin.test", "other.test", "r2.example.com"].map((host) => send({ port, host }, "/hold"));
+      await until(() => held.length === waiting.length);
+      await apply(route("admin", "admin.test", [filterRef("guard")]));
+      await eventually({ port, host: "admin.test" }, "/", ({ status }) => status === 403);
+      for (const release of held) release();
+      assert.deepEqual(
+        (await Promise.all(waiting)).map(({ status }) => status),
+        [503, 200, 200],
+      );
+    } finally {
+      await apply(typedFilter("auth", { forwardAuth }));
+      await until(() => control.ads.clients().every(({ isCurrent }) => isCurrent));
+      server.close();
+    }
+  });
+
   it("leave out only the filter that Envoy rejects", async () => {
     await apply(httpFilter("bad", badTemplate), route("r3", "r3.example.com", [filterRef("bad")]));
     await eventually({ port, host: "r3.example.com" }, "/", ({ status }) => status === 500);

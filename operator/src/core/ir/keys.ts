@@ -49,11 +49,19 @@ export const discoveryModeOf = (name: string): "inline" | "vhds" =>
 
 const partInfix = "+part-";
 
-export const routeTableKeyOf = (name: string): string => name.replace(/(?:\+fast)?\+(?:list|host|part-\w+)$/, "");
+export const routeTableKeyOf = (name: string): string =>
+  name.replace(/(?:\+fast)?(?:\+few)?\+(?:list|host|part-\w+)$/, "");
 
-/** The name of a part, which is a route table of its own. `sibling` names the whole table, or any of its parts. */
+/**
+ * The name of a part, which is a route table of its own. `sibling` names the whole table, or any of its parts. After a
+ * rollback, `+few` makes an operator that knows only 256 parts refuse the requests of one of 16, and not misroute them.
+ */
 export const routeTablePartName = (sibling: string, key: string): string =>
-  routeTableKeyOf(sibling) + (isFastPathTableName(sibling) ? fastPathSuffix : "") + partInfix + key;
+  routeTableKeyOf(sibling) +
+  (isFastPathTableName(sibling) ? fastPathSuffix : "") +
+  (key.length === 1 ? "+few" : "") +
+  partInfix +
+  key;
 
 /** The key of a part, by its name. Undefined for the name of a whole table. */
 export const keyOfPart = (name: string): string | undefined => name.split(partInfix)[1];

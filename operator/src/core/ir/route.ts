@@ -21,6 +21,8 @@ export type RouteTable = {
   readonly http3Authority?: string;
   /** The attributes of spans that each route must set: see `Tracing`. */
   readonly routeAttributes?: readonly string[];
+  /** Set if its wildcard hosts are too large to be repeated in parts, also in those of draining connections. */
+  readonly hasLargeWildcards?: true;
   /** Set if the table is also served in parts. */
   readonly split?: {
     readonly parts: PartCount;

@@ -128,7 +128,7 @@ function bestSharedPrefix(
     .reduce((best, other) => (other.savedBytes > best.savedBytes ? other : best), own);
 }
 
-export function weighRoutes(ranked: readonly RankedRoute[]): RouteWeight {
+export function weighRoutes(ranked: readonly Pick<RankedRoute, "route">[]): RouteWeight {
   // A CORS policy takes a further route for preflights.
   const routes = ranked.flatMap(({ route }) => (route.cors ? [route, route] : route));
   const lists = routes.flatMap(filterListsOf);

@@ -30,7 +30,7 @@ const ignoredIrFields = {
   tls: "certificates clients parameters",
   http: "routeTable observation tracing countsOnlyErrors",
   connections: "backends cluster failingWeight addressLists",
-  table: "proxy name discovery routeAttributes split http3Authority",
+  table: "proxy name discovery routeAttributes hasLargeWildcards split http3Authority",
 };
 
 function settingsOfPort({ configuration, listener }: SelectedChain): Fields {

@@ -55,6 +55,8 @@ export function createCopyConflicts({ memory, shelves, isLeader, clock }: CopyCo
     if (local && data && (copy === undefined || supersedes(local, copy))) return await offer(id, data);
     // The source decides whether to keep a guard or spec, and it has already received the saved copy.
     if (copy && (local ? supersedes(copy, local) : !("change" in copy))) memory.restore(copy);
+    // A replica can miss a brief obstacle, and an Envoy drains if it moves to one with another form of its table.
+    else if (copy?.kind === "Gateway") memory.followTables(copy);
     return true;
   }
 

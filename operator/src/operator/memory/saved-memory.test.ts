@@ -105,6 +105,29 @@ describe("persistLastKnownGood()", () => {
       assert.equal(cluster.copies("settings").length, 2);
     });
 
+  for (const who of ["the leader", "the other replica"])
+    it(`gives all replicas the leader's form of a route table if only ${who} has seen an obstacle`, async () => {
+      const leader = await cluster.start();
+      const parentRefs = [{ name: "gw" }];
+      const rules = [{ matches: [{ path: { type: "PathPrefix", value: "/" } }] }];
+      const routeAt = (hostname: string, at: number) =>
+        objectOf(
+          standard,
+          "HTTPRoute",
+          { name: `r${at}`, namespace: "a" },
+          { parentRefs, hostnames: [hostname], rules },
+        );
+      await cluster.write(marked(own, { spec: { proxy: { splitRouteTables: { minHosts: 0 } } } }));
+      const wildcards = Array.from({ length: 101 }, (_, at) => routeAt(`*.w${at}.test`, at));
+      const witness = who === "the leader" ? leader : old;
+      for (const change of [...wildcards, ...wildcards.map(gone)]) await cluster.showOnlyTo(witness, change);
+      const partsAt = ({ ir }: Reconciler) => ir.routeTables.get("a/gw|80")?.split?.parts;
+      assert.equal(partsAt(witness), undefined);
+      await cluster.wait();
+      const expected = who === "the leader" ? undefined : 16;
+      assert.deepEqual([old, leader, await cluster.start()].map(partsAt), [expected, expected, expected]);
+    });
+
   for (const [whose, config] of Object.entries({ "the class": common, "the Gateway": own }))
     for (const who of ["the leader", "the other replica"])
       it(`keeps the last settings of ${whose} if only ${who} has seen them`, async () => {

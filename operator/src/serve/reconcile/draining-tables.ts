@@ -11,7 +11,7 @@
 // connections, and meanwhile each edit is sent twice and both tables count their rate limits. So
 // `virtualHostDiscovery.threshold` is unset by default, and all tables use VHDS, with which an edit sends one host and
 // not the whole table.
-import { misdirectedRoute, type Placement } from "../../gatewayapi/index.ts";
+import { anyHost, misdirectedRoute, type Placement } from "../../gatewayapi/index.ts";
 import {
   capturedRouteTableKey,
   configurationTraits,
@@ -93,13 +93,23 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
   });
 
   function buildForGateway(name: string) {
-    if (isPartOfEarlierForm(name)) return xds.buildPart(name);
+    if (isPartOfEarlierForm(name)) return xds.buildPart(name, wildcardStandIn(name));
     const successor = successors.get(name);
     if (successor === undefined) return undefined;
     if (keyOfPart(name)) return buildPart(name, successor);
     const inlineHosts = discoveryModeOf(name) === "vhds" ? [] : [...successor.hosts.keys()];
     const encoded = inlineHosts.flatMap((host) => builtHosts.get(virtualHostName(name, host)) ?? []);
     return assembleTable(name, successor.table ?? name, encoded);
+  }
+
+  /** The host that refuses the requests of wildcard hosts that are too large for parts. */
+  function wildcardStandIn(part: string) {
+    const routeTable = routeTableKeyOf(part);
+    if (!ir.routeTables.get(routeTable)?.hasLargeWildcards) return undefined;
+    const proxy = proxyOfTable(part);
+    const host = { proxy, routeTable, host: anyHost, routes: [misdirectedRoute(proxy)] };
+    const { encoded } = buildVirtualHost(host, part);
+    return encoded && { host, encoded };
   }
 
   function buildPart(name: string, successor: Successor) {

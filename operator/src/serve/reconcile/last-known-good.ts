@@ -29,6 +29,8 @@ export type LastKnownGoodStore = {
   readonly table: Table<LastKnownGood>;
   /** Takes an entry that another replica has saved, unless this one has seen the same version or a later one. */
   readonly restore: (entry: LastKnownGood) => void;
+  /** Takes the forms of route tables from the leader's copy of a Gateway's entry. */
+  readonly followTables: (copy: LastKnownGood) => void;
   /** Notes which certificates Envoy accepts, so that they stay as fallbacks. */
   readonly answered: (ack: XdsAck) => void;
   /** Returns a function that takes the names of the entries that changed or were restored since its last call. */
@@ -65,6 +67,14 @@ export function createLastKnownGoodStore(graph: Graph, clock: Clock = systemCloc
     if (hasStarted || (entry.kind !== "GatewayClass" && entry.kind !== "XMesh")) restored.push(entry);
   }
 
+  function followTables(copy: LastKnownGood): void {
+    const local = lastKnownGood({ memory: table }, "Gateway", copy.key);
+    if (copy.kind !== "Gateway" || local?.uid !== copy.uid || deepEqual(local.tables, copy.tables)) return;
+    const { tables: _, ...settings } = local;
+    table.set(lastKnownGoodKey(local), { ...settings, ...(copy.tables && { tables: copy.tables }) });
+    restored.push(local);
+  }
+
   function follow(store: Store, translation: Translation): () => boolean {
     const { classes, xmeshes, gateways, parameters, tableForms, certificates } = translation;
     const watches = [
@@ -96,6 +106,7 @@ export function createLastKnownGoodStore(graph: Graph, clock: Clock = systemCloc
   return {
     table,
     restore,
+    followTables,
     follow,
     answered: ({ kind, type, resources }) => {
       if (type !== "secret") return;

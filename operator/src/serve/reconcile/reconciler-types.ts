@@ -111,7 +111,8 @@ export type Reconciler = {
   /** Which guards hold each target, or have held it. */
   readonly holds: Table<TargetHolds>;
   /** The last known good inputs. */
-  readonly memory: Pick<LastKnownGoodStore, "restore" | "watch"> & Pick<LastKnownGoodStore["table"], "get">;
+  readonly memory: Pick<LastKnownGoodStore, "restore" | "followTables" | "watch"> &
+    Pick<LastKnownGoodStore["table"], "get">;
   /** Resolves when everything so far is translated and published. */
   readonly settled: () => Promise<void>;
   /** Calls `listener` after each round. Returns a function that unsubscribes. */

@@ -75,6 +75,11 @@ export function createSetters(
     report: (gateway, state) => enqueue(() => proxyStates.set(gateway, state)),
     adopt: (replica, replicaRejections) => enqueue(() => rejections.adopt(replica, replicaRejections)),
     inherit: (replica) => enqueue(() => rejections.inherit(replica)),
-    memory: { get: memory.table.get, watch: memory.watch, restore },
+    memory: {
+      get: memory.table.get,
+      watch: memory.watch,
+      restore,
+      followTables: (copy) => enqueue(() => memory.followTables(copy)),
+    },
   };
 }

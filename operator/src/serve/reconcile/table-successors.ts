@@ -59,7 +59,9 @@ export function createPartSuccessors(graph: Graph, ir: Ir, removed: Table<Remove
     from: partsOf,
     compute: ([name = ""]) => {
       const { table, hosts } = successorOf(name, removed.get(name) ?? { chain: undefined }, ir);
-      return { table, hosts, byKey: Map.groupBy(hosts, ([host]) => (isInEveryPart(host) ? anyHost : partKeyOf(host))) };
+      const byKey = Map.groupBy(hosts, ([host]) => (isInEveryPart(host) ? anyHost : partKeyOf(host)));
+      if (ir.routeTables.get(table ?? "")?.hasLargeWildcards) byKey.set(anyHost, [...always421Successor.hosts]);
+      return { table, hosts, byKey };
     },
   });
   return (name: string): Successor => {

@@ -29,14 +29,12 @@ export function assemblePart(
   modules: FilterConfigs,
 ): EncodedResource {
   const lists = commonListsOf(hosts);
-  const configs = { ...modules, ...lists };
   const encodedHosts = hosts.map((each) => {
     const checks = checksOf(each.host, each.encoded.version);
-    Object.assign(configs, checks?.ofPart);
     const own = lists ? withoutLists(each.encoded, lists) : each.encoded;
-    return checks ? withConfigs(own, encodeHostConfigs(checks.ofHost)) : own;
+    return checks ? withConfigs(own, encodeHostConfigs(checks)) : own;
   });
-  return buildRouteTable({ ...head, discovery: "inline" }, encodedHosts, limits, configs, [keyHeader]);
+  return buildRouteTable({ ...head, discovery: "inline" }, encodedHosts, limits, { ...modules, ...lists }, [keyHeader]);
 }
 
 /**

@@ -6,7 +6,7 @@
 //   wildcard host would take it without having run its auth filters. So the host check denies everything, and a host
 //   that switches it on exempts its own routes.
 // - Envoy reads the newest parts, and not those with which the request began. So the edit check returns 503, under a
-//   name with the hash of the host. Only a part that has this very version of the host switches that filter off.
+//   name with the hash of the host. Only this very version of the host switches that filter off.
 import { HTTPFaultSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/fault/v3/fault_pb";
 import {
   RBACPerRouteSchema,
@@ -43,19 +43,14 @@ const maySelectAgain = (host: VirtualHost): boolean =>
   host.routes.some(needsPin) ||
   (host.filters ?? []).some(clearsRouteCache);
 
-/** What switches the checks on in a host, and off in its part. Undefined if its requests keep their routes. */
-export function checksOf(
-  host: VirtualHost,
-  version: string,
-): { readonly ofHost: FilterConfigs; readonly ofPart: FilterConfigs } | undefined {
+/** What a host needs for the checks. Undefined if its requests keep their routes. */
+export function checksOf(host: VirtualHost, version: string): FilterConfigs | undefined {
   if (!maySelectAgain(host)) return undefined;
   const name = `${editCheckName}/${version}`;
   return {
-    ofHost: {
-      // The requests of a wildcard host find the same host in every part.
-      ...(!isInEveryPart(host.host) && { [hostCheckName]: packAny(RBACPerRouteSchema, {}) }),
-      [editCheckName]: packFilterList([{ ...buildRespond({ status: 503 }), name }]),
-    },
-    ofPart: { [name]: packAny(HTTPFaultSchema, {}) },
+    // The requests of a wildcard host find the same host in every part.
+    ...(!isInEveryPart(host.host) && { [hostCheckName]: packAny(RBACPerRouteSchema, {}) }),
+    [editCheckName]: packFilterList([{ ...buildRespond({ status: 503 }), name }]),
+    [name]: packAny(HTTPFaultSchema, {}),
   };
 }

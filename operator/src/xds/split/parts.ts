@@ -15,7 +15,7 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import type { FastPath, FilterConfigs, LimitInstance } from "../filters/index.ts";
 import type { EncodedResource } from "../resource.ts";
 import { type HostBuild, tableNeedsOf, withModuleFacts } from "../route/index.ts";
-import { assemblePart } from "./assemble.ts";
+import { assemblePart, type HostInPart } from "./assemble.ts";
 import { limitsInPart } from "./shared-limits.ts";
 
 export type TableParts = {
@@ -23,8 +23,8 @@ export type TableParts = {
   readonly encoded: Table<EncodedResource>;
   /** The keys of the virtual hosts in a part, by the part's name. */
   readonly hostsOf: (name: string) => readonly string[];
-  /** Builds a part by its name, also one of another form than its table has now. */
-  readonly build: (name: string) => EncodedResource | undefined;
+  /** Builds a part by its name, also one of another form than its table has now. `wildcard` replaces its wildcard hosts. */
+  readonly build: (name: string, wildcard?: HostInPart) => EncodedResource | undefined;
 };
 
 type PartSources = {
@@ -43,20 +43,21 @@ export function createTableParts(
   const byKey = graph.index("xds hosts by part", ir.virtualHosts, ({ routeTable, host }) => [
     `${routeTable} ${isInEveryPart(host) ? "*" : partKeyOf(host)}`,
   ]);
-  const hostsOf = (name: string): readonly string[] =>
-    ["*", ...keysInPart(keyOfPart(name) ?? "")]
+  const hostsOf = (name: string, hasWildcards = true): readonly string[] =>
+    [...(hasWildcards ? ["*"] : []), ...keysInPart(keyOfPart(name) ?? "")]
       .flatMap((key) => [...(byKey.get(`${routeTableKeyOf(name)} ${key}`) ?? [])])
       .sort();
 
-  function build(name: string): EncodedResource | undefined {
+  function build(name: string, wildcard?: HostInPart): EncodedResource | undefined {
     const source = routeTableKeyOf(name);
     const [table, fast, modules] = [ir.routeTables.get(source), fastPaths.get(source), modulesIn(source)];
     if (table === undefined) return undefined;
-    const keys = hostsOf(name);
+    const keys = hostsOf(name, wildcard === undefined);
     const hosts = keys.flatMap((key) => {
       const [host, encoded] = [ir.virtualHosts.get(key), builds.get(key)?.encoded];
       return host && encoded ? { host, encoded } : [];
     });
+    if (wildcard) hosts.push(wildcard);
     const needs = hosts.flatMap(({ host }) => tableNeedsOf(host, fast !== undefined));
     const limits = limitsInPart(keys.flatMap(limitsOfHost), table, fast);
     return withModuleFacts(assemblePart({ ...table, name, needs }, hosts, limits, modules), modules);

@@ -6,10 +6,11 @@ import {
   isInEveryPart,
   parseRouteTableKey,
   reservedProxyFolders,
+  type Route,
   type RouteTable,
   type VirtualHost,
 } from "../../../core/ir/index.ts";
-import type { Graph, Table } from "../../../core/lib/index.ts";
+import { type Graph, sumOf, type Table } from "../../../core/lib/index.ts";
 import type { TranslationInputs } from "../../inputs.ts";
 import { lastKnownGood } from "../../last-known-good.ts";
 import type { Problem } from "../../problem.ts";
@@ -26,6 +27,8 @@ type SplitTableSources = ChainSources &
     readonly httpsTables: HttpsTables;
     readonly virtualHosts: Table<VirtualHost>;
     readonly chainLimits: Table<ChainLimit>;
+    /** Estimates the memory that Envoy needs for routes. */
+    readonly weighRoutes: (routes: readonly { readonly route: Route }[]) => { readonly bytes: number };
   };
 
 type SplitTables = {
@@ -44,8 +47,8 @@ const minHostsForManyParts = 2_000;
 /** An edit of a whole table of this size is slow enough to warn those who have not asked for splitting. */
 const minHostsForWarning = 1_000;
 
-/** Envoy holds each route of a wildcard host once for each part. */
-const maxWildcardRoutes = 100;
+/** Envoy holds each route of a wildcard host once for each part, and no namespace's budget counts those copies. */
+const maxWildcards = { routes: 100, kibibytes: 512 };
 
 const gatewayAt = (table: string) => gatewayOf(parseRouteTableKey(table).proxy);
 
@@ -73,13 +76,17 @@ export function createSplitTables(graph: Graph, sources: SplitTableSources, inpu
   }
   const sharedLimitsOf = createSharedLimits(graph, virtualHosts, (table) => settingsOf(table) !== undefined);
 
-  function hasLargeWildcards(table: string): boolean {
-    const keys = wildcards.get(table) ?? new Set();
-    const sizeOf = (key: string) => Math.max(1, virtualHosts.get(key)?.routes.length ?? 0);
-    return (
-      keys.size > maxWildcardRoutes || keys.values().reduce((sum, key) => sum + sizeOf(key), 0) > maxWildcardRoutes
-    );
-  }
+  const largeWildcards = graph.map("tablesWithLargeWildcards", {
+    from: wildcards,
+    compute: (keys, table) => {
+      if (settingsOf(table) === undefined) return undefined;
+      if (keys.size > maxWildcards.routes) return true;
+      const ofHosts = [...keys].map((key) => virtualHosts.get(key)?.routes ?? []);
+      if (sumOf(ofHosts, ({ length }) => Math.max(1, length)) > maxWildcards.routes) return true;
+      const { bytes } = sources.weighRoutes(ofHosts.flat().map((route) => ({ route })));
+      return bytes > maxWildcards.kibibytes * 1024 || undefined;
+    },
+  });
 
   // This is separate from the forms, so that a new host does not repeat this search.
   const obstacles = graph.map("obstaclesToSplitting", {
@@ -92,8 +99,8 @@ export function createSplitTables(graph: Graph, sources: SplitTableSources, inpu
       for (const { name, counter, obstacle = multipleChainsReason(table, sources) } of sharedLimitsOf(table))
         if (obstacle !== undefined && !(inChain?.isUsed && inChain.filter.counter === counter))
           return `${name} counts the requests of several hostnames, and the parts cannot share its count: ${obstacle}`;
-      return hasLargeWildcards(table)
-        ? `its wildcard hostnames have more than ${maxWildcardRoutes} matches, which each part would repeat`
+      return largeWildcards.get(table)
+        ? `its wildcard hostnames have more than ${maxWildcards.routes} matches or ${maxWildcards.kibibytes} KiB, which each part would repeat`
         : undefined;
     },
   });
@@ -130,7 +137,7 @@ export function createSplitTables(graph: Graph, sources: SplitTableSources, inpu
       from: routeTables,
       compute: (table, key): RouteTable => {
         const { parts = 0 } = forms.get(key) ?? {};
-        if (parts === 0) return table;
+        if (parts === 0) return largeWildcards.get(key) ? { ...table, hasLargeWildcards: true } : table;
         const sharedCounters = sharedLimitsOf(key).flatMap(({ counter, obstacle }) => (obstacle ? [] : counter));
         return { ...table, split: { parts, keyModuleFolder, sharedCounters } };
       },
