@@ -69,7 +69,7 @@ describe("the key of a part", () => {
     for (const nameOf of [(index: number) => `r${index}.example.com`, (index: number) => `app.team-${index}`]) {
       const parts = Map.groupBy(
         Array.from({ length: 10_000 }, (_, index) => nameOf(index)),
-        (host) => partKeyOf(host),
+        (name) => partKeyOf(name),
       );
       const largest = Math.max(...parts.values().map(({ length }) => length));
       assert.ok(largest <= 3 * (10_000 / partKeys[256].length), `${largest} of ${nameOf(0)} in one part`);
