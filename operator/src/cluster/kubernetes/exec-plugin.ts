@@ -41,19 +41,21 @@ async function run(exec: ExecFields, env: PluginEnv, cluster: object): Promise<s
   if (interactiveMode === "Always" && !interactive) throw pluginError("needs a terminal, but there is none");
   const spec = { interactive, ...(exec.provideClusterInfo && { cluster }) };
   const variables = Object.fromEntries(pluginEnv.map(({ name = "", value = "" }) => [name, value]));
-  const child = spawn(command, args, {
-    env: { ...env, ...variables, KUBERNETES_EXEC_INFO: JSON.stringify({ apiVersion, kind: "ExecCredential", spec }) },
-    stdio: [interactive ? "inherit" : "ignore", "pipe", isatty(2) ? "inherit" : "pipe"],
+  async function runToEnd() {
+    const child = spawn(command, args, {
+      env: { ...env, ...variables, KUBERNETES_EXEC_INFO: JSON.stringify({ apiVersion, kind: "ExecCredential", spec }) },
+      stdio: [interactive ? "inherit" : "ignore", "pipe", isatty(2) ? "inherit" : "pipe"],
+    });
+    const read = async (pipe: typeof child.stdout) => (pipe ? (await readUpTo(pipe, maxOutputBytes)).toString() : "");
+    const [output, stderr] = await Promise.all([read(child.stdout), read(child.stderr), once(child, "close")]);
+    return { status: child.exitCode ?? child.signalCode, output, stderr };
+  }
+  // Node's own message can quote an argument or a variable.
+  const { status, output, stderr } = await runToEnd().catch((error: unknown) => {
+    const code = textOf(fieldOf(error, "code"));
+    throw pluginError(`${code === "ENOENT" ? "was not found" : "failed"} (${code})`, installHint.trim());
   });
-  const read = async (pipe: typeof child.stdout) => (pipe ? (await readUpTo(pipe, maxOutputBytes)).toString() : "");
-  const [output, stderr] = await Promise.all([read(child.stdout), read(child.stderr), once(child, "close")]).catch(
-    (error: unknown) => {
-      const code = textOf(fieldOf(error, "code"));
-      throw pluginError(`${code === "ENOENT" ? "was not found" : "failed"} (${code})`, installHint.trim());
-    },
-  );
-  if (child.exitCode === 0) return output;
-  const status = child.exitCode ?? child.signalCode;
+  if (status === 0) return output;
   throw pluginError(`failed (${status})`, stderr.trim().slice(0, maxStderrLength), installHint.trim());
 }
 

@@ -107,10 +107,12 @@ export async function readKubeconfigFile(file: string): Promise<Kubeconfig | und
 
 /** Parses a kubeconfig as kubectl does. Errors never quote its content, which may be secret. */
 export function parseKubeconfig(bytes: Uint8Array, file: string): Kubeconfig {
-  const text = decode(bytes);
+  const decoded = decode(bytes);
   const invalidError = (message: string, line: number) =>
     new ClusterError(`kubeconfig ${file} is not valid: line ${line}: ${message}`);
-  if (typeof text !== "string") throw invalidError(text.message, text.line);
+  if (typeof decoded !== "string") throw invalidError(decoded.message, decoded.line);
+  // Files that were joined bring their byte order marks, which would become part of a key.
+  const text = decoded.replaceAll(/^\uFEFF/gm, "");
   const lineAt = (offset: number) => text.slice(0, offset).split("\n").length;
   const read = readYaml(text, { isTraced: true });
   if (read.kind === "problem") throw invalidError(read.message, lineAt(read.offset));

@@ -36,17 +36,20 @@ export function parseDocument({ text, isJson, refusal }: DocumentText): ParseRes
   return { kind: "problem", ...withPosition(text, findHiddenCause(text, offset) ?? { ...read, offset }) };
 }
 
-/** Mistakes to which neither the parser's reason nor its position would lead the reader. */
-const hiddenCauses = [
-  [/(?<=^|[\s:[,-])\{\{/, "this is a template, not YAML: render it first (as `helm template` does)"],
-  [/(?<=^|[\s:-])\u00A0/, "this is a no-break space, U+00A0: YAML takes only plain spaces"],
-] as const;
-
-/** Finds one of them, up to the end of the line where the parser gave up. */
-const findHiddenCause = (text: string, failedAt: number): OffsetMessage | undefined =>
-  hiddenCauses
-    .map(([pattern, message]) => ({ message, offset: text.search(pattern) }))
-    .find(({ offset }) => offset !== -1 && !text.slice(failedAt, offset).includes("\n"));
+/**
+ * Finds a mistake to which neither the parser's reason nor its position would lead the reader, up to the end of the
+ * line where the parser gave up. A no-break space further up than the line before is harmless, as in a comment.
+ */
+function findHiddenCause(text: string, failedAt: number): OffsetMessage | undefined {
+  const read = text.slice(0, failedAt) + (/^.*/.exec(text.slice(failedAt))?.[0] ?? "");
+  const template = read.search(/(?<=^|[\s:[,-])\{\{/);
+  if (template !== -1)
+    return { message: "this is a template, not YAML: render it first (as `helm template` does)", offset: template };
+  const start = read.lastIndexOf("\n", read.lastIndexOf("\n") - 1) + 1;
+  const space = read.slice(start).search(/(?<=^|[\s:-])\u00A0/);
+  const message = "this is a no-break space, U+00A0: YAML takes only plain spaces";
+  return space === -1 ? undefined : { message, offset: start + space };
+}
 
 /** Parses a text that is a single YAML document. */
 export const parseText = (text: string): ParseResult => parseDocument({ text, linesBefore: 0, isJson: false });

@@ -51,6 +51,10 @@ const mistakes: Readonly<Record<string, readonly [text: string, said: string]>> 
     "1:5 bad indentation of a mapping entry",
   ],
   "a no-break space": ["a: b\nc:\u00A0d\ne: f\n", "2:3 this is a no-break space, U+00A0: YAML takes only plain spaces"],
+  "another fault after a harmless no-break space": [
+    "# see \u00A0wiki\nx: 1\ny: 2\na: b: c\n",
+    "4:5 bad indentation of a mapping entry",
+  ],
   "text after the end": [
     "a: 1\n...\nb: 2\n",
     "2:1 kubectl ignores everything from here on: begin the next document with `---`",
