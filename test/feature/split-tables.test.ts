@@ -7,6 +7,8 @@ import { silentLogger, sumOf } from "../../operator/src/core/lib/index.ts";
 import { decodeLastKnownGood, encodeLastKnownGood } from "../../operator/src/operator/memory/copies.ts";
 import { createReconciler, type Reconciler } from "../../operator/src/serve/reconcile/index.ts";
 import { checkExtension } from "../../operator/src/xds/index.ts";
+import { runCli } from "../../operator/src/commands/cli/program.ts";
+import { captureIo } from "../support/capture-io.ts";
 import { changesOf } from "../e2e/support/control-plane.ts";
 import { allowingClass, httpFilter, rules, typedFilter } from "../e2e/support/filters.ts";
 import { filterRef, manifestText } from "../support/manifest.ts";
@@ -263,6 +265,12 @@ describe("a Gateway with many hostnames", function () {
 
   it("splits a table whose limit is in the filter chain, whatever its fill time", async () => {
     assert.equal((await open(splitFrom(0), ...many(2), gatewayLimit({ per: "7s" }))).form(), 16);
+  });
+
+  it("is translated without a problem if its table must stay whole", async () => {
+    const io = captureIo(joinDocuments(splitFrom(0), base, obstacle));
+    assert.equal(await runCli(["translate", "-"], io), 0, io.complaints());
+    assert.match(io.complaints(), /the route table is not split/);
   });
 
   it("has its part and its limit named by explain", async () => {

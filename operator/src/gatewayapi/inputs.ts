@@ -127,6 +127,8 @@ export type TranslationSettings = {
   readonly adsPort?: number;
   /** The folder in which Envoys find the module for split route tables. Default: that of their ConfigMap. */
   readonly keyModuleFolder?: string;
+  /** Set if Envoys cannot load that module, which is only for Linux. */
+  readonly keepsTablesWhole?: true;
   /** The file in which Envoys find the system's CAs. Default: that of Envoy's images. */
   readonly caFile?: string;
   /** The private folder in which Envoys create sockets. Default: that of their pod. */

@@ -117,6 +117,7 @@ export async function startSession(options: StandaloneSessionOptions): Promise<S
       ...settings,
       sessionKey,
       keyModuleFolder: folder,
+      ...(process.platform !== "linux" && { keepsTablesWhole: true }),
       socketFolder: folder,
       outbound,
       ...(files.has(caFile) && { caFile: join(folder, caFile) }),

@@ -274,6 +274,8 @@ const redundantReasons = [
 /** Whether a condition reports a problem. Some types, such as Conflicted, do so when they are true. */
 function isProblem({ type, status, reason }: RowCondition): boolean {
   if (["Conflicted", "PartiallyInvalid", "OverlappingTLSConfig"].includes(type)) return status === "True";
+  // A whole table serves all its routes, so its cause is only among the warnings.
+  if (type === "SplitRouteTable") return false;
   return status === "False" && !(type === "Programmed" && redundantReasons.includes(reason));
 }
 

@@ -15,6 +15,8 @@ const ignorableMessages = [
   "gatewright-download-probe",
   // The probe for the CPU architecture makes an Envoy on x86-64 log this: serve/relay/architecture-probe.ts
   "dynamic module /lib/ld-linux-aarch64.so.1",
+  // We report once that Envoy cannot load the module for split route tables, and Envoy does at each try.
+  "gatewright-part-key",
   // Envoy warns that this field is unfinished. We use it anyway, because the alternative is deprecated.
   "udp_proxy.v3.UdpProxyConfig.matcher\\' is marked as work-in-progress",
   // Our docs for these filters already say that they are unfinished, and Envoy repeats it for each use, at each edit.

@@ -73,6 +73,7 @@ export function createLastKnownGoodStore(graph: Graph, clock: Clock = systemCloc
     const { tables: _, ...settings } = local;
     table.set(lastKnownGoodKey(local), { ...settings, ...(copy.tables && { tables: copy.tables }) });
     restored.push(local);
+    for (const changed of watchers) changed.push(local);
   }
 
   function follow(store: Store, translation: Translation): () => boolean {

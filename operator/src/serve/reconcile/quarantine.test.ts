@@ -98,6 +98,15 @@ describe("createQuarantine()", () => {
     }
   });
 
+  it("blames no other team's new route in a part for a filter that has gone bad", () => {
+    const world = fixture({ "table+part-a": many });
+    world.converge();
+    world.bad.add(filter("f7"));
+    world.edit(route("r3"), false);
+    world.converge();
+    assert.deepEqual([...world.everHeld], [filter("f7")]);
+  });
+
   it("leaves out the object that the error names, after one rejection", () => {
     const world = fixture({ table: [...many, filter("script")] }, filter("script"));
     world.converge();

@@ -1,6 +1,7 @@
 // The quarantine has the Kubernetes objects that make Envoy NACK a route table, a virtual host or an ECDS resource.
 // Translation leaves them out, so that everything else is served. A suspect is the key of an object that may be the
 // cause, and a dry run is a test copy of the resource without some suspects, which Envoy checks but never serves.
+import { keyOfPart } from "../../core/ir/index.ts";
 import { parseQuarantineKey, type RejectedConfig } from "../../gatewayapi/index.ts";
 import type { Logger, SourceTable } from "../../core/lib/index.ts";
 import type { ResourceChange, XdsAck } from "../../core/envoy-facts/index.ts";
@@ -98,8 +99,13 @@ export function createQuarantine(table: SourceTable<RejectedConfig>, view: Quara
     // A filter that Envoy has accepted before may be the cause too: code can load once and fail the next time, and a
     // value from a Secret can change. Routes are ordered before the new filters, which cannot be tried without them.
     const suspects = [...filters.filter((each) => !isNew(each)), ...newObjects];
-    const [soleSuspect] =
-      newObjects.length === 1 ? newObjects : rejected.type === "extension" && suspects.length === 1 ? suspects : [];
+    // A part has the hosts of many teams, so only a dry run can tell there that the new object is the cause.
+    const isObvious = newObjects.length === 1 && (suspects.length === 1 || keyOfPart(rejected.name) === undefined);
+    const [soleSuspect] = isObvious
+      ? newObjects
+      : rejected.type === "extension" && suspects.length === 1
+        ? suspects
+        : [];
     const culprit = candidates.namedIn(error) ?? soleSuspect;
     if (culprit === undefined) continueSearch(rejected, createCulpritSearch(suspects, error), candidates.dryRun);
     else quarantine(culprit, proxy, error);

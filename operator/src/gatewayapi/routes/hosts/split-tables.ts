@@ -55,7 +55,7 @@ const gatewayAt = (table: string) => gatewayOf(parseRouteTableKey(table).proxy);
 /** Results are by the key of a route table. A table stays whole if its parts would treat a request differently. */
 export function createSplitTables(graph: Graph, sources: SplitTableSources, inputs: TranslationInputs): SplitTables {
   const { proxies, httpsTables, routeTables, virtualHostsOf, virtualHosts, chainLimits } = sources;
-  const { keyModuleFolder = reservedProxyFolders.config } = inputs.settings;
+  const { keyModuleFolder = reservedProxyFolders.config, keepsTablesWhole } = inputs.settings;
   const tablesWithExtensions = graph.index("extendedHosts", virtualHosts, ({ routeTable, rerouting, modules }) =>
     (rerouting ?? modules) ? [routeTable] : [],
   );
@@ -65,7 +65,7 @@ export function createSplitTables(graph: Graph, sources: SplitTableSources, inpu
   const settings = graph.map("settingsOfSplitTables", {
     from: proxies,
     compute: ({ deployment: { splitRouteTables: stated } }) =>
-      stated?.enabled === false
+      stated?.enabled === false || keepsTablesWhole
         ? undefined
         : { minHosts: stated?.minHosts ?? defaultMinHosts, isStated: stated !== undefined },
   });
