@@ -57,9 +57,9 @@ function ownerOfScript(config: Any, name = ""): ObjectFieldRef | undefined {
 /** The typed configs that Envoy may be sent for a filter. A rate limit has several variants. */
 function configVariantsOf(filter: RequestFilter): readonly (Any | undefined)[] {
   const baseConfigs = buildRequestFilter(filter).map(({ typedConfig }) => create(AnySchema, typedConfig));
-  return filter.counter === undefined
-    ? baseConfigs
-    : [...baseConfigs, ...baseConfigs.map(shrinkClientTable), listenerLevelLimitConfig(filter)];
+  if (filter.counter === undefined) return baseConfigs;
+  const inChain = [false, true].map((hasOnlyIpv4Clients) => listenerLevelLimitConfig(filter, hasOnlyIpv4Clients));
+  return [...baseConfigs, ...baseConfigs.map(shrinkClientTable), ...inChain];
 }
 
 /**
