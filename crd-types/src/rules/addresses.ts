@@ -1,4 +1,5 @@
 // Implements Kubernetes' CEL functions for IP addresses and CIDRs, to evaluate the rules of CRDs without a cluster.
+/// <reference types="node" />
 import { isIP } from "node:net";
 import { type CelFunc, celFunc, type CelMap, celMap, celMethod, CelScalar, mapType } from "@bufbuild/cel";
 import { parseIpRange } from "../internal/ip-range.ts";

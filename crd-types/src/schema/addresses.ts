@@ -1,4 +1,5 @@
 // IP addresses as Go's net package reads them (Kubernetes still accepts leading zeros in IPv4).
+/// <reference types="node" />
 import { isIPv4, isIPv6 } from "node:net";
 
 const isIpv4Text = (text: string): boolean => !/\d{9}/.test(text) && isIPv4(text.replaceAll(/\b0+(?=\d)/g, ""));
