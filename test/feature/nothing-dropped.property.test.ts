@@ -210,6 +210,8 @@ describe("Each field of the API", () => {
     // The sample of a patch is empty, that of a node port names no listener, and that of `maxReplicas` is 1.
     /^MeshConfig .* spec\.proxy\.(patches\[0\]\.(kind|type)|service\.nodePorts\[0\]\.(nodePort|protocol))$/,
     /^MeshConfig shop\/own spec\.proxy\.autoscaling\.minReplicas$/,
+    // No route table is large enough to be split.
+    /^MeshConfig .* spec\.proxy\.splitRouteTables\.enabled$/,
     // No rule has several backends.
     /^ServicePolicy .*\.hashAcrossBackends$/,
   ];

@@ -293,8 +293,9 @@ describe("the cost of a change", function () {
     });
   }
 
-  it("is the same among 100 and 10,000 XBackends", () => {
-    const few = costsAmong(100);
+  // With their routes, both have a split table.
+  it("is the same among 1,000 and 10,000 XBackends", () => {
+    const few = costsAmong(1_000);
     assert.ok(few.every((cost) => cost > 0));
     assert.deepEqual(costsAmong(10_000), few);
   });
