@@ -13,9 +13,10 @@ import { envoyBinary } from "../../../test/support/envoy.ts";
 import { freePort } from "../../../test/support/free-port.ts";
 import { eventually, send } from "../../../test/support/http-client.ts";
 import { temporaryFolder } from "../../../test/support/temporary-folder.ts";
+import { patienceMs } from "../../../test/support/wait.ts";
 
 describe("gatewright standalone", function () {
-  this.timeout(60_000);
+  this.timeout(3 * patienceMs);
   let base: string;
   let manifests: string;
   let port: number;
@@ -79,7 +80,7 @@ describe("gatewright standalone", function () {
   }
 
   const answers = (path = "/", backend = "blue") =>
-    eventually({ port, host: demoHost }, path, ({ echo }) => echo?.backend === backend, { withinMs: 30_000 });
+    eventually({ port, host: demoHost }, path, ({ echo }) => echo?.backend === backend, { withinMs: patienceMs });
 
   /** Waits for output that matches. */
   async function printed(words: RegExp): Promise<RegExpExecArray> {
@@ -206,7 +207,7 @@ metadata: {name: users, namespace: demo}
 stringData: {.htpasswd: "admin:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ="}
 `;
     const refuses = (status: number) =>
-      eventually({ port, host: demoHost }, "/", (answer) => answer.status === status, { withinMs: 30_000 });
+      eventually({ port, host: demoHost }, "/", (answer) => answer.status === status, { withinMs: patienceMs });
     const seenAtStart = blue.seen();
     await write("login.yaml", login("userFrom"));
     await start();
