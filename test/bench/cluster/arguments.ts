@@ -22,7 +22,7 @@ in about 25 minutes on two cores.
   --probes N        the maximum number of changes of each kind (default 50)
   --repeat N        how often to repeat a measurement that other processes disturbed (default 2)
   --soak-minutes N  for W13, which runs only if it is asked for (default 30)
-  --smoke           a short run of Gatewright alone, for the gate
+  --smoke           a short run of Gatewright alone, for the tests
   --sources         measure the sources of this checkout, not the packages built from its commit
   --node-flags TEXT flags of Node for our operator, for profiles
   --out FOLDER      where results are kept (default test/bench/out/cluster)
@@ -55,7 +55,7 @@ export type Arguments =
   | { readonly kind: "help" }
   | { readonly kind: "wrong"; readonly problem: string };
 
-/** The gate's run: large enough to show growth in counts, without relying on times. */
+/** The tests' run: large enough to show growth in counts, without relying on times. */
 const smoke = {
   impl: "ours",
   n: "100,1000",

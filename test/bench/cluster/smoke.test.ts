@@ -4,13 +4,17 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import path from "node:path";
-import { describeInLab } from "../../lab/testing/lab-mode.ts";
+import type { Suite } from "mocha";
+import { describeInLab, slow } from "../../lab/testing/lab-mode.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import type { Cell } from "./cell.ts";
 import { readResults } from "./results.ts";
 import type { Figures } from "./workload.ts";
 
-describeInLab("the operator in a cluster", function () {
+// It takes minutes. In the gate, ../growth.test.ts counts the same without a cluster.
+describeInLab("the operator in a cluster", () => slow.describe("with 100 and 1,000 routes", countCosts));
+
+function countCosts(this: Suite): void {
   this.timeout(20 * 60_000);
   let folder: string | undefined;
   let cells: readonly Cell[] = [];
@@ -100,4 +104,4 @@ describeInLab("the operator in a cluster", function () {
       assert.deepEqual({ resources, statusWrites }, { resources: 0, statusWrites: 0 });
     }
   });
-});
+}
