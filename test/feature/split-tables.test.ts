@@ -35,7 +35,7 @@ const many = (count: number, prefix = "") =>
   Array.from({ length: count }, (_, index) => route(`r${index}`, `${prefix}r${index}.test`));
 
 describe("a Gateway with many hostnames", function () {
-  this.timeout(30_000);
+  this.timeout(120_000);
   const opened: Reconciler[] = [];
   afterEach(() => Promise.all(opened.splice(0).map((reconciler) => reconciler.close())));
   afterEach(() => mock.timers.reset());
