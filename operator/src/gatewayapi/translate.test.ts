@@ -6,7 +6,8 @@ import { createTranslation } from "./translate.ts";
 describe("createTranslation()", () => {
   it("does work in proportion to the change, not to the cluster", () => {
     // With fewer routes, the one that goes may be the last of its group in the sums of the budget, which saves a step.
-    const few = costs(100);
+    // Both tables stay split into 16 parts.
+    const few = costs(200);
     const many = costs(1000);
     assert.deepEqual(many, few);
     for (const [change, computations] of Object.entries(many))

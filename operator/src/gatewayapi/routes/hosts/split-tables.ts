@@ -64,10 +64,10 @@ export function createSplitTables(graph: Graph, sources: SplitTableSources, inpu
   );
   const settings = graph.map("settingsOfSplitTables", {
     from: proxies,
-    compute: ({ deployment: { splitRouteTables: stated } }) =>
+    compute: ({ uid, deployment: { splitRouteTables: stated } }) =>
       stated?.enabled === false || keepsTablesWhole
         ? undefined
-        : { minHosts: stated?.minHosts ?? defaultMinHosts, isStated: stated !== undefined },
+        : { uid, minHosts: stated?.minHosts ?? defaultMinHosts, isStated: stated !== undefined },
   });
   /** Undefined if the table can never be split. */
   function settingsOf(table: string) {
@@ -119,7 +119,7 @@ export function createSplitTables(graph: Graph, sources: SplitTableSources, inpu
     from: sizes,
     compute: (size, table) => {
       const kept = lastKnownGood(inputs, "Gateway", gatewayAt(table));
-      const earlier = kept?.uid === proxies.get(gatewayAt(table))?.uid ? kept?.tables?.[table] : undefined;
+      const earlier = kept?.uid === settings.get(gatewayAt(table))?.uid ? kept?.tables?.[table] : undefined;
       return nextTableForm(earlier, { ...size, mustBeWhole: obstacles.get(table) !== undefined }, nowMs);
     },
   });
