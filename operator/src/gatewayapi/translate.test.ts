@@ -6,9 +6,9 @@ import { createTranslation } from "./translate.ts";
 describe("createTranslation()", () => {
   it("does work in proportion to the change, not to the cluster", () => {
     // With fewer routes, the one that goes may be the last of its group in the sums of the budget, which saves a step.
-    // Both tables stay split into 16 parts.
+    // Neither size is at a threshold of split tables.
     const few = costs(200);
-    const many = costs(1000);
+    const many = costs(900);
     assert.deepEqual(many, few);
     for (const [change, computations] of Object.entries(many))
       assert.ok(computations <= 25, `${change}: ${computations}`);
