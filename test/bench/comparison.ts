@@ -1,17 +1,14 @@
-// The command line of a benchmark in which each implementation has one turn per round, and whose results fill one page.
-import { readFile, writeFile } from "node:fs/promises";
+// The command line of a benchmark in which each implementation has one turn per round, and which prints a report.
 import path from "node:path";
 import { parseArgs } from "node:util";
 import { type Cell, type CellOptions, measureCell, type Outcome } from "./cluster/cell.ts";
 import { runBenchmark } from "./cluster/main.ts";
 import { formatCircumstances } from "./cluster/report-tables.ts";
-import { fillParts } from "./cluster/report.ts";
-import { readResults, type Results } from "./cluster/results.ts";
+import { readResults } from "./cluster/results.ts";
 import type { SideName } from "./cluster/sides/side.ts";
-import { published } from "./readme.ts";
 
 export type Comparison = {
-  /** Of the command, its folder of results and its page. */
+  /** Of the command and its folder of results. */
   readonly name: string;
   readonly summary: string;
   readonly sides: readonly SideName[];
@@ -24,7 +21,7 @@ export type Comparison = {
   readonly seconds: (side: SideName) => number;
   /** Builds what the turns need while there is a network, and returns the function that measures one. */
   readonly prepare: (isSmoke: boolean) => Promise<(cell: CellOptions, outcomes: Outcome[]) => Promise<void>>;
-  /** The generated parts of the page. */
+  /** The tables of the report, by their headings. */
   readonly parts: (cells: readonly Cell[]) => Readonly<Record<string, string>>;
 };
 
@@ -39,7 +36,7 @@ Needs Linux, and root or unprivileged user namespaces. If you stop a run and sta
   --sources     measure the sources of this checkout, not the packages built from its commit
   --out FOLDER  where results are kept (default test/bench/out/${name})
   --fresh       delete existing results
-  --report      measure nothing; write the results into docs/performance/${name}.md. --out may then be a list
+  --report      measure nothing; print the report of the last run again. --out may then be a list
   --help        print this help
 `;
 
@@ -78,7 +75,7 @@ export async function runComparison(comparison: Comparison, args: readonly strin
     console.log(usageOf(comparison));
     return 0;
   }
-  if (options.report) return await writePage(comparison, options.out);
+  if (options.report) return await printReport(comparison, options.out);
   const { name, seconds } = comparison;
   const measureTurn = await comparison.prepare(options.smoke);
   return await runBenchmark(
@@ -96,6 +93,7 @@ export async function runComparison(comparison: Comparison, args: readonly strin
       soakMs: 0,
       planOf: (side) => ({ workloads: [name], changes: () => 0, seconds: seconds(side) }),
       measure: (cell) => measureCell(cell, measureTurn),
+      ...(!options.smoke && { conclude: () => printReport(comparison, options.out) }),
     },
     ["npm run bench --", name, ...args].join(" "),
   );
@@ -104,24 +102,18 @@ export async function runComparison(comparison: Comparison, args: readonly strin
 const countsOf = ({ routes, fewerRoutes }: Comparison): readonly number[] =>
   fewerRoutes === undefined ? [routes] : [fewerRoutes, routes];
 
-async function writePage(comparison: Comparison, out: string): Promise<number> {
+/** Returns the exit code. */
+async function printReport(comparison: Comparison, out: string): Promise<number> {
   const results = await readResults(out.split(","));
   if (results.some(({ cells }) => cells.some((cell) => !countsOf(comparison).includes(cell.routes)))) {
-    console.error(`${out} has results of a smoke run, which do not belong on the page`);
+    console.error(`${out} has results of a smoke run, which are too few for a report`);
     return 1;
   }
-  await fillPage(comparison, results);
-  await writeFile(published(`${comparison.name}-results.json`), `${JSON.stringify(results, undefined, 1)}\n`);
-  console.log(`wrote docs/performance/${comparison.name}.md`);
-  return 0;
-}
-
-export async function fillPage(comparison: Comparison, results: readonly Results[]): Promise<void> {
-  const { name, labels, parts } = comparison;
-  const page = published(`${name}.md`);
-  const generated = {
-    circumstances: formatCircumstances(results, labels),
-    ...parts(results.flatMap(({ cells }) => cells)),
+  const parts = {
+    ...comparison.parts(results.flatMap(({ cells }) => cells)),
+    circumstances: formatCircumstances(results, comparison.labels),
   };
-  await writeFile(page, fillParts(await readFile(page, "utf8"), generated));
+  for (const [heading, text] of Object.entries(parts)) console.log(`\n## ${heading}\n\n${text}`);
+  console.log("\ntest/bench/README.md says how to read these tables.");
+  return 0;
 }

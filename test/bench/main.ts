@@ -69,7 +69,7 @@ if (verb === "unattended") process.exit(await benchUnattended(verbArgs));
 if (verb === "interfaces") process.exit(await benchInterfaces(verbArgs));
 if (verb === "conversion") process.exit(await compareConversion(verbArgs));
 const comparisons = [traffic, listenerSets, scale, failover, publicBenchmark, throughput];
-if (verb === "pages") process.exit(await writePages(comparisons));
+if (verb === "pages") process.exit(await writePages());
 const comparison = comparisons.find(({ name }) => name === verb);
 if (comparison !== undefined) process.exit(await runComparison(comparison, verbArgs));
 if (process.argv.includes("--help")) {

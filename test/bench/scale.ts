@@ -29,7 +29,7 @@ const anything = () => true;
 const [fewerRoutes, mostRoutes] = [10_000, 100_000];
 const maxGrowth = 12;
 
-/** The rule of docs/performance/scale.md. */
+/** The rule of docs/reference/operator.md#memory. */
 const limitMiB = (routes: number): number => 256 + (15 * routes) / 1024;
 
 /** Nothing listens at these addresses, and no request is sent to their routes. */

@@ -47,9 +47,14 @@ async function publish(folders: readonly string[], to: string): Promise<number> 
 
 const report = (line: string): void => console.error(`${new Date().toISOString().slice(11, 19)} ${line}`);
 
+type Conclusion = {
+  /** Runs once all cells have a result, and returns the exit code. */
+  readonly conclude?: () => Promise<number>;
+};
+
 /** Builds the sides, enters a network namespace and measures the cells that have no result yet. Returns the exit code. */
 export async function runBenchmark(
-  options: RunArguments & Pick<RunOptions, "planOf" | "measure">,
+  options: RunArguments & Pick<RunOptions, "planOf" | "measure"> & Conclusion,
   command: string,
 ): Promise<number> {
   const { out, isFresh, isSmoke, ofSources, nodeFlags } = options;
@@ -85,7 +90,7 @@ export async function runBenchmark(
   await rm(workFolder, { recursive: true, force: true });
   await rm(snapshots, { recursive: true, force: true });
   report(`results are in ${out}`);
-  return 0;
+  return (await options.conclude?.()) ?? 0;
 }
 
 function print({ side, round, routes, outcomes }: Cell): void {

@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
 import type { Cell } from "../cluster/cell.ts";
-import { fillParts } from "../cluster/report.ts";
 import type { Figures } from "../cluster/workload.ts";
 import { trafficParts } from "./report.ts";
 import { churnTitles, protectedName } from "./scenarios.ts";
@@ -78,10 +76,5 @@ describe("the report of the traffic benchmark", () => {
       cell("envoy-gateway", { tls: { cpuRatio: 1.05 }, [protectedName("tls")]: { cpuRatio: 1.15 } }),
     ]);
     assert.match(cpu, /TLS \| 1.10 \| \*\*1.05\*\* \| 1.15 \|/);
-  });
-
-  it("has a place on the page for each part", async () => {
-    const page = await readFile(new URL("../../../docs/performance/traffic.md", import.meta.url), "utf8");
-    assert.match(fillParts(page, trafficParts([cell("null", { grpc: { cpuRatio: 12.34 } })])), /gRPC[ |]+12.34/);
   });
 });

@@ -1,4 +1,4 @@
-// The generated parts of docs/performance/traffic.md.
+// The tables of the report, which README.md explains.
 import type { Cell } from "../cluster/cell.ts";
 import { type Spread, spreadOf } from "../cluster/report-figures.ts";
 import { labels } from "../cluster/report-rows.ts";
@@ -65,7 +65,7 @@ export const trafficParts = (cells: readonly Cell[]): Readonly<Record<string, st
   targets: formatTargets(cells),
 });
 
-/** As the page shows them. */
+/** As the report shows them. */
 const isLess = (left: Spread | undefined, right: Spread | undefined, { format }: Figure): boolean =>
   left !== undefined && right !== undefined && Number(format(left.median)) < Number(format(right.median));
 

@@ -8,7 +8,7 @@ import { httpRoute, openShop, shop } from "../shop.ts";
 
 const count = Number(process.env["GATEWRIGHT_NODE_ROUTES"]);
 
-/** The rule of docs/performance/scale.md. */
+/** The rule of docs/reference/operator.md#memory. */
 const limitMiB = Math.ceil(256 + (15 * count) / 1024);
 
 const redirect = { type: "RequestRedirect", requestRedirect: { scheme: "https" } };
