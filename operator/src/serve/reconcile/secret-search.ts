@@ -79,6 +79,7 @@ export function* quarantineBadSecrets(contexts: readonly TlsContext[], context: 
   const { ir, accuse: quarantinerOf } = context;
   const certificatesOf = (tlsContexts: readonly TlsContext[]): ReadonlySet<TlsCertificate> =>
     new Set(tlsContexts.flatMap(({ certificates }) => certificates.flatMap((name) => ir.secrets.get(name) ?? [])));
+  // Each quarantiner is made before the first dry run, so that a Secret that is repaired meanwhile is not accused.
   const toCandidate = (material: TlsCertificate) => ({
     material,
     hold: quarantinerOf(certQuarantineKey(material, "any")),
@@ -88,21 +89,23 @@ export function* quarantineBadSecrets(contexts: readonly TlsContext[], context: 
   const listenerTls = [...certificatesOf(contexts.filter((each) => "listener" in each))].map((certificate) => ({
     certificate,
     isForQuic: quicCertificates.has(certificate),
+    ...toCandidate(certificate),
+    holdForListeners: quarantinerOf(certQuarantineKey(certificate, "listener")),
   }));
   const clusterCandidates = [...backendTls, ...caCandidatesOf(contexts, context)];
 
-  const failed: { readonly certificate: TlsCertificate; readonly error: string }[] = [];
+  const failed = new Map<(typeof listenerTls)[number], string>();
   yield* findFailingParts(
     listenerTls,
     (parts) => ({ type: "listener", build: (mark) => buildDryRunListener(parts, mark) }),
-    ({ certificate }, error) => failed.push({ certificate, error }),
+    (candidate, error) => failed.set(candidate, error),
   );
-  for (const { certificate, error } of failed) {
-    const use = (yield clusterDryRun([{ material: certificate }])) === undefined ? "listener" : "any";
-    quarantinerOf(certQuarantineKey(certificate, use))(error);
+  for (const [candidate, error] of failed) {
+    const suitsBackends = (yield clusterDryRun([candidate])) === undefined;
+    (suitsBackends ? candidate.holdForListeners : candidate.hold)(error);
   }
   return (
-    (yield* findFailingParts(clusterCandidates, clusterDryRun, ({ hold }, error) => hold(error))) || failed.length > 0
+    (yield* findFailingParts(clusterCandidates, clusterDryRun, ({ hold }, error) => hold(error))) || failed.size > 0
   );
 }
 
