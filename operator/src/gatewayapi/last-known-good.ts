@@ -6,7 +6,7 @@ import type { TlsCertificate } from "../core/ir/index.ts";
 import type { Table } from "../core/lib/index.ts";
 import { type Change, type Store, storedKinds, storeKeyOf } from "../core/store/index.ts";
 import { formatList } from "./messages.ts";
-import type { TableForm } from "./table-form.ts";
+import type { TableForms } from "./table-form.ts";
 
 export type UsableCertificate = {
   readonly kind: "usable";
@@ -49,7 +49,7 @@ type LastGoodSettings = {
       /** The Gateway's own MeshConfig, before inheritance, if that differs from `config`. */
       readonly stated?: MeshConfigSpec;
       /** The forms of its large route tables, by their keys. */
-      readonly tables?: Readonly<Record<string, TableForm>>;
+      readonly tables?: TableForms;
     }
 );
 
@@ -114,10 +114,13 @@ export function withEarlierCertificates(
 }
 
 /** A recreated Gateway inherits nothing from its predecessor. */
-export function lastGoodGateway(inputs: WithLastKnownGood, gateway: Gateway) {
-  const kept = lastKnownGood(inputs, "Gateway", storeKeyOf(gateway));
-  return kept?.uid === (gateway.metadata.uid ?? "") ? kept : undefined;
+export function lastGoodGatewayAt(inputs: WithLastKnownGood, key: string, uid = "") {
+  const kept = lastKnownGood(inputs, "Gateway", key);
+  return kept?.uid === uid ? kept : undefined;
 }
+
+export const lastGoodGateway = (inputs: WithLastKnownGood, gateway: Gateway) =>
+  lastGoodGatewayAt(inputs, storeKeyOf(gateway), gateway.metadata.uid);
 
 /** The reference to the last settings of a class. Undefined if those were the defaults. */
 export function lastGoodParametersRef(

@@ -1,11 +1,11 @@
 // A route table is whole, or has 16 or 256 parts. Each switch drains its connections and refills its local limits, and
-// any namespace with routes can cause one. So a table grows at once, and becomes whole at once if it must, but makes
-// every other switch only after it has called for it for a day: docs/adr/0129-split-route-tables.md
+// any namespace with routes can cause one. So a table grows at once, and becomes whole at once if it must. Every other
+// switch happens only when its cause has lasted for a day: docs/adr/0129-split-route-tables.md
 import type { PartCount } from "../core/ir/index.ts";
 import { fieldsOf } from "../core/lib/index.ts";
 
 /** The form of a table that is split, or that had to be made whole. Other tables have no past to remember. */
-export type TableForm = {
+type TableForm = {
   readonly parts: PartCount | 0;
   /** The setting that the form goes by. With another one, the table starts afresh. */
   readonly minHosts: number;
@@ -31,7 +31,7 @@ export function nextTableForm(
   return parts === 0 ? undefined : { parts, minHosts };
 }
 
-type TableForms = Readonly<Record<string, TableForm>>;
+export type TableForms = Readonly<Record<string, TableForm>>;
 
 /** Translation does not know the time of an edit, so whoever remembers the forms starts their waits. */
 export const withEndsOfWaits = (forms: TableForms, nowMs: number): TableForms =>

@@ -42,7 +42,7 @@ import {
 import { withRouteAttributes } from "./observability/index.ts";
 import { createServedRules, createStatuses, type ServedRules } from "./status/index.ts";
 import type { HostShares } from "./attach/index.ts";
-import type { TableForm } from "./table-form.ts";
+import type { TableForms } from "./table-form.ts";
 import { createGatewaySide } from "./translate-gateways.ts";
 import { createRouteSide } from "./translate-routes.ts";
 import type { Authorities } from "./trust/index.ts";
@@ -119,7 +119,7 @@ export type Translation = {
   readonly authorityDates: Authorities["dates"];
   readonly listDates: Authorities["listDates"];
   /** By the key of a Gateway: what must be remembered of its route tables. */
-  readonly tableForms: Table<Readonly<Record<string, TableForm>>>;
+  readonly tableForms: Table<TableForms>;
   /** The times at which statuses or route tables change without an edit, in milliseconds. */
   readonly deadlines: Table<number>;
 };

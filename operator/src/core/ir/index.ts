@@ -58,6 +58,7 @@ export {
   nodeClusterOf,
   parseListenerKey,
   parseResourceUseKey,
+  gatewayOfTable,
   parseRouteTableKey,
   parseVirtualHostKey,
   preferredListenersKey,

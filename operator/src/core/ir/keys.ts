@@ -1,4 +1,4 @@
-import { type ConfigurationKey, nodesConfiguration } from "./configuration.ts";
+import { type ConfigurationKey, type GatewayKey, gatewayOf, nodesConfiguration } from "./configuration.ts";
 
 // Builds and parses the keys of the IR's tables, and the names of xDS resources. `proxy` names a Gateway, or the mesh.
 // No Kubernetes name, host or port contains `|`, so it separates the parts.
@@ -82,6 +82,9 @@ export function parseRouteTableKey(key: string): {
   const [proxy = "", port = "", httpsListener] = key.split("|");
   return { proxy, port: Number(port), ...(httpsListener !== undefined && { httpsListener }) };
 }
+
+/** The Gateway of a route table, by the table's key or name. */
+export const gatewayOfTable = (table: string): GatewayKey => gatewayOf(parseRouteTableKey(table).proxy);
 
 export const virtualHostKey = (routeTable: string, host: string): string => `${routeTable}/${host}`;
 

@@ -101,11 +101,8 @@ export function createQuarantine(table: SourceTable<RejectedConfig>, view: Quara
     const suspects = [...filters.filter((each) => !isNew(each)), ...newObjects];
     // A part has the hosts of many teams, so only a dry run can tell there that the new object is the cause.
     const isObvious = newObjects.length === 1 && (suspects.length === 1 || keyOfPart(rejected.name) === undefined);
-    const [soleSuspect] = isObvious
-      ? newObjects
-      : rejected.type === "extension" && suspects.length === 1
-        ? suspects
-        : [];
+    const isAlone = rejected.type === "extension" && suspects.length === 1;
+    const soleSuspect = isObvious || isAlone ? suspects.at(-1) : undefined;
     const culprit = candidates.namedIn(error) ?? soleSuspect;
     if (culprit === undefined) continueSearch(rejected, createCulpritSearch(suspects, error), candidates.dryRun);
     else quarantine(culprit, proxy, error);

@@ -4,7 +4,7 @@
 import {
   type ChainLimit,
   configurationTraits,
-  gatewayOf,
+  gatewayOfTable,
   isFastPathTableName,
   parseRouteTableKey,
   type RequestFilter,
@@ -27,14 +27,14 @@ export function createFastTables(
   sources: FastTableSources,
 ): { readonly routeTables: Table<RouteTable>; readonly chainLimits: Table<ChainLimit> } {
   const { listenerGroups, shares } = sources;
-  const gatewayAt = (table: string) => gatewayOf(parseRouteTableKey(table).proxy);
   const ownListenersOf = (table: string) =>
-    listenerGroups.get(parentKey("Gateway", gatewayAt(table)))?.listeners.filter((each) => each.routeTable === table) ??
-    [];
+    listenerGroups
+      .get(parentKey("Gateway", gatewayOfTable(table)))
+      ?.listeners.filter((each) => each.routeTable === table) ?? [];
   /** Whether another team's wildcard listener could give the table a second chain, for a host that has an owner. */
   const mayGetSecondChain = (table: string) =>
     parseRouteTableKey(table).httpsListener !== undefined &&
-    shares.hasOwners(gatewayAt(table)) &&
+    shares.hasOwners(gatewayOfTable(table)) &&
     ownListenersOf(table).some(({ hostname = anyHost }) => isWildcard(hostname));
 
   const routeTables = graph.map("routeTablesWithFastPath", {
@@ -56,7 +56,7 @@ export function createFastTables(
       // HTTP listeners share a chain. If their own limits competed for it, a new one would refill another.
       const belongsInChain = ({ counter = "" }: RequestFilter) =>
         parseRouteTableKey(key).httpsListener !== undefined ||
-        counter.endsWith(` for ${parentKey("Gateway", gatewayAt(key))}`);
+        counter.endsWith(` for ${parentKey("Gateway", gatewayOfTable(key))}`);
       // The chain also holds a limit that hosts cannot use, so that most edits that move one change only the hosts.
       const filter = lists.flat().find((each) => belongsInChain(each) && listenerLevelLimitConfig(each));
       if (filter === undefined) return undefined;

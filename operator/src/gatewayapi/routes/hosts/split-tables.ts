@@ -2,9 +2,8 @@
 // docs/adr/0129-split-route-tables.md
 import {
   type ChainLimit,
-  gatewayOf,
+  gatewayOfTable,
   isInEveryPart,
-  parseRouteTableKey,
   reservedProxyFolders,
   type Route,
   type RouteTable,
@@ -12,9 +11,9 @@ import {
 } from "../../../core/ir/index.ts";
 import { type Graph, sumOf, type Table } from "../../../core/lib/index.ts";
 import type { TranslationInputs } from "../../inputs.ts";
-import { lastKnownGood } from "../../last-known-good.ts";
+import { lastGoodGatewayAt } from "../../last-known-good.ts";
 import type { Problem } from "../../problem.ts";
-import { nextTableForm, type TableForm } from "../../table-form.ts";
+import { nextTableForm, type TableForms } from "../../table-form.ts";
 import { type ChainSources, type HttpsTables, multipleChainsReason } from "./chains.ts";
 import { createSharedLimits } from "./shared-limits.ts";
 import type { TranslatedRouteTables } from "./tables.ts";
@@ -35,7 +34,7 @@ type SplitTables = {
   readonly splitViews: Table<SplitView>;
   readonly routeTables: Table<RouteTable>;
   /** By the key of a Gateway: what must be remembered of its tables. */
-  readonly tableForms: Table<Readonly<Record<string, TableForm>>>;
+  readonly tableForms: Table<TableForms>;
   readonly deadlines: Table<number>;
 };
 
@@ -49,8 +48,6 @@ const minHostsForWarning = 1_000;
 
 /** Envoy holds each route of a wildcard host once for each part, and no namespace's budget counts those copies. */
 const maxWildcards = { routes: 100, kibibytes: 512 };
-
-const gatewayAt = (table: string) => gatewayOf(parseRouteTableKey(table).proxy);
 
 /** Results are by the key of a route table. A table stays whole if its parts would treat a request differently. */
 export function createSplitTables(graph: Graph, sources: SplitTableSources, inputs: TranslationInputs): SplitTables {
@@ -71,7 +68,7 @@ export function createSplitTables(graph: Graph, sources: SplitTableSources, inpu
   });
   /** Undefined if the table can never be split. */
   function settingsOf(table: string) {
-    const own = settings.get(gatewayAt(table));
+    const own = settings.get(gatewayOfTable(table));
     return own !== undefined && own.minHosts > 1 && httpsTables.isOfOneHost(table) ? undefined : own;
   }
   const sharedLimitsOf = createSharedLimits(graph, virtualHosts, (table) => settingsOf(table) !== undefined);
@@ -118,12 +115,12 @@ export function createSplitTables(graph: Graph, sources: SplitTableSources, inpu
   const forms = graph.map("formsOfRouteTables", {
     from: sizes,
     compute: (size, table) => {
-      const kept = lastKnownGood(inputs, "Gateway", gatewayAt(table));
-      const earlier = kept?.uid === settings.get(gatewayAt(table))?.uid ? kept?.tables?.[table] : undefined;
+      const gateway = gatewayOfTable(table);
+      const earlier = lastGoodGatewayAt(inputs, gateway, settings.get(gateway)?.uid)?.tables?.[table];
       return nextTableForm(earlier, { ...size, mustBeWhole: obstacles.get(table) !== undefined }, nowMs);
     },
   });
-  const tablesWithForms = graph.index("tablesWithForms", forms, (_, table) => [gatewayAt(table)]);
+  const tablesWithForms = graph.index("tablesWithForms", forms, (_, table) => [gatewayOfTable(table)]);
   return {
     splitViews: graph.map("splitViews", {
       from: sizes,
