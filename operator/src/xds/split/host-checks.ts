@@ -23,6 +23,7 @@ import {
   packFilterList,
 } from "../filters/index.ts";
 import { needsPin } from "../route/index.ts";
+import { checkAuthority } from "../traffic-extension/index.ts";
 import { typedFilter } from "../typed-config.ts";
 
 const [hostCheckName, editCheckName] = ["gatewright.host-check", "gatewright.edit-check"];
@@ -47,10 +48,13 @@ const maySelectAgain = (host: VirtualHost): boolean =>
 export function checksOf(host: VirtualHost, version: string): FilterConfigs | undefined {
   if (!maySelectAgain(host)) return undefined;
   const name = `${editCheckName}/${version}`;
+  // The requests of a wildcard host find the same host in every part, and would stay there if an extension gave them
+  // the name of another part's host. Only draining connections have both parts and extensions.
+  const isWildcard = isInEveryPart(host.host);
+  const ofExtensions = isWildcard && host.rerouting ? checkAuthority() : [];
   return {
-    // The requests of a wildcard host find the same host in every part.
-    ...(!isInEveryPart(host.host) && { [hostCheckName]: packAny(RBACPerRouteSchema, {}) }),
-    [editCheckName]: packFilterList([{ ...buildRespond({ status: 503 }), name }]),
+    ...(!isWildcard && { [hostCheckName]: packAny(RBACPerRouteSchema, {}) }),
+    [editCheckName]: packFilterList([...ofExtensions, { ...buildRespond({ status: 503 }), name }]),
     [name]: packAny(HTTPFaultSchema, {}),
   };
 }

@@ -45,15 +45,20 @@ const recordInFilterState = (formats: Readonly<Record<string, string>>): NamedFi
   name: checkFilterName,
 });
 
+const authority = "%REQ(:AUTHORITY)%";
+
 export const recordHost = (): NamedFilter =>
-  recordInFilterState({ "gatewright.first-host": "%CEL(xds.virtual_host_name)%" });
+  recordInFilterState({
+    "gatewright.first-host": "%CEL(xds.virtual_host_name)%",
+    "gatewright.first-authority": authority,
+  });
 export const recordRule = (): NamedFilter => recordInFilterState({ "gatewright.first-rule": routeField("rule") });
 
 /**
  * A CEL expression for whether the field is still what an earlier stage has recorded. A request without a record
  * passes, because the stages reach Envoy one by one, and the recording one may not have arrived yet.
  */
-function isUnchangedCel(field: ReroutingField): string {
+function isUnchangedCel(field: ReroutingField | "authority"): string {
   const [first, last] = [`'gatewright.first-${field}'`, `'gatewright.last-${field}'`];
   return `filter_state[${last}] == b'-' || ${first} in filter_state == false || filter_state[${first}] == filter_state[${last}]`;
 }
@@ -71,6 +76,10 @@ export const checkRerouting = (): readonly NamedFilter[] => [
     Object.fromEntries(protectedFields.map((field) => [`gatewright.last-${field}`, routeField(field)])),
   ),
 ];
+
+/** Denies a request whose `Host` header an extension has changed. */
+export const checkAuthority = (): readonly NamedFilter[] =>
+  denyUnless([isUnchangedCel("authority")], { "gatewright.last-authority": authority });
 
 /**
  * Follows the extensions of a Service, and denies a request that they have moved to any other rule. Their owner could
