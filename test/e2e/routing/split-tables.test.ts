@@ -1,16 +1,18 @@
 // Split route tables on a real Envoy. control-plane/draining-tables.test.ts has the cases of open connections.
 import assert from "node:assert/strict";
-import { get, type IncomingHttpHeaders } from "node:http";
+import { Agent, get, type IncomingHttpHeaders } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { partKeyOf } from "../../../operator/src/core/ir/index.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { extension, onRequest } from "../../support/extension-manifests.ts";
 import { until } from "../../support/wait.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually, type Load, send, startLoad } from "../../support/http-client.ts";
 import { startHttpServer } from "../../support/http-server.ts";
 import {
+  changesOf,
   type ControlPlane,
   type DataPlane,
   startControlPlane,
@@ -51,6 +53,10 @@ describe("split route tables", function () {
   let generation = 0;
 
   const apply = (...documents: string[]) => control.apply(joinDocuments(...documents), ++generation);
+  async function remove(...documents: string[]): Promise<void> {
+    control.reconciler.apply(changesOf(joinDocuments(...documents)).map((each) => ({ ...each, object: undefined })));
+    await control.reconciler.settled();
+  }
   const setSplit = (isOn: boolean, minHosts = 10) =>
     apply(allowingClass(allowed, { proxy: { splitRouteTables: { enabled: isOn, minHosts } } }));
   const ask = (host: string, headers = {}) => send({ port, host }, "/", { headers });
@@ -270,6 +276,65 @@ describe("split route tables", function () {
     }
     assert.deepEqual([...(await load.stop()).keys()], ["200"]);
     assert.equal((await switches()) - earlier, 1);
+  });
+
+  it("refuse a request on a draining connection whose host an extension changes, and no other", async () => {
+    const far = "far.test";
+    assert.notEqual(partKeyOf(far, 16), partKeyOf("other.test", 16));
+    await apply(route("far", far));
+    await setSplit(true, 12);
+    await untilSplit();
+    const agents = ["moved", "left"].map(() => new Agent({ keepAlive: true }));
+    const askOn = (agent: Agent | undefined, host: string) =>
+      send({ port, host: "other.test" }, "/", { headers: { "x-host": host }, ...(agent && { agent }) });
+    for (const agent of agents) await askOn(agent, "");
+    const move = onRequest(`local host = handle:headers():get("x-host")
+      if host then handle:headers():replace(":authority", host) end`);
+    const moving = extension("move", { phase: "AUTHN", ...move });
+    await apply(moving);
+    await untilSplit(false);
+    await until(() => control.ads.clients().every(({ isCurrent }) => isCurrent));
+    assert.equal((await askOn(undefined, far)).headers["x-route"], "far");
+    assert.equal((await askOn(agents[0], far)).status, 403);
+    assert.equal((await askOn(agents[1], "other.test")).headers["x-route"], "rest");
+    for (const agent of agents) agent.destroy();
+    await remove(moving);
+  });
+
+  it("lose no request if Envoy rejects a filter in the very edit that changes their form", async function () {
+    this.timeout(180_000);
+    // The last five take the table past 2,000 hosts.
+    const many = Array.from({ length: 125 }, (_, at) =>
+      route(`many-${at}`, Array.from({ length: 16 }, (_, index) => `h${index}.m${at}.test`).join('", "')),
+    );
+    const settings = (enabled: boolean) =>
+      allowingClass(allowed, { proxy: { splitRouteTables: { enabled, minHosts: 13 } } });
+    const isSwitched = async () =>
+      control.ads.clients().every(({ isCurrent }) => isCurrent) &&
+      /: 0$/m.test(await admin("/stats?filter=total_listeners_warming"));
+    await setSplit(false);
+    await apply(...many.slice(0, 120));
+    await untilSplit(false);
+    await until(isSwitched, 30_000);
+    const edits = [
+      [16, settings(true)],
+      [256, ...many.slice(120)],
+      [0, settings(false)],
+    ] as const;
+    for (const [round, [parts, ...edit]] of edits.entries()) {
+      const [bad, host] = [`bad-${round}`, `bad-${round}.test`];
+      load = startLoad(
+        hosts.slice(5).map((each) => ({ port, host: each })),
+        "/",
+      );
+      await apply(...edit, httpFilter(bad, badTemplate), route(bad, host, [filterRef(bad)]));
+      await eventually({ port, host }, "/", ({ status }) => status === 500, { withinMs: 30_000 });
+      assert.equal(control.reconciler.ir.routeTables.get(`team-a/gw|${port}`)?.split?.parts ?? 0, parts);
+      await until(isSwitched, 30_000);
+      await untilSplit(parts > 0);
+      assert.deepEqual([...(await load.stop()).keys()], ["200"], `edit ${round}`);
+    }
+    await remove(...many);
   });
 
   it("lose no request while the setting changes, or the operator restarts", async () => {

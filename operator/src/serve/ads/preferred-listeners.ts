@@ -15,6 +15,11 @@ type PreferredListenerOptions = {
   readonly resend: () => void;
   /** Called when `error` has changed. */
   readonly onChange: (() => void) | undefined;
+  /** Whether the client has accepted the routes that are published now. */
+  readonly hasAcceptedRoutes: () => boolean;
+  readonly maxHoldMs: number;
+  /** Sends what is due. */
+  readonly run: () => void;
 };
 
 /**
@@ -27,6 +32,11 @@ export class PreferredListeners {
   #error: string | undefined;
   /** Set while a retry is scheduled. */
   #cancelDelay: (() => void) | undefined;
+  /** The forms of the split route tables of each listener that was sent with any. */
+  readonly #sentForms = new Map<string, string>();
+  /** Set while a listener is held back. */
+  #cancelHold: (() => void) | undefined;
+  #isHoldOver = false;
   /** The preferred forms in the last response with listeners. */
   #sentPreferredVariants: readonly NonNullable<XdsResource["preferred"]>[] = [];
 
@@ -39,9 +49,37 @@ export class PreferredListeners {
     return this.#error;
   }
 
+  /**
+   * Whether the update of a running listener must wait, since a route table changes its form. Envoy starts to use a
+   * listener even if it has rejected its routes, and all hosts then get 404. So the old form first tries the routes.
+   */
+  holds({ name, preferred }: XdsResource): boolean {
+    const { hasAcceptedRoutes, clock, maxHoldMs, run } = this.#options;
+    if (this.#error !== undefined || preferred?.forms === this.#sentForms.get(name)) return false;
+    if (this.#isHoldOver || hasAcceptedRoutes()) {
+      this.#cancelHold?.();
+      this.#cancelHold = undefined;
+      return false;
+    }
+    this.#cancelHold ??= clock.after(maxHoldMs, () => {
+      [this.#cancelHold, this.#isHoldOver] = [undefined, true];
+      run();
+      this.#isHoldOver = false;
+    });
+    return true;
+  }
+
+  isHolding(): boolean {
+    return this.#cancelHold !== undefined && !this.#options.hasAcceptedRoutes();
+  }
+
   /** The response in the form that this client should get. */
   apply(content: ResponseContent): ResponseContent {
     if (content.type !== "listener") return content;
+    for (const name of content.removed) this.#sentForms.delete(name);
+    for (const { name, preferred } of content.resources)
+      if (preferred) this.#sentForms.set(name, preferred.forms);
+      else this.#sentForms.delete(name);
     this.#sentPreferredVariants = this.#cancelDelay
       ? []
       : content.resources.flatMap(({ preferred }) => preferred ?? []);
@@ -81,6 +119,7 @@ export class PreferredListeners {
   }
 
   close(): void {
+    this.#cancelHold?.();
     this.#cancelDelay?.();
   }
 }

@@ -116,11 +116,21 @@ export class AdsStream {
     this.#parts = { snapshot, view, sessions, hosts, warming, rollouts };
     this.#sharedLists = new SharedFilterLists(this.#parts, logger);
     this.isSynced = rollouts.barrier();
-    const resend = () => {
-      this.#resendPreferredListeners();
-      this.run();
-    };
-    this.#preferredListeners = options.collections && new PreferredListeners({ clock, logger, resend, onChange });
+    this.#preferredListeners =
+      options.collections &&
+      new PreferredListeners({
+        clock,
+        logger,
+        onChange,
+        maxHoldMs: options.stepTimeoutMs,
+        hasAcceptedRoutes: () =>
+          rollouts.barrier()() && !this.#rejectedNow().some(({ type }) => type === "route" || type === "virtualHost"),
+        run: () => this.run(),
+        resend: () => {
+          this.#resendPreferredListeners();
+          this.run();
+        },
+      });
     this.#collections = options.collections && new CollectionSession(options.collections, snapshot, logger);
     this.#policy = options.openPolicy?.({
       after: (delayMs, action) =>
@@ -180,6 +190,7 @@ export class AdsStream {
     const next = type === "virtualHost" ? this.#parts.hosts.desired(name, current) : view.desired(type, name, current);
     if (typeof next !== "object" || next.version === current) return next;
     if (type === "route" && this.#sharedLists.holds(next)) return "leave";
+    if (type === "listener" && typeof current === "string" && this.#preferredListeners?.holds(next)) return "leave";
     return this.#policy?.holds(type, next, typeof current === "string" ? current : undefined) ? "leave" : next;
   }
 
@@ -357,9 +368,9 @@ export class AdsStream {
     return () => this.#closed || (isRolledOut() && sessions.extension.lastDue() === 0 && !this.#isDelayingUpdates());
   }
 
-  /** Whether the client still runs old resources, because the policy or a shared filter list delays their updates. */
+  /** Whether the client still runs old resources, because one of these parts delays their updates. */
   #isDelayingUpdates(): boolean {
-    return this.#policy?.isHolding() === true || this.#sharedLists.isHolding();
+    return [this.#policy, this.#sharedLists, this.#preferredListeners].some((part) => part?.isHolding());
   }
 
   close(): void {
@@ -435,16 +446,19 @@ export class AdsStream {
 
   /** Whether the client rejected a new version and still runs the old one, which may need the removed clusters. */
   #keepsOldVersionAfterNack(): boolean {
+    const { snapshot } = this.#options;
+    return this.#rejectedNow().some(
+      ({ type, name }) => typeTraits[type].step !== "make" && snapshot.goodOf(type, name),
+    );
+  }
+
+  /** The published resources that the client wants, and that have been rejected. */
+  #rejectedNow() {
     const { snapshot, rejections } = this.#options;
-    for (const { type, name, version } of rejections.all())
-      if (
-        typeTraits[type].step !== "make" &&
-        snapshot.get(type, name)?.version === version &&
-        snapshot.goodOf(type, name) !== undefined &&
-        this.#parts.sessions[type].wants(name)
-      )
-        return true;
-    return false;
+    return Iterator.from(rejections.all()).filter(
+      ({ type, name, version }) =>
+        snapshot.get(type, name)?.version === version && this.#parts.sessions[type].wants(name),
+    );
   }
 
   // ------------------------------------------------------------ responses and ACKs

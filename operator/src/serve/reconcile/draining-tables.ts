@@ -52,6 +52,9 @@ type DrainingSources = {
   readonly removed: Table<RemovedTable>;
 };
 
+/** Ends the version of a removed table, because the publisher notices `isDraining` only with a new version. */
+export const drainingSuffix = "-draining";
+
 const proxyOfTable = (name: string) => parseRouteTableKey(name).proxy;
 
 /**
@@ -161,8 +164,7 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
       compute: (key) => {
         const { proxy, name } = parseResourceUseKey(key);
         const table = configurationTraits(proxy).parentKind === "Service" ? buildForMesh(name) : buildForGateway(name);
-        // The version changes too, because the publisher notices `isDraining` only with a new version.
-        return table && { ...table, name, version: `${table.version}-draining`, isDraining: true };
+        return table && { ...table, name, version: table.version + drainingSuffix, isDraining: true };
       },
       equal: Object.is,
     }),

@@ -20,6 +20,7 @@ import {
   filtersOfRoute,
   type XdsTables,
 } from "../../xds/index.ts";
+import { drainingSuffix } from "./draining-tables.ts";
 
 /** A version of a resource, as Envoy's ACK or NACK names it. */
 export type SentResource = Pick<XdsAck, "proxy" | "type"> & XdsAck["resources"][number];
@@ -44,8 +45,11 @@ type SuspectContent = {
 /** Undefined if another version of the resource has been published since. */
 export function suspectsOf(ir: Ir, xds: XdsTables, sent: SentResource): Suspects | undefined {
   const { proxy, type, name, version } = sent;
-  const published = xds[type].get(resourceUseKey(proxy, name));
-  if (published?.version !== version) return undefined;
+  // While a table grows, an Envoy may have only the parts of its earlier form.
+  const isEarlierPart = type === "route" && keyOfPart(name) !== undefined && version.endsWith(drainingSuffix);
+  const published = isEarlierPart ? xds.buildPart(name) : xds[type].get(resourceUseKey(proxy, name));
+  if (published === undefined || version !== published.version + (isEarlierPart ? drainingSuffix : ""))
+    return undefined;
   const content = type === "extension" ? ecdsSuspectContent(xds, sent) : routeSuspectContent(ir, xds, sent);
   if (content === undefined) return undefined;
   const suspectKeyOf = (origin: Origin) => {

@@ -39,7 +39,7 @@ export type ChainBuild = {
   /** The encoded filter chain. Undefined if Envoy would reject it. */
   readonly encoded: EncodedResource | undefined;
   /** The chain with the parts of its route table, if that is split. */
-  readonly split?: EncodedResource;
+  readonly split?: EncodedResource & Pick<ScopedRoutes, "firstPart">;
   readonly violations: readonly ProblemDetail[];
 };
 
@@ -49,7 +49,7 @@ export function buildFilterChain(withListener: ChainWithListener, context: Chain
   const build = (scoped?: ScopedRoutes) =>
     encodeResource(FilterChainSchema, filterChainFields(withListener, context, scoped));
   const scoped = withListener.chain.http && context.scopedRoutes(withListener.chain.http.routeTable);
-  return { encoded: build(), ...(scoped && { split: build(scoped) }), violations };
+  return { encoded: build(), ...(scoped && { split: { ...build(scoped), firstPart: scoped.firstPart } }), violations };
 }
 
 /** Finds what Envoy rejects beyond its field rules, and references that would never resolve. */

@@ -71,7 +71,7 @@ const tcpOptions = ({ proxy, clients = {} }: Listener): Init<typeof ListenerSche
     configurationTraits(proxy).parentKind === "Gateway" && process.platform === "linux" ? [notSentLowatOption] : [],
 });
 
-type Chain = { readonly encoded: EncodedResource; readonly split: EncodedResource | undefined };
+type Chain = { readonly encoded: EncodedResource; readonly split: ChainBuild["split"] };
 
 /**
  * The listener with whole route tables. If some are split, there is a second, preferred variant for Envoys that can
@@ -82,7 +82,8 @@ function encodeListenerVariants(baseListener: EncodedResource, chains: readonly 
     baseListener,
     chains.map(({ encoded }) => encoded),
   );
-  if (!chains.some(({ split }) => split)) return unsplitVariant;
+  const firstParts = chains.flatMap(({ split }) => split?.firstPart ?? []);
+  if (firstParts.length === 0) return unsplitVariant;
   const { version, body } = withChains(
     baseListener,
     chains.map(({ encoded, split }) => split ?? encoded),
@@ -90,7 +91,7 @@ function encodeListenerVariants(baseListener: EncodedResource, chains: readonly 
   return {
     ...unsplitVariant,
     version: `${unsplitVariant.version}-${version}`,
-    preferred: { version, body, cannotLoad: keyModuleErrorPattern },
+    preferred: { version, body, cannotLoad: keyModuleErrorPattern, forms: firstParts.join() },
   };
 }
 
