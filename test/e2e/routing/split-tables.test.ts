@@ -304,7 +304,7 @@ describe("split route tables", function () {
   it("lose no request if Envoy rejects a filter in the very edit that changes their form", async function () {
     this.timeout(180_000);
     // The last five take the table past 2,000 hosts.
-    const many = Array.from({ length: 125 }, (_, at) =>
+    const many = [...Array(125).keys()].map((at) =>
       route(`many-${at}`, Array.from({ length: 16 }, (_, index) => `h${index}.m${at}.test`).join('", "')),
     );
     const settings = (enabled: boolean) =>
