@@ -30,6 +30,7 @@ export type EncodedResource = Pick<
   | "facts"
   | "variantAt"
   | "preferred"
+  | "tableForms"
   | "compact"
 >;
 

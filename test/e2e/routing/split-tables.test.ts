@@ -303,9 +303,10 @@ describe("split route tables", function () {
 
   it("lose no request if Envoy rejects a filter in the very edit that changes their form", async function () {
     this.timeout(180_000);
+    const manyHosts = Array.from({ length: 2_000 }, (_, index) => `h${index}.test`);
     // The last five take the table past 2,000 hosts.
-    const many = [...Array(125).keys()].map((at) =>
-      route(`many-${at}`, Array.from({ length: 16 }, (_, index) => `h${index}.m${at}.test`).join('", "')),
+    const many = Array.from({ length: 125 }, (_, at) =>
+      route(`many-${at}`, manyHosts.slice(16 * at, 16 * at + 16).join('", "')),
     );
     const settings = (enabled: boolean) =>
       allowingClass(allowed, { proxy: { splitRouteTables: { enabled, minHosts: 13 } } });
@@ -323,12 +324,11 @@ describe("split route tables", function () {
     ] as const;
     for (const [round, [parts, ...edit]] of edits.entries()) {
       const [bad, host] = [`bad-${round}`, `bad-${round}.test`];
-      load = startLoad(
-        hosts.slice(5).map((each) => ({ port, host: each })),
-        "/",
-      );
+      const neighbour = manyHosts.find((each) => partKeyOf(each) === partKeyOf(host)) ?? assert.fail("no neighbour");
+      load = startLoad({ port, host: neighbour }, "/");
       await apply(...edit, httpFilter(bad, badTemplate), route(bad, host, [filterRef(bad)]));
       await eventually({ port, host }, "/", ({ status }) => status === 500, { withinMs: 30_000 });
+      assert.ok(control.reconciler.quarantined.get(`HTTPFilter team-a/${bad}`));
       assert.equal(control.reconciler.ir.routeTables.get(`team-a/gw|${port}`)?.split?.parts ?? 0, parts);
       await until(isSwitched, 30_000);
       await untilSplit(parts > 0);

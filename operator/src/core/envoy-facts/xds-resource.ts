@@ -39,12 +39,10 @@ export type XdsResource = {
   /**
    * For a listener: a form of it that not every Envoy can load. An Envoy gets the resource itself only after it has
    * rejected this form with an error that `cannotLoad` matches. `version` of the resource covers both forms.
-   * `forms` changes when a route table is split, or gets another number of parts.
    */
-  readonly preferred?: Pick<XdsResource, "version" | "body"> & {
-    readonly cannotLoad: RegExp;
-    readonly forms: string;
-  };
+  readonly preferred?: Pick<XdsResource, "version" | "body"> & { readonly cannotLoad: RegExp };
+  /** For a listener: by filter chain, a text that changes when the chain's route table gets another number of parts. */
+  readonly tableForms?: ReadonlyMap<string, string>;
   /**
    * A smaller form of a route table or virtual host, in which each filter list appears only once, in the table. `lists`
    * has the IDs of the lists that a table provides for its VHDS hosts, or that a host can use.

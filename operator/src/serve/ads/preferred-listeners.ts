@@ -32,8 +32,8 @@ export class PreferredListeners {
   #error: string | undefined;
   /** Set while a retry is scheduled. */
   #cancelDelay: (() => void) | undefined;
-  /** The forms of the split route tables of each listener that was sent with any. */
-  readonly #sentForms = new Map<string, string>();
+  /** The forms of route tables in each listener that the client has accepted. */
+  readonly #forms = new Map<string, XdsResource["tableForms"]>();
   /** Set while a listener is held back. */
   #cancelHold: (() => void) | undefined;
   #isHoldOver = false;
@@ -53,9 +53,11 @@ export class PreferredListeners {
    * Whether the update of a running listener must wait, since a route table changes its form. Envoy starts to use a
    * listener even if it has rejected its routes, and all hosts then get 404. So the old form first tries the routes.
    */
-  holds({ name, preferred }: XdsResource): boolean {
+  holds({ name, tableForms }: XdsResource): boolean {
     const { hasAcceptedRoutes, clock, maxHoldMs, run } = this.#options;
-    if (this.#error !== undefined || preferred?.forms === this.#sentForms.get(name)) return false;
+    const earlier = this.#forms.get(name);
+    const isSwitch = tableForms?.entries().some(([chain, form]) => (earlier?.get(chain) ?? form) !== form);
+    if (!isSwitch || this.#error !== undefined) return false;
     if (this.#isHoldOver || hasAcceptedRoutes()) {
       this.#cancelHold?.();
       this.#cancelHold = undefined;
@@ -69,6 +71,11 @@ export class PreferredListeners {
     return true;
   }
 
+  /** Call it with the listeners that the client has. */
+  has(listeners: readonly XdsResource[]): void {
+    for (const { name, tableForms } of listeners) this.#forms.set(name, tableForms);
+  }
+
   isHolding(): boolean {
     return this.#cancelHold !== undefined && !this.#options.hasAcceptedRoutes();
   }
@@ -76,10 +83,7 @@ export class PreferredListeners {
   /** The response in the form that this client should get. */
   apply(content: ResponseContent): ResponseContent {
     if (content.type !== "listener") return content;
-    for (const name of content.removed) this.#sentForms.delete(name);
-    for (const { name, preferred } of content.resources)
-      if (preferred) this.#sentForms.set(name, preferred.forms);
-      else this.#sentForms.delete(name);
+    for (const name of content.removed) this.#forms.delete(name);
     this.#sentPreferredVariants = this.#cancelDelay
       ? []
       : content.resources.flatMap(({ preferred }) => preferred ?? []);

@@ -365,7 +365,9 @@ export class AdsStream {
     this.#processPublications();
     const { sessions, rollouts } = this.#parts;
     const isRolledOut = rollouts.barrier();
-    return () => this.#closed || (isRolledOut() && sessions.extension.lastDue() === 0 && !this.#isDelayingUpdates());
+    // An update that was held back is sent after its rollout.
+    const isAnswered = () => sessions.extension.lastDue() === 0 && sessions.listener.lastDue() === 0;
+    return () => this.#closed || (isRolledOut() && isAnswered() && !this.#isDelayingUpdates());
   }
 
   /** Whether the client still runs old resources, because one of these parts delays their updates. */
@@ -510,6 +512,7 @@ export class AdsStream {
   }
 
   #recordAccepted(type: ResourceType, resources: readonly XdsResource[]): void {
+    if (type === "listener") this.#preferredListeners?.has(resources);
     for (const resource of resources) this.#policy?.answered(type, resource, true);
     const newAcks = resources.filter((resource) => this.#parts.snapshot.accepted(type, resource));
     this.#options.onAccepted(type, resources, newAcks);

@@ -6,6 +6,7 @@ import type { Clock, Graph, Logger } from "../../core/lib/index.ts";
 import { isScriptOverLimit, type ResourceType, type XdsAck } from "../../core/envoy-facts/index.ts";
 import type { Change } from "../../core/store/index.ts";
 import { findRejectedChains } from "./chain-search.ts";
+import type { DrainingTables } from "./draining-tables.ts";
 import { createDryRuns, type DryRunSearch } from "./dry-runs.ts";
 import { createListenerAckHandler } from "./listener-acks.ts";
 import type { Publisher } from "./publisher.ts";
@@ -15,6 +16,7 @@ import { createSecretAckHandler } from "./secret-acks.ts";
 import { quarantineBadSecrets, type SearchContext, tlsContextsOfListener } from "./secret-search.ts";
 import type { ReconcilerSources } from "./sources.ts";
 import { type SentResource, suspectsOf } from "./suspects.ts";
+import { isPartOfEarlierForm } from "./table-successors.ts";
 import type { ReconcilerTables } from "./tables.ts";
 import { createUnexplainedRejections } from "./unexplained.ts";
 
@@ -33,6 +35,7 @@ export type AckHandler = {
 
 type AckHandlerOptions = {
   readonly publisher: Publisher | undefined;
+  readonly draining: DrainingTables;
   readonly isPublished: (proxy: ConfigurationKey) => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -42,10 +45,10 @@ export function createAckHandler(
   graph: Graph,
   { store, rejections, contentOfSuspect }: ReconcilerSources,
   { ir, xds, translation }: ReconcilerTables,
-  { publisher, isPublished, clock, logger }: AckHandlerOptions,
+  { publisher, draining, isPublished, clock, logger }: AckHandlerOptions,
 ): AckHandler {
   const rejected = rejections.own;
-  const isCurrent = ({ proxy, type, name, version }: SentResource) => publishedVersion(proxy, type, name) === version;
+  const isCurrent = ({ proxy, type, name, version }: SentResource) => published(proxy, type, name)?.version === version;
   const unexplainedNacks = createUnexplainedRejections(ir, {
     rejected: rejected.listeners,
     isCurrent,
@@ -54,7 +57,7 @@ export function createAckHandler(
   const quarantine = createQuarantine(
     rejected.objects,
     {
-      suspectsOf: (sent) => suspectsOf(ir, xds, sent),
+      suspectsOf: (sent) => suspectsOf(ir, xds, sent, published(sent.proxy, sent.type, sent.name)),
       isCurrent,
       onUnexplained: unexplainedNacks.add,
       publish: (proxy, change) => publisher?.publish(proxy, [change]),
@@ -136,8 +139,12 @@ export function createAckHandler(
 
   const hitScriptLimit = (object: string) => isScriptOverLimit(rejected.objects.get(object)?.message ?? "");
 
-  function publishedVersion(proxy: ConfigurationKey, type: ResourceType, name: string): string | undefined {
-    return xds[type].get(resourceUseKey(proxy, name))?.version;
+  /** Until an Envoy switches to a table's new form, it has only the old parts. So their NACKs count too. */
+  function published(proxy: ConfigurationKey, type: ResourceType, name: string) {
+    const key = resourceUseKey(proxy, name);
+    return (
+      xds[type].get(key) ?? (type === "route" && isPartOfEarlierForm(name, ir) ? draining.route?.get(key) : undefined)
+    );
   }
 
   function handlerOf(type: ResourceType): (ack: XdsAck) => boolean {
@@ -187,7 +194,9 @@ export function createAckHandler(
       quarantine.release(isModuleOverride);
     },
     refusals: () =>
-      rejections.ofOwn((name, { proxy, content, type = "cluster" }) => content === publishedVersion(proxy, type, name)),
+      rejections.ofOwn(
+        (name, { proxy, content, type = "cluster" }) => content === published(proxy, type, name)?.version,
+      ),
     forget: (changes) => {
       quarantine.forget(changes.map(({ kind, key }) => `${kind} ${key}`));
       // A class may have raised the limits at which a script failed to load.

@@ -19,14 +19,12 @@ import {
   gatewayOf,
   type Ir,
   keyOfPart,
-  keysInPart,
   parseCapturedRouteTable,
   parseResourceUseKey,
   parseRouteTableKey,
   parseVirtualHostKey,
   resourceUseKey,
   routeTableKeyOf,
-  routeTablePartName,
   type VirtualHost,
   virtualHostName,
 } from "../../core/ir/index.ts";
@@ -40,7 +38,7 @@ import {
   type XdsTables,
 } from "../../xds/index.ts";
 import type { RemovedTable } from "./removed-tables.ts";
-import { createPartSuccessors, type Successor, successorOf } from "./table-successors.ts";
+import { createPartSuccessors, isPartOfEarlierForm, type Successor, successorOf } from "./table-successors.ts";
 
 /** The resources of removed route tables, by `resourceUseKey(proxy, resource name)`. */
 export type DrainingTables = { readonly [type in ResourceType]?: Table<XdsResource> };
@@ -52,9 +50,6 @@ type DrainingSources = {
   readonly removed: Table<RemovedTable>;
 };
 
-/** Ends the version of a removed table, because the publisher notices `isDraining` only with a new version. */
-export const drainingSuffix = "-draining";
-
 const proxyOfTable = (name: string) => parseRouteTableKey(name).proxy;
 
 /**
@@ -63,15 +58,10 @@ const proxyOfTable = (name: string) => parseRouteTableKey(name).proxy;
  */
 export function createDrainingTables(graph: Graph, { ir, xds, placements, removed }: DrainingSources): DrainingTables {
   const successorOfPart = createPartSuccessors(graph, ir, removed);
-  /** Whether a part's table has only changed its form. The old chain then runs today's hosts, and keeps counting its limit. */
-  function isPartOfEarlierForm(name: string): boolean {
-    const [key, table] = [keyOfPart(name), ir.routeTables.get(routeTableKeyOf(name))];
-    return !!key && !!table && keysInPart(key).length > 0 && routeTablePartName(table.name, key) === name;
-  }
   const successors = graph.map("successors of route tables", {
     from: removed,
     compute: (table, name) => {
-      if (!placements.get(gatewayOf(proxyOfTable(name))) || isPartOfEarlierForm(name)) return undefined;
+      if (!placements.get(gatewayOf(proxyOfTable(name))) || isPartOfEarlierForm(name, ir)) return undefined;
       return keyOfPart(name) ? successorOfPart(name) : successorOf(name, table, ir);
     },
   });
@@ -96,7 +86,7 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
   });
 
   function buildForGateway(name: string) {
-    if (isPartOfEarlierForm(name)) return xds.buildPart(name, wildcardStandIn(name));
+    if (isPartOfEarlierForm(name, ir)) return xds.buildPart(name, wildcardStandIn(name));
     const successor = successors.get(name);
     if (successor === undefined) return undefined;
     if (keyOfPart(name)) return buildPart(name, successor);
@@ -164,7 +154,8 @@ export function createDrainingTables(graph: Graph, { ir, xds, placements, remove
       compute: (key) => {
         const { proxy, name } = parseResourceUseKey(key);
         const table = configurationTraits(proxy).parentKind === "Service" ? buildForMesh(name) : buildForGateway(name);
-        return table && { ...table, name, version: table.version + drainingSuffix, isDraining: true };
+        // The version changes too, because the publisher notices `isDraining` only with a new version.
+        return table && { ...table, name, version: `${table.version}-draining`, isDraining: true };
       },
       equal: Object.is,
     }),

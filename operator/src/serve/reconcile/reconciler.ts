@@ -83,17 +83,18 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
     clock,
     enqueue,
   });
-  const acks = createAckHandler(graph, sources, tables, {
-    publisher,
-    isPublished: (proxy) => publications.isPublished(proxy),
-    clock,
-    logger,
-  });
   const draining = createDrainingTables(graph, {
     ir,
     xds,
     placements: sources.placements,
     removed: removedTables.table,
+  });
+  const acks = createAckHandler(graph, sources, tables, {
+    publisher,
+    draining,
+    isPublished: (proxy) => publications.isPublished(proxy),
+    clock,
+    logger,
   });
   const containment = createBugContainment(
     graph,

@@ -20,7 +20,6 @@ import {
   filtersOfRoute,
   type XdsTables,
 } from "../../xds/index.ts";
-import { drainingSuffix } from "./draining-tables.ts";
 
 /** A version of a resource, as Envoy's ACK or NACK names it. */
 export type SentResource = Pick<XdsAck, "proxy" | "type"> & XdsAck["resources"][number];
@@ -43,13 +42,14 @@ type SuspectContent = {
 };
 
 /** Undefined if another version of the resource has been published since. */
-export function suspectsOf(ir: Ir, xds: XdsTables, sent: SentResource): Suspects | undefined {
+export function suspectsOf(
+  ir: Ir,
+  xds: XdsTables,
+  sent: SentResource,
+  published: Pick<XdsResource, "version" | "facts"> | undefined,
+): Suspects | undefined {
   const { proxy, type, name, version } = sent;
-  // While a table grows, an Envoy may have only the parts of its earlier form.
-  const isEarlierPart = type === "route" && keyOfPart(name) !== undefined && version.endsWith(drainingSuffix);
-  const published = isEarlierPart ? xds.buildPart(name) : xds[type].get(resourceUseKey(proxy, name));
-  if (published === undefined || version !== published.version + (isEarlierPart ? drainingSuffix : ""))
-    return undefined;
+  if (published?.version !== version) return undefined;
   const content = type === "extension" ? ecdsSuspectContent(xds, sent) : routeSuspectContent(ir, xds, sent);
   if (content === undefined) return undefined;
   const suspectKeyOf = (origin: Origin) => {

@@ -10,6 +10,7 @@ import {
   parseVirtualHostKey,
   partKeyOf,
   routeTableKeyOf,
+  routeTablePartName,
   virtualHostKey,
 } from "../../core/ir/index.ts";
 import { deepEqual, type Graph, type Table } from "../../core/lib/index.ts";
@@ -50,6 +51,12 @@ export function successorOf(name: string, { chain }: RemovedTable, ir: Ir): Succ
     ? hostKeysOfTable(table, ir).filter(([host]) => coversHostname(serverName, host))
     : [];
   return { table, hosts: new Map([...always421Successor.hosts, [serverName, closest], ...coveredHosts]) };
+}
+
+/** Whether a part's table has only changed its form. The old chain then runs today's hosts, and keeps counting its limit. */
+export function isPartOfEarlierForm(name: string, ir: Ir): boolean {
+  const [key, table] = [keyOfPart(name), ir.routeTables.get(routeTableKeyOf(name))];
+  return !!key && !!table && keysInPart(key).length > 0 && routeTablePartName(table.name, key) === name;
 }
 
 /** The successor of a removed part of a split table, by its name. All parts of a table share one search. */

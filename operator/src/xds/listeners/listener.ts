@@ -53,7 +53,8 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
     ...receiverListenerSettings(listener),
     ...(listener.quic && quicListenerSettings(listener)),
   });
-  return { encoded: encodeListenerVariants(baseListener, chains), problems };
+  const tableForms = new Map(chains.map(({ name, split }) => [name, split?.firstPart ?? ""]));
+  return { encoded: { ...encodeListenerVariants(baseListener, chains), tableForms }, problems };
 }
 
 /** Accepted connections inherit this option from the listener's socket. */
@@ -71,7 +72,7 @@ const tcpOptions = ({ proxy, clients = {} }: Listener): Init<typeof ListenerSche
     configurationTraits(proxy).parentKind === "Gateway" && process.platform === "linux" ? [notSentLowatOption] : [],
 });
 
-type Chain = { readonly encoded: EncodedResource; readonly split: ChainBuild["split"] };
+type Chain = { readonly name: string; readonly encoded: EncodedResource; readonly split: ChainBuild["split"] };
 
 /**
  * The listener with whole route tables. If some are split, there is a second, preferred variant for Envoys that can
@@ -82,8 +83,7 @@ function encodeListenerVariants(baseListener: EncodedResource, chains: readonly 
     baseListener,
     chains.map(({ encoded }) => encoded),
   );
-  const firstParts = chains.flatMap(({ split }) => split?.firstPart ?? []);
-  if (firstParts.length === 0) return unsplitVariant;
+  if (!chains.some(({ split }) => split)) return unsplitVariant;
   const { version, body } = withChains(
     baseListener,
     chains.map(({ encoded, split }) => split ?? encoded),
@@ -91,7 +91,7 @@ function encodeListenerVariants(baseListener: EncodedResource, chains: readonly 
   return {
     ...unsplitVariant,
     version: `${unsplitVariant.version}-${version}`,
-    preferred: { version, body, cannotLoad: keyModuleErrorPattern, forms: firstParts.join() },
+    preferred: { version, body, cannotLoad: keyModuleErrorPattern },
   };
 }
 
@@ -146,7 +146,7 @@ function selectValidChains(
       continue;
     }
     for (const match of matches) usedMatches.add(match);
-    chains.push({ encoded, split });
+    chains.push({ name: chain.name, encoded, split });
   }
   return { chains, problems };
 }

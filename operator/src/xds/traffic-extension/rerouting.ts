@@ -50,7 +50,7 @@ const authority = "%REQ(:AUTHORITY)%";
 export const recordHost = (): NamedFilter =>
   recordInFilterState({
     "gatewright.first-host": "%CEL(xds.virtual_host_name)%",
-    "gatewright.first-authority": authority,
+    "gatewright.first-name": authority,
   });
 export const recordRule = (): NamedFilter => recordInFilterState({ "gatewright.first-rule": routeField("rule") });
 
@@ -58,7 +58,7 @@ export const recordRule = (): NamedFilter => recordInFilterState({ "gatewright.f
  * A CEL expression for whether the field is still what an earlier stage has recorded. A request without a record
  * passes, because the stages reach Envoy one by one, and the recording one may not have arrived yet.
  */
-function isUnchangedCel(field: ReroutingField | "authority"): string {
+function isUnchangedCel(field: ReroutingField | "name"): string {
   const [first, last] = [`'gatewright.first-${field}'`, `'gatewright.last-${field}'`];
   return `filter_state[${last}] == b'-' || ${first} in filter_state == false || filter_state[${first}] == filter_state[${last}]`;
 }
@@ -79,7 +79,7 @@ export const checkRerouting = (): readonly NamedFilter[] => [
 
 /** Denies a request whose `Host` header an extension has changed. */
 export const checkAuthority = (): readonly NamedFilter[] =>
-  denyUnless([isUnchangedCel("authority")], { "gatewright.last-authority": authority });
+  denyUnless([isUnchangedCel("name")], { "gatewright.last-name": authority });
 
 /**
  * Follows the extensions of a Service, and denies a request that they have moved to any other rule. Their owner could
