@@ -65,7 +65,7 @@ export async function explainLive(options: ExplainSourceOptions, io: Io): Promis
       };
     },
     ports: [],
-    notes: [
+    notes: () => [
       `Answered by the operator with the permissions of ${client.user}.`,
       ...(client.version === productVersion()
         ? []

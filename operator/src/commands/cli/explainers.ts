@@ -25,8 +25,8 @@ export class ExplainError extends Error {
 export type Explainer = {
   readonly ask: Ask;
   readonly ports: CaseOptions["ports"];
-  /** Notes that apply to all explanations. */
-  readonly notes: readonly string[];
+  /** Notes that apply to all explanations. Read them last: a question can run steps that were put off. */
+  readonly notes: () => readonly string[];
   readonly close: () => Promise<void>;
 };
 
@@ -59,14 +59,13 @@ export async function createFileExplainer(
     options,
     io,
   );
-  const notes = [
-    ...explainer.notes,
+  const notes = () => [
+    ...explainer.notes(),
     ...errors.slice(0, maxListedItems).map((error) => `Left out as invalid: ${error}`),
     ...(errors.length > maxListedItems ? [`gatewright check lists all ${errors.length} errors.`] : []),
+    ...(unfilled ? [`${unfilled.note.replace(/^n/, "N")}.`] : []),
   ];
-  if (unfilled === undefined) return { ...explainer, notes };
-  const note = `${unfilled.note.replace(/^n/, "N")}.`;
-  return { ...explainer, notes: [...notes, note], ask: askWithSamples(explainer.ask, unfilled) };
+  return { ...explainer, notes, ask: unfilled ? askWithSamples(explainer.ask, unfilled) : explainer.ask };
 }
 
 /**
@@ -103,11 +102,11 @@ export async function createClusterExplainer(options: ExplainSourceOptions, io: 
   const placeholders = await stubsForUnreadObjects(snapshot, options.controllerName, options.operatorNamespace);
   const explainer = await translateToExplainer([...changes, ...placeholders], { isUnread }, options, io);
   const notes = [
-    ...explainer.notes,
     `Read from ${api.address} with your rights and translated here; --live asks the operator.`,
     ...describeUnreadLosses(changes).slice(0, maxListedItems),
   ];
-  if (forbidden.length === 0) return { ...explainer, notes };
+  const withNotes = { ...explainer, notes: () => [...explainer.notes(), ...notes] };
+  if (forbidden.length === 0) return withNotes;
   const names = [...new Set(placeholders.map(({ kind, key }) => `${kind} ${key}`))];
   if (names.length > 0)
     notes.push(
@@ -128,7 +127,7 @@ export async function createClusterExplainer(options: ExplainSourceOptions, io: 
     const summary = `Cannot say: you may not list each ${unreadKinds.join(" and ")} that could take the request, as the ClusterRole gatewright-routes-view would allow. Of those that you can read: ${explanation.summary}`;
     return { ...explanation, certainty: "unknown", on, summary };
   };
-  return { ...explainer, ask, notes };
+  return { ...withNotes, ask };
 }
 
 /** A user who may not read the operator's ConfigMaps learns of lost guards only from the statuses of routes. */
@@ -185,7 +184,7 @@ async function translateToExplainer(
   };
   return {
     ports,
-    notes: [
+    notes: () => [
       ...bugs().map((bug) => locateBug(bug, known.place)),
       ...(modules.isUsed() ? ["The modules of TrafficExtensions were not fetched, and are assumed to load."] : []),
       ...(translation.providerOrders.size() > 0

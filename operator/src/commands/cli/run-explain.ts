@@ -204,12 +204,12 @@ async function explainLogRequest(logged: LoggedRequest, current: Explainer, opti
   if (found === undefined) return undefined;
   const ask = createExplainRequest(current, found);
   const { explanation } = await runCase(found, (question) => ask(question, maxRoutesListed(options)), undefined);
-  return { ...explanation, notes: [...explanation.notes, missingHeadersNote, ...current.notes] };
+  return { ...explanation, notes: [...explanation.notes, missingHeadersNote, ...current.notes()] };
 }
 
 async function runSingleQuestion(question: Question, { options, io, now: current }: ExplainRun): Promise<ExitCode> {
   const explained = await current.ask(question, maxRoutesListed(options));
-  if (explained.kind === "invalid") throw new ExplainError([explained.message, ...current.notes].join(". "));
+  if (explained.kind === "invalid") throw new ExplainError([explained.message, ...current.notes()].join(". "));
   const sent =
     options.send && question.kind === "request" && explained.kind === "request"
       ? await compareWithSentRequest(question, explained, options)
@@ -217,7 +217,7 @@ async function runSingleQuestion(question: Question, { options, io, now: current
   const explanation = {
     ...explained,
     steps: [...explained.steps, ...(sent ? [sent] : [])],
-    notes: [...explained.notes, ...current.notes],
+    notes: [...explained.notes, ...current.notes()],
   };
   io.out(options.output === "json" ? printableJson(explanation) : formatExplanation(explanation));
   if (explained.certainty === "unknown") return exitCodes.cannotSay;
@@ -302,7 +302,7 @@ async function runCases(
     if (options.output === "json") results.push(result);
     else io.out(formatCaseResult(result));
   }
-  const notes = [...fileNotes, ...current.notes, ...(before?.notes ?? [])];
+  const notes = [...fileNotes, ...current.notes(), ...(before?.notes() ?? [])];
   const totals = Object.entries(counts).flatMap(([name, count]) =>
     count === 0 ? [] : [`${count} ${before && name === "ok" ? "unchanged" : name}`],
   );
