@@ -136,7 +136,7 @@ function isInGroup(found: string, { group, kind }: ReferenceTarget): boolean {
 }
 
 function printApp(statements: readonly AppStatement[]): string {
-  const used = new Set(statements.flatMap(({ code }) => [...identifiersIn(code)]));
+  const used = identifiersIn(statements.map(({ code }) => code));
   const body = statements.map(({ name, code, comment }) => {
     const head = name !== undefined && used.has(name) ? `const ${name} = ` : "";
     const above = comment === undefined ? "" : `\n// ${comment}\n`;

@@ -39,8 +39,12 @@ export type Code = unknown;
 export const isObjectLiteral = (code: Code): code is Fields =>
   isFields(code) && !(code instanceof Variable) && !(code instanceof CallExpression);
 
-export const mapFields = (fields: Fields, map: (value: unknown, key: string) => unknown): Fields =>
-  Object.fromEntries(Object.entries(fields).map(([key, value]) => [key, map(value, key)]));
+/** A copy has the shape of its original, which is much faster than building one from entries. */
+export function mapFields(fields: Fields, map: (value: unknown, key: string) => unknown): Fields {
+  const copy: Record<string, unknown> = { ...fields };
+  for (const key of Object.keys(fields)) copy[key] = map(fields[key], key);
+  return copy;
+}
 
 export function evaluateCode(code: Code): unknown {
   if (code instanceof Variable) return code.value;
@@ -50,11 +54,12 @@ export function evaluateCode(code: Code): unknown {
 }
 
 /** The names of the variables and of the imports that code uses. */
-export function* identifiersIn(code: Code): Generator<string> {
-  if (code instanceof Variable) return yield code.name;
-  if (code instanceof CallExpression) yield /^(?:new )?(\w+)/.exec(code.callee)?.[1] ?? "";
+export function identifiersIn(code: Code, names = new Set<string>()): ReadonlySet<string> {
+  if (code instanceof Variable) return names.add(code.name);
+  if (code instanceof CallExpression) names.add(/^(?:new )?(\w+)/.exec(code.callee)?.[1] ?? "");
   if (typeof code === "object" && code !== null)
-    for (const part of code instanceof CallExpression ? code.args : Object.values(code)) yield* identifiersIn(part);
+    for (const part of code instanceof CallExpression ? code.args : Object.values(code)) identifiersIn(part, names);
+  return names;
 }
 
 const maxWidth = 120;
@@ -99,10 +104,10 @@ export function printCode(code: Code, used = 0, indent = ""): string {
 
 /** Prints code in at most `room` characters of one line, or returns undefined. */
 function printOnOneLine(code: Code, room: number): string | undefined {
-  const joined = (open: string, parts: readonly (readonly [string, Code])[], close: string) => {
+  const joined = (open: string, parts: readonly Code[], close: string, keys?: readonly string[]) => {
     let text = open;
-    for (const [index, [head, part]] of parts.entries()) {
-      text += index === 0 ? head : `, ${head}`;
+    for (const [index, part] of parts.entries()) {
+      text += (index === 0 ? "" : ", ") + (keys ? `${printKey(keys[index] ?? "")}: ` : "");
       const printed = printOnOneLine(part, room - text.length - close.length);
       if (printed === undefined) return undefined;
       text += printed;
@@ -110,21 +115,11 @@ function printOnOneLine(code: Code, room: number): string | undefined {
     return text + close;
   };
   if (room <= 0) return undefined;
-  if (code instanceof CallExpression)
-    return joined(
-      `${code.callee}(`,
-      code.args.map((part) => ["", part]),
-      ")",
-    );
-  if (Array.isArray(code))
-    return joined(
-      "[",
-      code.map((part) => ["", part]),
-      "]",
-    );
+  if (code instanceof CallExpression) return joined(`${code.callee}(`, code.args, ")");
+  if (Array.isArray(code)) return joined("[", code, "]");
   if (isObjectLiteral(code)) {
-    const members = Object.entries(code).map(([key, part]) => [`${printKey(key)}: `, part] as const);
-    return members.length === 0 ? "{}" : joined("{ ", members, " }");
+    const keys = Object.keys(code);
+    return keys.length === 0 ? "{}" : joined("{ ", Object.values(code), " }", keys);
   }
   const text = printScalar(code);
   return text.length > room || isMultilineText(code) ? undefined : text;

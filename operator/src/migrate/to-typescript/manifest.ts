@@ -44,8 +44,10 @@ const schemasById: ReadonlyMap<string, Schema> = new Map(Object.entries(schemas)
 const isEmpty = (value: unknown): boolean =>
   value === undefined || value === null || (typeof value === "object" && Object.keys(value).length === 0);
 
-const omitFields = (fields: Fields, isLeftOut: (value: unknown, key: string) => boolean): Fields =>
-  Object.fromEntries(Object.entries(fields).filter(([key, value]) => !isLeftOut(value, key)));
+function omitFields(fields: Fields, isLeftOut: (value: unknown, key: string) => boolean): Fields {
+  const leftOut = new Set(Object.keys(fields).filter((key) => isLeftOut(fields[key], key)));
+  return leftOut.size === 0 ? fields : Object.fromEntries(Object.entries(fields).filter(([key]) => !leftOut.has(key)));
+}
 
 export function prepareManifest({ status, ...object }: Fields): PreparedManifest {
   const [apiVersion, kind] = [textOf(object["apiVersion"]), textOf(object["kind"])];
@@ -103,8 +105,8 @@ function needsPatch(value: unknown, path: Path): boolean {
   if (Array.isArray(value)) return value.some((item) => needsPatch(item, []));
   if (!isFields(value)) return value === null;
   const isText = path.length === 2 && path[0] === "metadata";
-  return Object.entries(value).some(
-    ([key, item]) => key === "constructor" || key === "__proto__" || (isText && typeof item !== "string"),
+  return Object.keys(value).some(
+    (key) => key === "constructor" || key === "__proto__" || (isText && typeof value[key] !== "string"),
   );
 }
 
