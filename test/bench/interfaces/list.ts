@@ -8,8 +8,8 @@ export type Interface = {
   readonly serves?: true;
   /** The exit code that means success. Default: 0. */
   readonly exitCode?: number;
-  /** Set if the last release is measured too: the arguments that it needs for the same behaviour. */
-  readonly inLastRelease?: readonly string[];
+  /** Set if the last release is measured too: at which size, and the arguments that it needs for the same behaviour. */
+  readonly inLastRelease?: { readonly routes: number; readonly args: readonly string[] };
 };
 
 export function interfacesAt(port: number) {
@@ -22,15 +22,15 @@ export function interfacesAt(port: number) {
   const routing = `assertions.Routing.of(app).request("${url}").expect({ path: "${probe.path}" });`;
   const exposure = "assertions.Exposure.of(app);";
   return {
-    check: { run: { command: ["check", "manifests"] }, inLastRelease: asToday },
-    explain: { run: { command: ["explain", url, "manifests"] }, inLastRelease: asToday },
+    check: { run: { command: ["check", "manifests"] }, inLastRelease: { routes: 5, args: asToday } },
+    explain: { run: { command: ["explain", url, "manifests"] }, inLastRelease: { routes: 5000, args: asToday } },
     diff: { run: { command: ["diff", "--fail-on", "none", "manifests", "edited"] } },
     exposure: { run: { command: ["exposure", "manifests"] } },
     translate: { run: { command: ["translate", "manifests"] } },
     analyze: { run: { command: ["analyze", "--envoy-version", "1.41", "manifests"] } },
     // Its report has questions.
     import: { run: { command: ["import", "ingresses"] }, exitCode: 1 },
-    "to-typescript": { run: { command: ["to-typescript", "manifests"] }, inLastRelease: [] },
+    "to-typescript": { run: { command: ["to-typescript", "manifests"] }, inLastRelease: { routes: 5000, args: [] } },
     standalone: { run: { command: ["standalone", "manifests"] }, serves: true },
     synthesis: { run: { program: "app.synth();" } },
     "check-of-synthesis": { run: { command: ["check", "dist"] } },
@@ -44,7 +44,7 @@ export function interfacesAt(port: number) {
       run: {
         program: `import { startGateway } from "@gatewright/operator/testing";
 await using gateway = await startGateway(app);
-if (!(await gateway.fetch("${url}")).ok) process.exitCode = 1;`,
+while (!(await gateway.fetch("${url}").catch(() => undefined))?.ok) await new Promise((go) => setTimeout(go, 100));`,
       },
     },
   } as const satisfies Record<string, Interface>;

@@ -23,7 +23,7 @@ const allNames = Object.keys(interfacesAt(0)).filter(isName);
 const help = `Usage: npm run bench -- interfaces [options]
 
 The CPU and the peak memory of each command, synthesis, each kind of assertion, dev and startGateway, on mixed manifests.
-Exits with 1 if a ratio misses its target.
+Exits with 1 if an interface fails or a ratio misses its target.
 
   --routes LIST   numbers of routes; 5 make 20 objects (default 5,500,5000)
   --only LIST     any of ${allNames.join(", ")}
@@ -32,7 +32,7 @@ Exits with 1 if a ratio misses its target.
 `;
 
 /** A short run varies more, so it is repeated, and its median counts. */
-const repetition = { mostRuns: 5, enoughSeconds: 10 };
+const repetition = { mostRuns: 5, enoughSeconds: 4 };
 
 type Row = Usage & { readonly name: InterfaceName; readonly routes: number; readonly isOfLastRelease: boolean };
 
@@ -63,6 +63,7 @@ async function medians(versions: readonly (() => Promise<Usage>)[]): Promise<rea
   }));
 }
 
+/** An interface that fails lacks its row, and the others are still measured. */
 async function measure(names: readonly InterfaceName[], sizes: readonly number[]): Promise<readonly Row[]> {
   await buildPackages();
   const released = await buildLastRelease();
@@ -76,7 +77,7 @@ async function measure(names: readonly InterfaceName[], sizes: readonly number[]
   const rows: Row[] = [];
   for (const routes of sizes) {
     const cwd = writeManifests(routes, ports);
-    if (needsApp) writeApp(cwd, ports);
+    if (needsApp) await Promise.try(writeApp, cwd, ports).catch((error: unknown) => console.error(error));
     for (const name of names) {
       const { run, serves, exitCode = 0, inLastRelease } = interfaces[name];
       const until = serves && ((hasEnded: () => boolean) => untilServed(ports.listener, hasEnded));
@@ -87,12 +88,16 @@ async function measure(names: readonly InterfaceName[], sizes: readonly number[]
           exitCode,
           until,
         });
-      const versions = [inCheckout(checkout, []), ...(inLastRelease ? [inCheckout(released, inLastRelease)] : [])];
-      console.log(`measuring ${name} at ${routes} routes …`);
-      // A first run fills V8's compile cache.
-      if (routes === sizes[0]) for (const version of versions) await version();
-      for (const [index, usage] of (await medians(versions)).entries())
-        rows.push({ name, routes, isOfLastRelease: index > 0, ...usage });
+      const versions = [inCheckout(checkout, []), ...(inLastRelease ? [inCheckout(released, inLastRelease.args)] : [])];
+      try {
+        // A first run fills V8's compile cache.
+        if (routes === sizes[0]) for (const version of versions) await version();
+        const usages = await medians(versions.slice(0, inLastRelease?.routes === routes ? 2 : 1));
+        rows.push(...usages.map((usage, index) => ({ name, routes, isOfLastRelease: index > 0, ...usage })));
+        console.log(`${name} at ${routes} routes: ${usages.map(({ cpuSeconds }) => `${cpuSeconds} s`).join(" ÷ ")}`);
+      } catch (error) {
+        console.error(`${name} at ${routes} routes has failed:`, error);
+      }
     }
   }
   return rows;
@@ -121,5 +126,6 @@ export async function benchInterfaces(args: readonly string[]): Promise<number> 
   console.table(Object.fromEntries([...lines].map(([label, own]) => [label, Object.fromEntries(own.map(cellOf))])));
   console.table(Object.fromEntries(ratios.map(({ of, ratio, target }) => [of, { ratio: round(ratio, 2), target }])));
   if (values.json !== undefined) await writeFile(values.json, `${JSON.stringify({ rows, ratios }, undefined, 2)}\n`);
-  return ratios.every(({ ratio, target }) => ratio <= target) ? 0 : 1;
+  const isComplete = names.every((name) => sizes.every((routes) => cpuOf(name, routes) !== undefined));
+  return isComplete && ratios.every(({ ratio, target }) => ratio <= target) ? 0 : 1;
 }

@@ -17,6 +17,9 @@ type RunOptions = {
 
 const usageFile = "usage.json";
 
+/** A server that never answers must not hold up the other interfaces. */
+const mostRunMs = 300_000;
+
 /** Threads load it too, but their usage is a part of the process's. */
 const reporter = `data:text/javascript,${encodeURIComponent(`
   if (process.getBuiltinModule("node:worker_threads").isMainThread)
@@ -31,6 +34,8 @@ export async function usageOf(args: readonly string[], { cwd, env, exitCode, unt
     cwd,
     env,
     stdio: ["ignore", "ignore", "pipe"],
+    timeout: mostRunMs,
+    killSignal: "SIGKILL",
   });
   const ended = Promise.all([text(child.stderr), once(child, "close")]);
   await until?.(() => child.exitCode !== null || child.signalCode !== null).finally(() => child.kill("SIGINT"));
