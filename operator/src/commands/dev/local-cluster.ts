@@ -66,7 +66,7 @@ export type LocalCluster = AsyncDisposable & {
 };
 
 const controllerName = "gatewright.dev/gateway-controller";
-const maxApplyMs = 10_000;
+const maxApplyMs = (changedObjects: number) => 10_000 + 20 * changedObjects;
 
 export async function startLocalCluster(options: LocalClusterOptions): Promise<LocalCluster> {
   const { env, logger, choosePort } = options;
@@ -148,7 +148,8 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
     // One batch, so that no route is served before its guard.
     session.reconciler.apply(changes);
     session.reconciler.synced();
-    await untilServed(session);
+    if (!(await untilServed(session, maxApplyMs(changes.length))))
+      logger.warn({}, "Envoy has not applied the app yet, so requests may get earlier answers, or none");
     return {
       hasChanged: changes.length > 0 || podVersions !== versionsBefore,
       hasLogins: manifests.all("HTTPFilter").some(({ spec }) => spec.oidc),
@@ -170,12 +171,13 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
   };
 }
 
-/** Waits for modules and keys, and then until Envoy has applied all that follows from them, step by step. */
-async function untilServed({ settled, members, barrier }: Session): Promise<void> {
+/** Waits for modules and keys, and then until Envoy has applied all that follows from them. Returns whether it has. */
+async function untilServed({ settled, members, barrier }: Session, withinMs: number): Promise<boolean> {
   const barriers = () => [...members().keys()].map((gateway) => barrier(configurationOf(gateway)));
   await settled();
-  for (const deadline = performance.now() + maxApplyMs; performance.now() < deadline; await sleep(5)) {
+  for (const deadline = performance.now() + withinMs; performance.now() < deadline; await sleep(5)) {
     await settled();
-    if (barriers().every((isPassed) => isPassed())) return;
+    if (barriers().every((isPassed) => isPassed())) return true;
   }
+  return false;
 }
