@@ -16,6 +16,7 @@ import {
   RBACSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/rbac/v3/rbac_pb";
 import type { AddressList, ClientValidation, RequestFilter } from "../../core/ir/index.ts";
+import { memoize } from "../../core/lib/index.ts";
 import { CannotSay } from "../../core/replay/index.ts";
 import {
   all,
@@ -140,7 +141,7 @@ function builtConfigOf<Desc extends DescMessage>(filter: RequestFilter, schema: 
 /** The authentication filters that cannot be configured to allow a request without credentials. */
 const strictAuthFilters = new Set(["apiKeyAuth", "basicAuth", "externalAuth", "forwardAuth"]);
 
-const effectsCache = new WeakMap<object, Map<string, GuardEffects>>();
+const knownEffectsOf = memoize<object, Map<string, GuardEffects>>(() => new Map());
 
 /** The effects of a filter on the requests that its exceptions do not cover. */
 export function guardEffectsOf(filter: RequestFilter, context: GuardContext): GuardEffects {
@@ -148,13 +149,11 @@ export function guardEffectsOf(filter: RequestFilter, context: GuardContext): Gu
   // Its conditions are about other paths than those of requests.
   if (filter.secondRun) return { cases: unconditionalEffect("restricts") };
   // All uses of an HTTPFilter share its configuration.
-  const cacheKey = typeof config === "object" && config !== null ? config : filter;
-  const [variants, id] = [
-    effectsCache.get(cacheKey) ?? new Map<string, GuardEffects>(),
-    JSON.stringify([filter.filter, filter.acknowledged, context]),
-  ];
-  const own = variants.get(id) ?? effectsOfConfig(filter, context);
-  effectsCache.set(cacheKey, variants.set(id, own));
+  const variants = knownEffectsOf(typeof config === "object" && config !== null ? config : filter);
+  const id = JSON.stringify([filter.filter, filter.acknowledged, context]);
+  let own = variants.get(id);
+  if (own === undefined) variants.set(id, (own = effectsOfConfig(filter, context)));
+  if (except.length === 0) return own;
   const ranges = except.flatMap(({ clients = [] }) => clients.map(formatRange)).filter((range) => !isWideRange(range));
   if (ranges.length === 0) return own;
   const assumptions = assumptionsOfAddresses("request", ranges, context.network);

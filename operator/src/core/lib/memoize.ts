@@ -5,8 +5,8 @@
 export function memoize<K extends WeakKey, V extends object>(find: (key: K) => V): (key: K) => V {
   const known = new WeakMap<K, V>();
   return (key) => {
-    const found = known.get(key) ?? find(key);
-    known.set(key, found);
+    let found = known.get(key);
+    if (found === undefined) known.set(key, (found = find(key)));
     return found;
   };
 }

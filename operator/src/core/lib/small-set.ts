@@ -18,7 +18,7 @@ export function withItem<T extends object | string>(few: SmallSet<T>, item: T): 
   if (!isList(few)) return few === item ? few : [few, item];
   if (few.includes(item)) return few;
   // `push` would reserve memory for many more items.
-  return few.length < maxListed ? few.concat([item]) : new Set([...few, item]);
+  return few.length < maxListed ? few.toSpliced(few.length, 0, item) : new Set([...few, item]);
 }
 
 /** Removes an item. The result replaces `few`, which must not be used any more. */

@@ -1,8 +1,9 @@
 // Lets large uploads survive retries. Envoy goes on reading a body while it pauses before a retry, and returns 507 once
 // the route's buffer is full. It has no setting that stops it from reading. So a body that may not fit takes a copy of
 // its route, which retries at once.
-import { create } from "@bufbuild/protobuf";
+import { create, type MessageInitShape } from "@bufbuild/protobuf";
 import {
+  HeaderMatcherSchema,
   type RetryPolicy,
   RetryPolicySchema,
   type RouteMatch,
@@ -30,10 +31,7 @@ export function uploadRoutes(built: RouteInit, { origin, action }: Route): reado
   if (built.action?.case !== "route") return [];
   const { retryPolicy } = built.action.value;
   if (!retryPolicy?.retryOn || retryPolicy.retryBackOff === noBackoffPolicy.retryBackOff) return [];
-  const copy = {
-    ...built,
-    match: { ...built.match, headers: [...(built.match?.headers ?? []), methodWithBodyMatcher, largeBodyMatcher] },
-  };
+  const copy = withHeaderMatchers(built, [methodWithBodyMatcher, largeBodyMatcher]);
   // A gRPC call never states its length, so every call would take the copy and lose the backoff that its retry asks
   // for. It gets a larger buffer instead.
   if (origin.kind === "GRPCRoute" && action.kind === "forward" && action.retry?.backoffMs !== undefined)
@@ -45,6 +43,11 @@ export function uploadRoutes(built: RouteInit, { origin, action }: Route): reado
 
 const noBackoff = create(RetryPolicySchema, noBackoffPolicy).retryBackOff;
 
+const withHeaderMatchers = (built: RouteInit, added: readonly MessageInitShape<typeof HeaderMatcherSchema>[]) => ({
+  ...built,
+  match: { ...built.match, headers: [...(built.match?.headers ?? []), ...added] },
+});
+
 function withRetryPolicyFields(built: RouteInit, change: Partial<RetryPolicy>): RouteInit {
   if (built.action?.case !== "route") return built;
   const retryPolicy = { ...create(RetryPolicySchema, built.action.value.retryPolicy), ...change };
@@ -52,11 +55,9 @@ function withRetryPolicyFields(built: RouteInit, change: Partial<RetryPolicy>): 
 }
 
 /** Matches the methods that are not safe: https://www.rfc-editor.org/rfc/rfc9110#section-9.2.1 */
-const unsafeMethodMatchers = ["GET", "HEAD", "OPTIONS", "TRACE"].map((method) => ({
-  name: ":method",
-  headerMatchSpecifier: stringMatchSpecifier("exact", method),
-  invertMatch: true,
-}));
+const unsafeMethodMatchers = ["GET", "HEAD", "OPTIONS", "TRACE"]
+  .map((method) => stringMatchSpecifier("exact", method))
+  .map((test) => create(HeaderMatcherSchema, { name: ":method", headerMatchSpecifier: test, invertMatch: true }));
 
 /**
  * Gives the copy all unsafe methods, and not only uploads. The route itself can then retry after a reset, without the
@@ -65,12 +66,8 @@ const unsafeMethodMatchers = ["GET", "HEAD", "OPTIONS", "TRACE"].map((method) =>
 export function splitRouteByMethod(built: RouteInit): readonly RouteInit[] {
   const retryOn = built.action?.case === "route" ? built.action.value.retryPolicy?.retryOn : undefined;
   if (!retryOn) return [built];
-  const copy = {
-    ...built,
-    match: { ...built.match, headers: [...(built.match?.headers ?? []), ...unsafeMethodMatchers] },
-  };
   return [
-    withRetryPolicyFields(copy, { retryBackOff: noBackoff }),
+    withRetryPolicyFields(withHeaderMatchers(built, unsafeMethodMatchers), { retryBackOff: noBackoff }),
     withRetryPolicyFields(built, { retryOn: `${retryOn},reset` }),
   ];
 }

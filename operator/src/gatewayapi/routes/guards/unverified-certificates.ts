@@ -9,7 +9,7 @@ import {
   type RequestFilter,
   type VirtualHost,
 } from "../../../core/ir/index.ts";
-import type { Graph, Table } from "../../../core/lib/index.ts";
+import { type Graph, memoize, type Table } from "../../../core/lib/index.ts";
 import {
   copiesCertificateNames,
   hasDecodableConfig,
@@ -29,11 +29,15 @@ export const indexUnverifiedTables = (graph: Graph, groups: Table<ListenerGroup>
     listeners.flatMap(({ clients, routeTable }) => (clients?.accept === "any" ? (routeTable ?? []) : [])),
   );
 
+const searchForNames = memoize((config: Uint8Array) => ({
+  isFound: copiesCertificateNames(Buffer.from(config).toString("latin1")),
+}));
+
 const mayCopyNames = (filter: RequestFilter): boolean =>
   traitsOf(filter).changesMessages === true &&
   !traitsOf(filter).runsCode &&
   isEnvoyFilter(filter) &&
-  copiesCertificateNames(Buffer.from(filter.config.value).toString("latin1"));
+  searchForNames(filter.config.value).isFound;
 
 function withoutUnverifiedNames(filter: RequestFilter): RequestFilter {
   if (filter.filter === headerMutation.name && isEnvoyFilter(filter) && hasDecodableConfig(filter)) {
