@@ -2,13 +2,14 @@ import assert from "node:assert/strict";
 import { create } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import type { ExtensionConfig, ExtensionSpec } from "../../operator/src/core/ir/index.ts";
-import { checkExtension, knownFilters, unavailableFilters } from "../../operator/src/xds/extension/index.ts";
+import { checkExtension, unavailableFilters } from "../../operator/src/xds/extension/index.ts";
 import { formatCommands } from "../../operator/src/core/envoy-facts/substitution-commands.ts";
 import { goodCases, refusedCases } from "../../operator/src/xds/extension/testing/cases.ts";
 import { messageToJson } from "../../operator/src/core/proto/index.ts";
 import { refusedByEnvoy, type StaticConfig } from "../support/envoy-validate.ts";
 import { listenerWith, listenerWithFilter } from "../support/filter-listener.ts";
 import { runEnvoy } from "../support/running-envoy.ts";
+import { knownFilters } from "../../operator/src/filters/index.ts";
 
 const everything = [...knownFilters.keys()];
 

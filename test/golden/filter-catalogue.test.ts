@@ -1,9 +1,14 @@
 // `npm run golden` writes the index of docs/reference/filters, and what each page says of Envoy's filter, from the
 // table of filters. field-reference.test.ts writes the fields of the typed forms.
 import { readFileSync } from "node:fs";
-import { reroutesByRequestData, traitsOfName } from "../../operator/src/filters/index.ts";
+import {
+  type KnownFilter,
+  knownFilters,
+  reroutesByRequestData,
+  traitsOfName,
+} from "../../operator/src/filters/index.ts";
 import { envoyVersion } from "../../operator/src/serve/envoy/index.ts";
-import { type KnownFilter, knownFilters, unavailableFilters } from "../../operator/src/xds/extension/index.ts";
+import { unavailableFilters } from "../../operator/src/xds/extension/index.ts";
 import { filterPage, isTypedForm, typedFormOf } from "../docs/filter-pages.ts";
 import { wrap } from "../support/field-reference.ts";
 import { schemaAt } from "../support/fields.ts";

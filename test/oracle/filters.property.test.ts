@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { fromBinary, fromJson, isMessage, toBinary } from "@bufbuild/protobuf";
 import { isReflectMessage, reflect, type ReflectMessage } from "@bufbuild/protobuf/reflect";
 import { AnySchema, anyPack } from "@bufbuild/protobuf/wkt";
-import { checkExtension, knownFilters } from "../../operator/src/xds/extension/index.ts";
+import { checkExtension } from "../../operator/src/xds/extension/index.ts";
 import { goodCases } from "../../operator/src/xds/extension/testing/cases.ts";
 import { messageToJson, protoRegistry, typeNameOf } from "../../operator/src/core/proto/index.ts";
 import { refusedByEnvoy } from "../support/envoy-validate.ts";
@@ -12,6 +12,7 @@ import { fuzzSettings } from "../support/fuzz.ts";
 import { compare, messageOf } from "./compare.ts";
 import { type Case, caseOf, type Choose, distinct, edges, pseudoRandom } from "./corpus.ts";
 import { crashesEnvoy } from "./crashes.ts";
+import { knownFilters } from "../../operator/src/filters/index.ts";
 
 const { numRuns, seed } = fuzzSettings(100);
 const random = pseudoRandom(seed);

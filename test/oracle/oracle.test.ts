@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { knownFilters } from "../../operator/src/xds/extension/index.ts";
 import { compare, messageOf } from "./compare.ts";
 import { build, type Case, caseOf, type Choose, distinct, pseudoRandom, systematicCases } from "./corpus.ts";
+import { knownFilters } from "../../operator/src/filters/index.ts";
 
 /** The types that we send to Envoy. The oracle links their packages. */
 const sent = [

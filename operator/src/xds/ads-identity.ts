@@ -7,14 +7,9 @@ import {
   type SdsSecretConfigSchema,
   SecretSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/secret_pb";
-import {
-  SubjectAltNameMatcher_SanType,
-  TlsParameters_TlsProtocol,
-} from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
-import { UpstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import { type Init, messageToJson, packAny } from "../core/proto/index.ts";
 import { readableMessage } from "./readable.ts";
-import { typedFilter } from "./typed-config.ts";
+import { clientSocket, exactSanMatcher, tlsParams } from "./transport-socket.ts";
 
 /** The files for mTLS between proxy and operator. Paths are those that Envoy sees. */
 export type AdsIdentity = {
@@ -61,12 +56,7 @@ export function adsIdentityFiles(options: AdsIdentity): Readonly<Record<string, 
       value: {
         trustedCa: file(`${secretFolder}/ca.crt`),
         watchedDirectory: { path: secretFolder },
-        matchTypedSubjectAltNames: [
-          {
-            sanType: SubjectAltNameMatcher_SanType.DNS,
-            matcher: { matchPattern: { case: "exact", value: serverName } },
-          },
-        ],
+        matchTypedSubjectAltNames: [exactSanMatcher("DNS", serverName)],
       },
     },
   };
@@ -91,17 +81,13 @@ export function adsTransportSocket({ configFolder, serverName }: AdsIdentity) {
       },
     },
   });
-  const context = packAny(UpstreamTlsContextSchema, {
+  return clientSocket({
     sni: serverName,
     commonTlsContext: {
       alpnProtocols: ["h2"],
-      tlsParams: {
-        tlsMinimumProtocolVersion: TlsParameters_TlsProtocol.TLSv1_3,
-        tlsMaximumProtocolVersion: TlsParameters_TlsProtocol.TLSv1_3,
-      },
+      tlsParams: tlsParams({ minVersion: "1.3" }),
       tlsCertificateSdsSecretConfigs: [secret(identityName)],
       validationContextType: { case: "validationContextSdsSecretConfig", value: secret(trustName) },
     },
   });
-  return typedFilter("envoy.transport_sockets.tls", context);
 }

@@ -11,7 +11,6 @@ import { CertificateValidationContextSchema } from "@gatewright/crd-types/proto/
 import {
   type CommonTlsContextSchema,
   DownstreamTlsContextSchema,
-  UpstreamTlsContextSchema,
 } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import { SecretSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/secret_pb";
 import type { TlsCertificate } from "../core/ir/index.ts";
@@ -20,14 +19,14 @@ import { inlineSource } from "../filters/index.ts";
 import { type EncodedResource, encodeResource } from "./resource.ts";
 import { keyPairOf } from "./secret.ts";
 import { typedFilter } from "./typed-config.ts";
+import { socketAddress } from "./socket.ts";
+import { clientSocket, serverSocket } from "./transport-socket.ts";
 
 /** The name of the listener and of the cluster of these dry runs. No other resource has it. */
 export const dryRunName = "dry-run";
 
 /** A certificate with its key, or CAs and revocation lists in PEM. */
 export type SecretMaterial = TlsCertificate | string;
-
-const tlsSocket = "envoy.transport_sockets.tls";
 
 const inlineTlsContextOf = (material: SecretMaterial): Init<typeof CommonTlsContextSchema> =>
   typeof material === "string"
@@ -36,9 +35,7 @@ const inlineTlsContextOf = (material: SecretMaterial): Init<typeof CommonTlsCont
 
 /** Tries each material in a TLS context for backends. The mark is the name of a transport socket that Envoy lacks. */
 export function buildDryRunCluster(materials: readonly SecretMaterial[], mark: string): EncodedResource {
-  const sockets = materials.map((each) =>
-    typedFilter(tlsSocket, packAny(UpstreamTlsContextSchema, { commonTlsContext: inlineTlsContextOf(each) })),
-  );
+  const sockets = materials.map((each) => clientSocket({ commonTlsContext: inlineTlsContextOf(each) }));
   const transportSocketMatches = [...sockets, { name: mark }].map((transportSocket, index) => ({
     name: String(index),
     transportSocket,
@@ -60,18 +57,16 @@ export function buildDryRunListener(
     const downstreamTlsContext = { commonTlsContext: inlineTlsContextOf(certificate) };
     const transportSocket = isForQuic
       ? typedFilter("envoy.transport_sockets.quic", packAny(QuicDownstreamTransportSchema, { downstreamTlsContext }))
-      : typedFilter(tlsSocket, packAny(DownstreamTlsContextSchema, downstreamTlsContext));
+      : serverSocket(downstreamTlsContext);
     return { filterChainMatch: { serverNames: [`${index}.invalid`] }, transportSocket };
   });
   return encodeResource(ListenerSchema, {
     name: dryRunName,
     // Envoy binds an address only after it has built all filter chains.
-    address: { address: { case: "socketAddress", value: { address: "127.0.0.1", portSpecifier: anyPort } } },
+    address: socketAddress({ address: "127.0.0.1", port: 0 }),
     filterChains: [...chains, invalidMarkerChain(mark)],
   });
 }
-
-const anyPort = { case: "portValue", value: 0 } as const;
 
 type SecretLookup = (name: string) => EncodedResource | undefined;
 

@@ -20,12 +20,8 @@ export {
   receivedFirewallMark,
 } from "./mesh/index.ts";
 export { buildDrainingTable } from "./draining-table.ts";
-export {
-  checkExtension,
-  deprecatedFields,
-  knownFilters,
-  withoutCredentials,
-} from "./extension/index.ts";
+export { checkExtension, deprecatedFields, withoutCredentials } from "./extension/index.ts";
+export { knownFilters } from "../filters/index.ts";
 export {
   type ResourceType,
   type XdsProblem,

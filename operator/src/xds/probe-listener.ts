@@ -1,5 +1,5 @@
 // The bootstrap listener for the kubelet's readiness probe and preStop hook, and for Prometheus scrapes.
-import { type Any, durationFromMs } from "@bufbuild/protobuf/wkt";
+import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import {
   type ClusterSchema,
   Cluster_DiscoveryType,
@@ -13,10 +13,11 @@ import { RouterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filte
 import { HttpConnectionManagerSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { StringMatcherSchema } from "@gatewright/crd-types/proto/envoy/type/matcher/v3/string_pb";
 import { inlineSource } from "../filters/index.ts";
-import { boundAddress } from "./listeners/bound-address.ts";
 import { type Init, packAny } from "../core/proto/index.ts";
 import { proxyProtocol } from "./listeners/proxy-protocol.ts";
 import { typedFilter } from "./typed-config.ts";
+import { onlyEndpointAt, socketAddress } from "./socket.ts";
+import { crashDumpRemoval } from "./crash-dump.ts";
 
 const adminCluster = "gatewright-admin";
 const probeListenerName = "gatewright-probes";
@@ -42,8 +43,24 @@ export const adminPaths = (drain: DrainHook | undefined): Init<typeof StringMatc
   ...(drain === undefined ? [] : [{ matchPattern: { case: "exact", value: drainPath(drain) } } as const]),
 ];
 
+export type ProbeOptions = {
+  /** A port that serves `/ready` and `/stats/prometheus` without authentication. Default: none. */
+  readonly probePort?: number;
+  /** The address on which `probePort` is bound. By default, it is all addresses. */
+  readonly probeAddress?: string;
+  /**
+   * Set if IPv6 is the primary family: that of the pod's first address, where probes arrive, and of the operator's
+   * Service.
+   */
+  readonly prefersIPv6?: boolean;
+  /** A path on the probe port that drains Envoy. Without it, the caller must drain Envoy in another way. */
+  readonly drain?: DrainHook;
+  /** Set if no program filters Envoy's log. It needs `probePort`, and the argument `--log-path`. */
+  readonly dropsCrashDump?: boolean;
+};
+
 /** The hook that drains a proxy before it is stopped. */
-export type DrainHook = {
+type DrainHook = {
   /** A GET of this path starts draining. The kubelet supports no other method. */
   readonly path: string;
   /** How long the response is delayed. The kubelet waits for it and then stops Envoy. */
@@ -105,13 +122,8 @@ const drainFilters = () => [
 
 /** By default it binds all addresses. It does not drain, because probes continue until shutdown. */
 export function probeListener(
-  {
-    port,
-    address,
-    isIPv6 = false,
-  }: { readonly port: number; readonly address?: string | undefined; readonly isIPv6?: boolean },
-  drain?: DrainHook,
-  typedPerFilterConfig: Readonly<Record<string, Any>> = {},
+  port: number,
+  { probeAddress: address, prefersIPv6, drain, dropsCrashDump }: ProbeOptions,
 ): Init<typeof ListenerSchema> {
   const route = (path: string): Init<typeof RouteSchema> => ({
     match: { pathSpecifier: { case: "path", value: path } },
@@ -130,7 +142,7 @@ export function probeListener(
           {
             name: probeListenerName,
             domains: ["*"],
-            typedPerFilterConfig,
+            typedPerFilterConfig: dropsCrashDump ? crashDumpRemoval() : {},
             routes: [...publicAdminPaths.map(route), ...(drain === undefined ? [] : [drainRoute(drain)])],
           },
         ],
@@ -146,8 +158,8 @@ export function probeListener(
   return {
     name: probeListenerName,
     // Binds "::" only in a pod with IPv6, because that address cannot be bound if IPv6 is disabled.
-    address: boundAddress(
-      isIPv6 && address === undefined
+    address: socketAddress(
+      prefersIPv6 && address === undefined
         ? { address: "::", port, ipv4Compat: true }
         : { address: address ?? "0.0.0.0", port },
     ),
@@ -170,9 +182,6 @@ export function adminUpstream(address: Init<typeof AddressSchema>): Init<typeof 
     name: adminCluster,
     clusterDiscoveryType: { case: "type", value: Cluster_DiscoveryType.STATIC },
     connectTimeout: durationFromMs(1_000),
-    loadAssignment: {
-      clusterName: adminCluster,
-      endpoints: [{ lbEndpoints: [{ hostIdentifier: { case: "endpoint", value: { address } } }] }],
-    },
+    loadAssignment: { clusterName: adminCluster, endpoints: onlyEndpointAt(address) },
   };
 }

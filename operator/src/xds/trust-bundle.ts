@@ -21,13 +21,8 @@ const maxCachedNames = 256;
  * chain or cluster, and Envoy drains the connections that the old CAs admitted. No Secret's name contains `|`.
  */
 export function trustBundleName(pem: string): string {
-  let name = bundleNameCache.get(pem);
-  if (name === undefined) {
-    if (bundleNameCache.size >= maxCachedNames) bundleNameCache.clear();
-    name = bundleNamePrefix + hash("sha256", pem, "base64url");
-    bundleNameCache.set(pem, name);
-  }
-  return name;
+  if (bundleNameCache.size >= maxCachedNames && !bundleNameCache.has(pem)) bundleNameCache.clear();
+  return bundleNameCache.getOrInsertComputed(pem, () => bundleNamePrefix + hash("sha256", pem, "base64url"));
 }
 
 export const buildTrustBundle = (name: string, pem: string): ResourceBuild =>

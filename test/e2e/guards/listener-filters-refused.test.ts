@@ -1,7 +1,6 @@
 // Adds and removes listener filters under load, including filters that only Envoy rejects.
 import assert from "node:assert/strict";
 import { statusKey } from "../../../operator/src/gatewayapi/index.ts";
-import { knownFilters } from "../../../operator/src/xds/extension/index.ts";
 import { type EchoBackend, startEchoBackend } from "../../support/echo-backend.ts";
 import { freePort } from "../../support/free-port.ts";
 import { type Answer, eventually, send, type SendOptions, startLoad } from "../../support/http-client.ts";
@@ -10,6 +9,7 @@ import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { type ControlPlane, type DataPlane, startControlPlane, startDataPlane } from "../support/control-plane.ts";
 import { gatewayClass, httpRoute, joinDocuments, service } from "../support/manifests.ts";
 import { blindCheck, halfRuleFilter } from "../support/poison.ts";
+import { knownFilters } from "../../../operator/src/filters/index.ts";
 
 const goldFilter = (name: string, tenant: string) => `
 apiVersion: config.aether.io/v1

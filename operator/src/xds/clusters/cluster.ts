@@ -32,6 +32,7 @@ import { hashPolicies, trafficSettings } from "./traffic-policy.ts";
 import { packHttpProtocolOptions } from "../typed-config.ts";
 import { upstreamFilters } from "../upstream-filters/index.ts";
 import { upstreamSocket } from "./upstream-tls.ts";
+import { socketOption } from "../socket.ts";
 
 type ClusterInit = Init<typeof ClusterSchema>;
 
@@ -134,8 +135,7 @@ export function withWriteTimeout(
 ): EncodedResource {
   // Only Linux has this option, and in standalone mode Envoy runs on the same system as we do.
   if (protocol !== "tcp" || writeTimeoutMs === undefined || process.platform !== "linux") return encoded;
-  const value = { case: "intValue", value: BigInt(writeTimeoutMs) } as const;
-  const socketOptions = [{ description: "TCP_USER_TIMEOUT", level: 6n, name: 18n, value }];
+  const socketOptions = [socketOption("TCP_USER_TIMEOUT", 6n, 18n, writeTimeoutMs)];
   return appendFields(encoded, ClusterSchema, { upstreamBindConfig: { socketOptions } });
 }
 

@@ -12,6 +12,7 @@ import { type EncodedResource, encodeResource, type ResourceBuild } from "../res
 import { labelMetadata } from "../upstream-filters/index.ts";
 import { contentVersion } from "../version.ts";
 import type { Init } from "../../core/proto/index.ts";
+import { socketAddress } from "../socket.ts";
 
 /** The settings of a cluster that Envoy expects in its endpoints resource. */
 type EndpointSettings = Partial<Pick<Cluster, "label" | "traffic" | "protocol" | "priorities">>;
@@ -92,12 +93,11 @@ export function loadAssignment(
 function localityEndpointsOf(addresses: readonly EndpointAddress[], { label, traffic }: EndpointSettings) {
   const checkedPort = traffic?.healthCheck?.port;
   function endpointOf({ address, port, weight, isDraining }: EndpointAddress): Init<typeof LbEndpointSchema> {
-    const socketAddress = { address, portSpecifier: { case: "portValue", value: port } } as const;
     return {
       hostIdentifier: {
         case: "endpoint",
         value: {
-          address: { address: { case: "socketAddress", value: socketAddress } },
+          address: socketAddress({ address, port }),
           ...(checkedPort !== undefined && { healthCheckConfig: { portValue: checkedPort } }),
         },
       },

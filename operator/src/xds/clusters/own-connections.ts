@@ -5,11 +5,12 @@ import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filte
 import { type Route, routeBackendsOf } from "../../core/ir/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { allPredicates, type ConditionalFilter, headerHas, headerMatches } from "../filters/index.ts";
+import { textFormat } from "../../filters/index.ts";
 
 export const ownConnectionFilterName = "gatewright.own-connection";
 
 /** A trusted proxy may send several clients over one connection, so the address counts too. */
-const inlineString = "%CONNECTION_ID% %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%";
+const poolKey = "%CONNECTION_ID% %DOWNSTREAM_REMOTE_ADDRESS_WITHOUT_PORT%";
 
 /** Envoy keeps one pool for each hash of the filter state that is shared with the backend's connection. */
 const typedConfig = packAny(ConfigSchema, {
@@ -18,12 +19,7 @@ const typedConfig = packAny(ConfigSchema, {
       key: { case: "objectKey", value: ownConnectionFilterName },
       factoryKey: "envoy.hashable_string",
       sharedWithUpstream: FilterStateValue_SharedWithUpstream.ONCE,
-      value: {
-        case: "formatString",
-        value: {
-          format: { case: "textFormatSource", value: { specifier: { case: "inlineString", value: inlineString } } },
-        },
-      },
+      value: { case: "formatString", value: { format: textFormat(poolKey) } },
     },
   ],
 });

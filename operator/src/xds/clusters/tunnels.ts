@@ -7,8 +7,6 @@ import { durationFromMs } from "@bufbuild/protobuf/wkt";
 import { ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { TcpProxySchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/tcp_proxy/v3/tcp_proxy_pb";
-import { SubjectAltNameMatcher_SanType } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
-import { UpstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import {
   type Cluster,
   type Ir,
@@ -21,10 +19,11 @@ import type { Graph, Table } from "../../core/lib/index.ts";
 import { packAny } from "../../core/proto/index.ts";
 import { inlineSource, providerCallsListenerName } from "../../filters/index.ts";
 import { dnsDiscovery, systemResolver } from "./dns-discovery.ts";
-import { tlsParams } from "../listeners/downstream-tls.ts";
 import { loadAssignment } from "./endpoints.ts";
 import { appendFields, type EncodedResource, encodeResource } from "../resource.ts";
 import { typedFilter } from "../typed-config.ts";
+import { onlyEndpointAt, unixAddress } from "../socket.ts";
+import { clientSocket, exactSanMatcher, tlsParams } from "../transport-socket.ts";
 
 type TunnelledServer = Required<Extract<Cluster["endpoints"], { kind: "dns" }>> & {
   /** The name of the tunnel's listener, and the path of its socket. */
@@ -43,8 +42,6 @@ export type Tunnels = {
 };
 
 const forwardProxyClusterName = "gatewright-forward-proxy";
-
-const unixAddressOf = ({ path }: TunnelledServer) => ({ address: { case: "pipe", value: { path } } }) as const;
 
 export function createTunnels(
   graph: Graph,
@@ -86,10 +83,8 @@ export function createTunnels(
     withTunnel: (cluster, use) => {
       const server = use.includes(urlClusterMarker) ? servers.get(use) : undefined;
       if (server === undefined) return cluster;
-      const lbEndpoints = [
-        { hostIdentifier: { case: "endpoint", value: { address: unixAddressOf(server) } } } as const,
-      ];
-      return appendFields(cluster, ClusterSchema, { loadAssignment: { endpoints: [{ lbEndpoints }] } });
+      const endpoints = onlyEndpointAt(unixAddress(server.path));
+      return appendFields(cluster, ClusterSchema, { loadAssignment: { endpoints } });
     },
   };
 }
@@ -108,7 +103,7 @@ function buildTunnelListener(server: TunnelledServer): EncodedResource {
     name: server.listener,
     // The bootstrap excludes these statistics, so tunnels do not count as connections of clients.
     statPrefix: `${providerCallsListenerName}-tunnel`,
-    address: unixAddressOf(server),
+    address: unixAddress(server.path),
     filterChains: [{ filters: [typedFilter("envoy.filters.network.tcp_proxy", tcpProxy)] }],
   });
 }
@@ -124,12 +119,10 @@ const buildProxyCluster = ({ tunnel: { hostname, port, authorities } }: Tunnelle
 
 function proxyTlsSocket(host: string, authorities: string) {
   const isHostname = isIP(host) === 0;
-  const sanType = isHostname ? SubjectAltNameMatcher_SanType.DNS : SubjectAltNameMatcher_SanType.IP_ADDRESS;
-  const matchTypedSubjectAltNames = [{ sanType, matcher: { matchPattern: { case: "exact", value: host } } } as const];
+  const matchTypedSubjectAltNames = [exactSanMatcher(isHostname ? "DNS" : "IP_ADDRESS", host)];
   const value = { trustedCa: inlineSource(authorities), matchTypedSubjectAltNames };
-  const context = packAny(UpstreamTlsContextSchema, {
+  return clientSocket({
     sni: isHostname ? host : "",
     commonTlsContext: { tlsParams: tlsParams(), validationContextType: { case: "validationContext", value } },
   });
-  return typedFilter("envoy.transport_sockets.tls", context);
 }

@@ -1,20 +1,15 @@
 import type { TransportSocketSchema } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
 import { ProxyProtocolConfig_Version } from "@gatewright/crd-types/proto/envoy/config/core/v3/proxy_protocol_pb";
 import { ProxyProtocolUpstreamTransportSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/proxy_protocol/v3/upstream_proxy_protocol_pb";
-import { RawBufferSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/raw_buffer/v3/raw_buffer_pb";
-import {
-  SubjectAltNameMatcher_SanType,
-  type SubjectAltNameMatcherSchema,
-} from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
-import { UpstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import type { Cluster, UpstreamTls } from "../../core/ir/index.ts";
 import { defaultCaFile } from "../../core/lib/index.ts";
 import { escapeRegex } from "../../core/regex/index.ts";
 import { adsConfigSource, type Init, packAny } from "../../core/proto/index.ts";
-import { tlsParams } from "../listeners/downstream-tls.ts";
 import { callerSocket } from "../mesh/index.ts";
 import { validationContextFor } from "../trust-bundle.ts";
 import { typedFilter } from "../typed-config.ts";
+import { regexStringMatcher } from "../../filters/index.ts";
+import { clientSocket, exactSanMatcher, plainSocket, tlsParams } from "../transport-socket.ts";
 
 const suitesOf = (ciphers: string) =>
   ciphers.split(" ").flatMap((cipher) => [`ECDHE-ECDSA-${cipher}`, `ECDHE-RSA-${cipher}`]);
@@ -41,7 +36,7 @@ function upstreamTlsSocket(
 ) {
   const systemTrust = { specifier: { case: "filename", value: caFile } } as const;
   const rules = { matchTypedSubjectAltNames: subjectAltNames.map(sanMatcher) };
-  const context = packAny(UpstreamTlsContextSchema, {
+  return clientSocket({
     sni: serverName,
     commonTlsContext: {
       tlsParams: { ...tlsParams(parameters, defaultTlsParameters), ...algorithms },
@@ -57,28 +52,18 @@ function upstreamTlsSocket(
       }),
     },
   });
-  return typedFilter("envoy.transport_sockets.tls", context);
 }
 
-const sanMatcher = ({
-  kind,
-  value,
-}: UpstreamTls["subjectAltNames"][number]): Init<typeof SubjectAltNameMatcherSchema> => ({
-  sanType: kind === "dns" ? SubjectAltNameMatcher_SanType.DNS : SubjectAltNameMatcher_SanType.URI,
-  matcher: {
-    matchPattern: kind === "dns" && value.startsWith("*.") ? wildcardNamePattern(value) : { case: "exact", value },
-  },
-});
+function sanMatcher({ kind, value }: UpstreamTls["subjectAltNames"][number]) {
+  const exact = exactSanMatcher(kind === "dns" ? "DNS" : "URI", value);
+  return kind === "dns" && value.startsWith("*.") ? { ...exact, matcher: wildcardNameMatcher(value) } : exact;
+}
 
 /**
  * Turns a wildcard name into a pattern in which `*` matches one label, as in a certificate. Envoy would take it
  * literally.
  */
-const wildcardNamePattern = (wildcard: string) =>
-  ({
-    case: "safeRegex",
-    value: { regex: `(?i)[^.]+${escapeRegex(wildcard.slice(1))}` },
-  }) as const;
+const wildcardNameMatcher = (wildcard: string) => regexStringMatcher(`(?i)[^.]+${escapeRegex(wildcard.slice(1))}`);
 
 /**
  * The transport socket to a backend: the mesh's mTLS, or else TLS, the PROXY protocol, or both. Undefined for plain
@@ -93,7 +78,7 @@ export function upstreamSocket(
   if (proxyProtocol === undefined) return inner;
   const value = packAny(ProxyProtocolUpstreamTransportSchema, {
     config: { version: ProxyProtocolConfig_Version[proxyProtocol] },
-    transportSocket: inner ?? typedFilter("envoy.transport_sockets.raw_buffer", packAny(RawBufferSchema, {})),
+    transportSocket: inner ?? plainSocket,
   });
   return typedFilter("envoy.transport_sockets.upstream_proxy_protocol", value);
 }

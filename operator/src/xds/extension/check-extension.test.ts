@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { create, type JsonObject } from "@bufbuild/protobuf";
 import { AnySchema } from "@bufbuild/protobuf/wkt";
 import { messageToJson } from "../../core/proto/index.ts";
-import { checkExtension, defaultExtensionFilters, knownFilters } from "./index.ts";
+import { checkExtension } from "./index.ts";
 import { goodCases, refusedCases } from "./testing/cases.ts";
+import { defaultExtensionFilters, knownFilters } from "../../filters/index.ts";
 
 const everything = [...knownFilters.keys()];
 const h2m = "envoy.filters.http.header_to_metadata";

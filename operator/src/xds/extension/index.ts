@@ -1,9 +1,4 @@
 export { checkExtension } from "./check-extension.ts";
 export { withoutCredentials } from "./credentials.ts";
 export { deprecatedFields } from "./deprecated-fields.ts";
-export {
-  defaultExtensionFilters,
-  type KnownFilter,
-  knownFilters,
-} from "../../filters/index.ts";
 export { unavailableFilters } from "./unavailable-filters.ts";

@@ -55,8 +55,7 @@ export function mapKeyProblem(field: DescField & { fieldKind: "map" }, key: stri
     : `must have keys that are ${scalarDescriptions[field.mapKey]}`;
 }
 
-function canParse(desc: DescMessage | undefined, json: JsonValue): boolean {
-  if (desc === undefined) return false;
+function canParse(desc: DescMessage, json: JsonValue): boolean {
   try {
     fromJson(desc, json);
     return true;

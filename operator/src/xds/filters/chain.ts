@@ -6,7 +6,7 @@ import { FilterChainConfigSchema } from "@gatewright/crd-types/proto/envoy/exten
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/set_filter_state/v3/set_filter_state_pb";
 import type { HttpFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { AccessLog, HttpConnectionManager } from "../../core/ir/index.ts";
-import type { NamedFilter } from "../../filters/index.ts";
+import { buildRespond, type NamedFilter } from "../../filters/index.ts";
 import { adsConfigSource, type Init, packAny, typeUrl } from "../../core/proto/index.ts";
 import { typedFilter } from "../typed-config.ts";
 import type { LimitInstance } from "./limits.ts";
@@ -31,6 +31,10 @@ export const disabledEntry = (name: string, value: Any): HttpFilterInit => ({
   ...typedFilter(name, value),
   disabled: true,
 });
+
+/** An entry that returns 400 to the requests that have these headers. */
+export const badRequestEntry = (name: string, headers: Parameters<typeof buildRespond>[1]): HttpFilterInit =>
+  typedFilter(name, buildRespond({ status: 400 }, headers).typedConfig ?? {});
 
 /** An entry whose configuration comes by ECDS, in the resource of its name. */
 export const ecdsEntry = (name: string, schema: DescMessage = FilterChainConfigSchema): HttpFilterInit => ({

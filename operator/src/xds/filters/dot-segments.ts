@@ -1,6 +1,5 @@
 // The HTTP filter that refuses path traversal such as `/a/..;x/b`, which could bypass the auth filters of `/b`.
-import type { ChainBuilder } from "./chain.ts";
-import { buildRespond } from "../../filters/index.ts";
+import { badRequestEntry, type ChainBuilder } from "./chain.ts";
 
 export const dotSegmentsFilterName = "gatewright.dot-segments";
 
@@ -21,7 +20,4 @@ export const dotSegmentMatchers = patterns.map(
 );
 
 /** The chain's entry that returns 400 for dot segments, unless the virtual host switches it off. */
-export const dotSegmentsEntry: ChainBuilder = () => {
-  const { typedConfig = {} } = buildRespond({ status: 400 }, dotSegmentMatchers);
-  return [{ name: dotSegmentsFilterName, configType: { case: "typedConfig", value: typedConfig } }];
-};
+export const dotSegmentsEntry: ChainBuilder = () => [badRequestEntry(dotSegmentsFilterName, dotSegmentMatchers)];

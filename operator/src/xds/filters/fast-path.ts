@@ -5,14 +5,9 @@
 // - A local rate limit there outlives route tables, and so keeps its counts:
 //   docs/adr/0019-limits-stand-in-the-route-table.md
 // - A Lua script runs only for the requests that it would change. That takes a matcher, which Envoy rejects in a list.
-import {
-  CompositeSchema,
-  ExecuteFilterActionSchema,
-} from "@gatewright/crd-types/proto/envoy/extensions/filters/http/composite/v3/composite_pb";
 import { LocalRateLimitSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/http/local_ratelimit/v3/local_rate_limit_pb";
 import type { RequestFilter } from "../../core/ir/index.ts";
 import { deepEqual } from "../../core/lib/index.ts";
-import { packAny } from "../../core/proto/index.ts";
 import {
   buildFilter,
   etagsScript,
@@ -21,17 +16,10 @@ import {
   normalizeSchemes,
   traitsOf,
 } from "../../filters/index.ts";
-import { type ChainBuilder, disabledEntry, ecdsEntry, enabledEntryConfig, type PlacedFilters } from "./chain.ts";
-import {
-  anyPredicate,
-  headerHas,
-  matcherAction,
-  matcherWhen,
-  notPredicate,
-  type Predicate,
-  responseHasHeader,
-} from "./predicates.ts";
+import { type ChainBuilder, ecdsEntry, enabledEntryConfig, type PlacedFilters } from "./chain.ts";
+import { anyPredicate, headerHas, notPredicate, type Predicate, responseHasHeader } from "./predicates.ts";
 import type { FilterStep } from "./step.ts";
+import { firstOfEntry } from "./first-of.ts";
 
 /** The name of a chain's entry for a limit, and the `counter` of the limit that hosts leave to it. */
 export type FastPath = { readonly limitEntry: string; readonly counter: string | undefined };
@@ -74,10 +62,10 @@ function etagScript(): ConditionalScript {
 let scripts: readonly ConditionalScript[] | undefined;
 const conditionalScripts = () => (scripts ??= [...schemeScripts("Basic"), ...schemeScripts("Bearer"), etagScript()]);
 
-function buildScriptEntry({ entry, script, isNeeded }: ConditionalScript) {
-  const run = matcherAction("run", packAny(ExecuteFilterActionSchema, { typedConfig: script }));
-  return disabledEntry(entry, packAny(CompositeSchema, { matcher: matcherWhen(isNeeded, run) }));
-}
+const buildScriptEntry = ({ entry, script, isNeeded }: ConditionalScript) => ({
+  ...firstOfEntry(entry, [{ when: isNeeded, filter: script }]),
+  disabled: true,
+});
 
 export const fastPathEntries: ChainBuilder = ({ isFast, routeTable }) =>
   isFast
@@ -121,14 +109,14 @@ export function splitOffFastPathFilters(
 ): DividedFilters {
   const filters = listenerFilters.filter((filter) => !isLimitInChain(filter, fast));
   const movedScripts = (fast ? conditionalScripts() : [])
-    .map((conditional) => ({ lazy: conditional, owner: findScriptOwner(conditional, filters) }))
+    .map((conditional) => ({ conditional, owner: findScriptOwner(conditional, filters) }))
     .filter(({ owner }) => owner !== undefined);
   const entries = [
     ...(fast && filters.length < listenerFilters.length ? [fast.limitEntry] : []),
-    ...movedScripts.map(({ lazy: conditional }) => conditional.entry),
+    ...movedScripts.map(({ conditional }) => conditional.entry),
   ];
   const isMoved = (each: NamedFilter, filter: RequestFilter) =>
-    movedScripts.some(({ lazy: conditional, owner }) => owner === filter && deepEqual(each, conditional.script));
+    movedScripts.some(({ conditional, owner }) => owner === filter && deepEqual(each, conditional.script));
   return {
     filters,
     inEntries: { configs: Object.fromEntries(entries.map((name) => [name, enabledEntryConfig])), limits: [] },

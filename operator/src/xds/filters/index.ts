@@ -1,4 +1,4 @@
-export { disabledEntryConfig, ecdsEntry, enabledEntryConfig, type FilterConfigs } from "./chain.ts";
+export { badRequestEntry, disabledEntryConfig, ecdsEntry, enabledEntryConfig, type FilterConfigs } from "./chain.ts";
 export { dotSegmentMatchers, dotSegmentsFilterName } from "./dot-segments.ts";
 export { lockedRequestParts, matchesExceptions, reroutingFilterName } from "./exceptions.ts";
 export {

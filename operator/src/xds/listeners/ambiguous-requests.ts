@@ -5,15 +5,10 @@
 // cover scripts, external servers and regexes.
 import type { ClientSettings, KeptSlashes } from "../../core/ir/index.ts";
 import { buildRespond, escapedSlash, regexHeaderMatcher } from "../../filters/index.ts";
-import { allPredicates, type ConditionalFilter, headerHas, headerMatches } from "../filters/index.ts";
+import { allPredicates, badRequestEntry, type ConditionalFilter, headerHas, headerMatches } from "../filters/index.ts";
 
 export const escapedDotsFilterName = "gatewright.escaped-dots";
 export const lowerCaseMethodFilterName = "gatewright.method-case";
-
-function buildBadRequestFilter(name: string, ...headers: NonNullable<Parameters<typeof buildRespond>[1]>) {
-  const { typedConfig = {} } = buildRespond({ status: 400 }, headers);
-  return { name, configType: { case: "typedConfig", value: typedConfig } } as const;
-}
 
 const slash = `(?:/|${escapedSlash})`;
 
@@ -33,10 +28,7 @@ export const escapedDotsRefusals = ({ keepsEscapedSlashes }: KeptSlashes): reado
     : [];
 
 /** Refuses methods with lower-case letters. Django and Flask read `delete` as `DELETE`, and guards do not. */
-const rejectLowerCaseMethod = buildBadRequestFilter(
-  lowerCaseMethodFilterName,
-  regexHeaderMatcher(":method", ".*[a-z].*"),
-);
+const rejectLowerCaseMethod = badRequestEntry(lowerCaseMethodFilterName, [regexHeaderMatcher(":method", ".*[a-z].*")]);
 
 export const methodCaseFilters = ({ allowsCustomMethods }: ClientSettings) =>
   allowsCustomMethods ? [rejectLowerCaseMethod] : [];

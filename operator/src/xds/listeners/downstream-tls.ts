@@ -1,22 +1,17 @@
 import { QuicDownstreamTransportSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/quic/v3/quic_transport_pb";
-import {
-  CertificateValidationContext_TrustChainVerification as Verification,
-  TlsParameters_TlsProtocol as TlsProtocol,
-} from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
-import { DownstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
+import { CertificateValidationContext_TrustChainVerification as Verification } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
+import type { DownstreamTlsContextSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
 import type { ClientValidation, DownstreamTls, TlsParameters } from "../../core/ir/index.ts";
 import { adsConfigSource, type Init, packAny } from "../../core/proto/index.ts";
 import { validationContextFor } from "../trust-bundle.ts";
 import { typedFilter } from "../typed-config.ts";
+import { serverSocket, tlsParams, withoutResumption } from "../transport-socket.ts";
 
 type ContextInit = Init<typeof DownstreamTlsContextSchema>;
 
 type ContextArguments = Parameters<typeof buildDownstreamTlsContext>;
 
-export function downstreamTlsSocket(...args: ContextArguments) {
-  const value = packAny(DownstreamTlsContextSchema, buildDownstreamTlsContext(...args));
-  return typedFilter("envoy.transport_sockets.tls", value);
-}
+export const downstreamTlsSocket = (...args: ContextArguments) => serverSocket(buildDownstreamTlsContext(...args));
 
 /** The transport socket for QUIC. It has no settings for versions, since QUIC always uses TLS 1.3. */
 export function downstreamQuicSocket(...[{ certificates, clients }, hasSecret, defaults]: ContextArguments) {
@@ -52,36 +47,12 @@ function buildDownstreamTlsContext(
   };
 }
 
-const tlsProtocolByVersion = {
-  "1.0": TlsProtocol.TLSv1_0,
-  "1.1": TlsProtocol.TLSv1_1,
-  "1.2": TlsProtocol.TLSv1_2,
-  "1.3": TlsProtocol.TLSv1_3,
-};
-
-export function tlsParams(explicit: TlsParameters = {}, defaults: TlsParameters = {}) {
-  const { minVersion = "1.2", maxVersion = "1.3", ciphers = [] } = { ...defaults, ...explicit };
-  // If a listener or policy states a minimum or maximum version that conflicts with the default of the other bound, the stated
-  // one becomes the only version.
-  const singleVersion = minVersion > maxVersion ? (explicit.minVersion ?? maxVersion) : undefined;
-  return {
-    tlsMinimumProtocolVersion: tlsProtocolByVersion[singleVersion ?? minVersion],
-    tlsMaximumProtocolVersion: tlsProtocolByVersion[singleVersion ?? maxVersion],
-    cipherSuites: [...ciphers],
-  };
-}
-
 /**
  * The TLS settings that demand client certificates. Sessions are not resumed, because a resumed session presents no
  * certificate.
  */
 const clientCertSettings = ({ accept }: ClientValidation): ContextInit =>
   accept === "any" ? {} : { requireClientCertificate: accept === "valid", ...withoutResumption };
-
-const withoutResumption = {
-  sessionTicketKeysType: { case: "disableStatelessSessionResumption", value: true },
-  disableStatefulSessionResumption: true,
-} as const;
 
 /**
  * The settings for verifying clients. Revocation lists need no field, since Envoy applies those that it finds among the

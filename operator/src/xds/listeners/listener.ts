@@ -11,7 +11,6 @@ import {
 } from "../../core/ir/index.ts";
 import { connectionBufferBytes } from "../../filters/index.ts";
 import { buildHandshakeLogs } from "../observability/access-log.ts";
-import { boundAddress } from "./bound-address.ts";
 import { type ChainBuild, chainMatchesOf, isEncrypted } from "./filter-chain.ts";
 import { type Init, packAny, typeUrl } from "../../core/proto/index.ts";
 import { captureSettings, receiverListenerSettings } from "../mesh/index.ts";
@@ -30,6 +29,7 @@ import {
 import { keyModuleErrorPattern } from "../split/index.ts";
 import { typedFilter } from "../typed-config.ts";
 import { buildUdpListener, quicListenerSettings } from "./udp-listener.ts";
+import { socketAddress, socketOption } from "../socket.ts";
 
 /**
  * Assembles a listener from its encoded filter chains. Nothing outside a chain depends on its content, so Envoy
@@ -43,7 +43,7 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
   const baseListener = encodeResource(ListenerSchema, {
     name: listener.name,
     statPrefix: listener.name,
-    address: boundAddress(listener.bind),
+    address: socketAddress(listener.bind),
     listenerFilters: [...proxyProtocol(listener.clients?.proxyProtocol), ...(hasTls ? [tlsInspector(listener)] : [])],
     ...(hasTls && !listener.quic && { accessLog: buildHandshakeLogs(listener.accessLog) }),
     perConnectionBufferLimitBytes: listener.clients?.buffers?.connectionBytes ?? connectionBufferBytes,
@@ -58,12 +58,7 @@ export function buildListener(listener: Listener, chainOf: (name: string) => Cha
 }
 
 /** Accepted connections inherit this option from the listener's socket. */
-const notSentLowatOption = {
-  description: "TCP_NOTSENT_LOWAT",
-  level: 6n,
-  name: 25n,
-  value: { case: "intValue", value: 131_072n },
-} as const;
+const notSentLowatOption = socketOption("TCP_NOTSENT_LOWAT", 6n, 25n, 131_072);
 
 const tcpOptions = ({ proxy, clients = {} }: Listener): Init<typeof ListenerSchema> => ({
   tcpKeepalive: tcpKeepalive(clients.keepaliveMs),
@@ -113,10 +108,6 @@ function withChains(baseListener: EncodedResource, chains: readonly EncodedResou
   return resourceFromBytes(typeUrl(ListenerSchema), Buffer.concat([baseListener.body, ...fields]));
 }
 
-function listenerProblemFields({ proxy, name }: Listener) {
-  return { type: "listener", resource: name, proxy, origin: parseConfigurationKey(proxy) } as const;
-}
-
 const tlsInspector = (listener: Listener): Init<typeof ListenerFilterSchema> =>
   typedFilter(
     "envoy.filters.listener.tls_inspector",
@@ -158,8 +149,10 @@ const duplicateMatchDetail = (match: string): ProblemDetail => ({
 
 function omittedChainProblem(listener: Listener, { name }: FilterChain, details: readonly ProblemDetail[]): XdsProblem {
   const prefixFieldPath = ({ path, message }: ProblemDetail) => ({
-    path: `filter_chains[${JSON.stringify(name)}]${path === "" ? "" : `.${path}`}`,
+    path: `filter_chains[${JSON.stringify(name)}].${path}`,
     message,
   });
-  return { ...listenerProblemFields(listener), effect: "left-out", violations: details.map(prefixFieldPath) };
+  const { proxy, name: resource } = listener;
+  const violations = details.map(prefixFieldPath);
+  return { type: "listener", resource, proxy, origin: parseConfigurationKey(proxy), effect: "left-out", violations };
 }

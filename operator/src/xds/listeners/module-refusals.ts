@@ -2,11 +2,9 @@
 // a success: https://github.com/envoyproxy/envoy/pull/48565. This mapper sets the status that Envoy derives for other
 // filters. It is in every filter chain, because a first module must not drain connections, and only local replies pay.
 import { HeaderValueOption_HeaderAppendAction as Append } from "@gatewright/crd-types/proto/envoy/config/core/v3/base_pb";
-import { ExpressionFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/access_loggers/filters/cel/v3/cel_pb";
 import type { ResponseMapperSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
-import { type Init, packAny } from "../../core/proto/index.ts";
-import { allLogFilters, headerLogFilter } from "../observability/log-filter.ts";
-import { typedFilter } from "../typed-config.ts";
+import type { Init } from "../../core/proto/index.ts";
+import { allLogFilters, celLogFilter, headerLogFilter } from "../observability/log-filter.ts";
 
 /** https://github.com/grpc/grpc/blob/master/doc/http-grpc-status-mapping.md, and OK for a module's 200. */
 const grpcStatuses = { 200: 0, 400: 13, 401: 16, 403: 7, 404: 12, 429: 14, 502: 14, 503: 14, 504: 14 };
@@ -28,15 +26,7 @@ const isOfModuleCel = `response.code_details == 'dynamic_module' || string(filte
 export const moduleRefusalMapper: Init<typeof ResponseMapperSchema> = {
   filter: allLogFilters([
     headerLogFilter("content-type", "prefix", "application/grpc"),
-    {
-      filterSpecifier: {
-        case: "extensionFilter",
-        value: typedFilter(
-          "envoy.access_loggers.extension_filters.cel",
-          packAny(ExpressionFilterSchema, { expression: isOfModuleCel, celConfig: { enableStringConversion: true } }),
-        ),
-      },
-    },
+    celLogFilter(isOfModuleCel, { enableStringConversion: true }),
   ]),
   headersToAdd: [{ header: { key: "grpc-status", value: `%CEL(${statusCel})%` }, appendAction: Append.ADD_IF_ABSENT }],
 };

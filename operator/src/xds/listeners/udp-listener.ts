@@ -9,10 +9,10 @@ import { UdpProxyConfigSchema } from "@gatewright/crd-types/proto/envoy/extensio
 import { admitsNobody, defaultHttp2Windows, type Listener, type UdpProxy } from "../../core/ir/index.ts";
 import { admitsSender } from "./address-lists.ts";
 import { matcherAction, type MatcherInit, matcherWhen } from "../filters/index.ts";
-import { boundAddress } from "./bound-address.ts";
 import { buildAccessLog } from "../observability/access-log.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { typedFilter, unresolvedCluster } from "../typed-config.ts";
+import { socketAddress } from "../socket.ts";
 
 /** The largest possible datagram. By default Envoy drops those above 1,500 bytes. */
 const maxDatagramConfig = { maxRxDatagramSize: 65_535n };
@@ -25,7 +25,7 @@ const splitsDatagrams = { preferGro: true };
 
 /** How a listener for HTTP/3 differs from the one for TCP. QUIC reads the server name itself, and has no PROXY header. */
 export const quicListenerSettings = ({ bind }: Listener): Init<typeof ListenerSchema> => ({
-  address: boundAddress(bind, SocketAddress_Protocol.UDP),
+  address: socketAddress(bind, SocketAddress_Protocol.UDP),
   listenerFilters: [],
   udpListenerConfig: {
     downstreamSocketConfig: splitsDatagrams,
@@ -55,7 +55,7 @@ export function buildUdpListener({ name, bind, accessLog }: Listener, udp: UdpPr
   return create(ListenerSchema, {
     name,
     statPrefix: name,
-    address: boundAddress(bind, SocketAddress_Protocol.UDP),
+    address: socketAddress(bind, SocketAddress_Protocol.UDP),
     udpListenerConfig: { downstreamSocketConfig: { ...maxDatagramConfig, ...splitsDatagrams } },
     listenerFilters: [typedFilter("envoy.filters.udp_listener.udp_proxy", proxy)],
   });

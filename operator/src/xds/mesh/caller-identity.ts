@@ -1,7 +1,6 @@
 // The client side of the mesh's mTLS. A node's Envoy selects the calling pod's certificate (key) by its source IP, and
 // tells the receiver, the Envoy of the called pod's node, the client's address.
 import type { Any } from "@bufbuild/protobuf/wkt";
-import type { ClusterSchema } from "@gatewright/crd-types/proto/envoy/config/cluster/v3/cluster_pb";
 import type { FilterSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_components_pb";
 import {
   type FilterStateValueSchema,
@@ -9,12 +8,11 @@ import {
 } from "@gatewright/crd-types/proto/envoy/extensions/filters/common/set_filter_state/v3/value_pb";
 import { ConfigSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/set_filter_state/v3/set_filter_state_pb";
 import { CelSchema } from "@gatewright/crd-types/proto/envoy/extensions/formatter/cel/v3/cel_pb";
-import { RawBufferSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/raw_buffer/v3/raw_buffer_pb";
 import { callerIdentityFilterName, meshClientAddressHeader, type NodePod } from "../../core/ir/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { buildRequestHeaderMutation, removeHeader, textFormat, writeHeader } from "../../filters/index.ts";
 import { ecdsEntry } from "../filters/index.ts";
-import { typedFilter } from "../typed-config.ts";
+import { plainSocket } from "../transport-socket.ts";
 
 /**
  * The entry of the network filter that identifies the calling pod. Each node gets its configuration by ECDS, so that
@@ -107,10 +105,6 @@ export const clientAddressFilter = buildRequestHeaderMutation(
  */
 export const plaintextCheckCriteria = { plaintext: true };
 
-export const plaintextCheckSockets: Init<typeof ClusterSchema>["transportSocketMatches"] & object = [
-  {
-    name: "health check",
-    match: plaintextCheckCriteria,
-    transportSocket: typedFilter("envoy.transport_sockets.raw_buffer", packAny(RawBufferSchema, {})),
-  },
+export const plaintextCheckSockets = [
+  { name: "health check", match: plaintextCheckCriteria, transportSocket: plainSocket },
 ];

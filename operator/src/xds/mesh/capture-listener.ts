@@ -9,10 +9,10 @@ import type { BindConfigSchema } from "@gatewright/crd-types/proto/envoy/config/
 import type { ListenerSchema } from "@gatewright/crd-types/proto/envoy/config/listener/v3/listener_pb";
 import { OriginalSrcSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/listener/original_src/v3/original_src_pb";
 import { originalDstClusterName, passthroughChainName } from "../../core/ir/index.ts";
-import { boundAddress } from "../listeners/bound-address.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { buildTcpProxy } from "../listeners/tcp-proxy.ts";
 import { packHttpProtocolOptions, typedFilter } from "../typed-config.ts";
+import { socketAddress, socketOption } from "../socket.ts";
 
 /** Where a node's Envoy receives captured connections: one address for each IP family that the node has. */
 export type CapturePoint = {
@@ -34,8 +34,8 @@ export const captureListener = ({
 }: CapturePoint): Init<typeof ListenerSchema> => ({
   name: "captured",
   statPrefix: "captured",
-  address: boundAddress({ address, port }),
-  additionalAddresses: others.map((other) => ({ address: boundAddress({ address: other, port }) })),
+  address: socketAddress({ address, port }),
+  additionalAddresses: others.map((other) => ({ address: socketAddress({ address: other, port }) })),
   // This adds the listener filter that finds the original destination.
   useOriginalDst: true,
   // The socket options that this filter sets stay with a connection when Envoy hands it to the listener of its destination.
@@ -81,7 +81,5 @@ export const originalDestinationCluster = (): Init<typeof ClusterSchema> => ({
  * So this undoes the option with which original_src leaves the choice to `connect`.
  */
 export const portCollisionBindConfig: Init<typeof BindConfigSchema> = {
-  socketOptions: [
-    { description: "IP_BIND_ADDRESS_NO_PORT", level: 0n, name: 24n, value: { case: "intValue", value: 0n } },
-  ],
+  socketOptions: [socketOption("IP_BIND_ADDRESS_NO_PORT", 0n, 24n, 0)],
 };

@@ -16,10 +16,10 @@ import {
 } from "../../core/ir/index.ts";
 import type { Adaptation, XdsResource } from "../../core/envoy-facts/index.ts";
 import { memoize } from "../../core/lib/index.ts";
-import { boundAddress } from "../listeners/bound-address.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { exactOrPrefixMatcher, matcherAction, type OnMatch } from "../filters/index.ts";
 import { appendFields } from "../resource.ts";
+import { socketAddress } from "../socket.ts";
 
 /**
  * The fields that all nodes share. A matcher selects the filter chain. With a `filter_chain_match` instead, Envoy would
@@ -39,7 +39,7 @@ export function captureSettings({ captures, bind, extensions }: Listener): Init<
   return {
     bindToPort: false,
     additionalAddresses: furtherAddresses.map((address) => ({
-      address: boundAddress({ address, port: bind.port }),
+      address: socketAddress({ address, port: bind.port }),
     })),
     metadata: { filterMetadata: { [capturedListenerMetadataKey]: { failureMode } } },
     filterChainMatcher: { onNoMatch: selectChainAction(defaultChain, actionName) },

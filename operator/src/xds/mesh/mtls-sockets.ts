@@ -4,14 +4,7 @@ import type { Any } from "@bufbuild/protobuf/wkt";
 import { ConfigSchema as ByFilterStateSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/cert_mappers/filter_state_override/v3/config_pb";
 import { StaticNameSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/cert_mappers/static_name/v3/config_pb";
 import { ConfigSchema as OnDemandSchema } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/cert_selectors/on_demand_secret/v3/config_pb";
-import {
-  SubjectAltNameMatcher_SanType,
-  TlsParameters_TlsProtocol as TlsProtocol,
-} from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
-import {
-  DownstreamTlsContextSchema,
-  UpstreamTlsContextSchema,
-} from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/tls_pb";
+import { SubjectAltNameMatcher_SanType } from "@gatewright/crd-types/proto/envoy/extensions/transport_sockets/tls/v3/common_pb";
 import {
   type CallerMatch,
   type DownstreamMtls,
@@ -20,11 +13,9 @@ import {
 } from "../../core/ir/index.ts";
 import { adsConfigSource, packAny } from "../../core/proto/index.ts";
 import { validationContextFor } from "../trust-bundle.ts";
-import { typedFilter } from "../typed-config.ts";
+import { clientSocket, serverSocket, tlsParams, withoutResumption } from "../transport-socket.ts";
 
-const tlsParams = { tlsMinimumProtocolVersion: TlsProtocol.TLSv1_3, tlsMaximumProtocolVersion: TlsProtocol.TLSv1_3 };
-
-const tlsSocketOf = (value: Any) => typedFilter("envoy.transport_sockets.tls", value);
+const onlyTls13 = tlsParams({ minVersion: "1.3" });
 
 export const onDemandSelectorName = "envoy.tls.certificate_selectors.on_demand_secret";
 
@@ -68,42 +59,35 @@ const spiffeValidationContext = (matches: readonly CallerMatch[], roots = "") =>
   });
 
 export const callerSocket = ({ trustDomain, roots, serverName, serviceId }: UpstreamMtls) =>
-  tlsSocketOf(
-    packAny(UpstreamTlsContextSchema, {
-      sni: serverName,
-      // Sessions are not resumed, because a resumed one could have the identity of another caller.
-      maxSessionKeys: 0,
-      commonTlsContext: {
-        tlsParams,
-        customTlsCertificateSelector: callerCertSelector(trustDomain),
-        validationContextType: spiffeValidationContext([{ kind: "exact", value: serviceId }], roots),
-      },
-    }),
-  );
+  clientSocket({
+    sni: serverName,
+    // Sessions are not resumed, because a resumed one could have the identity of another caller.
+    maxSessionKeys: 0,
+    commonTlsContext: {
+      tlsParams: onlyTls13,
+      customTlsCertificateSelector: callerCertSelector(trustDomain),
+      validationContextType: spiffeValidationContext([{ kind: "exact", value: serviceId }], roots),
+    },
+  });
 
 /**
  * The socket of a cluster that gets no traffic, and only keeps these keys loaded. That way, a first call also works
  * while the operator is down.
  */
 export const prefetchingSocket = (trustDomain: string, keys: readonly string[]) =>
-  tlsSocketOf(
-    packAny(UpstreamTlsContextSchema, {
-      maxSessionKeys: 0,
-      commonTlsContext: { tlsParams, customTlsCertificateSelector: callerCertSelector(trustDomain, keys) },
-    }),
-  );
+  clientSocket({
+    maxSessionKeys: 0,
+    commonTlsContext: { tlsParams: onlyTls13, customTlsCertificateSelector: callerCertSelector(trustDomain, keys) },
+  });
 
 export const receiverSocket = ({ roots, serviceId, callers }: DownstreamMtls) =>
-  tlsSocketOf(
-    packAny(DownstreamTlsContextSchema, {
-      requireClientCertificate: true,
-      // Envoy accepts the certificate selector only if session resumption is off.
-      sessionTicketKeysType: { case: "disableStatelessSessionResumption", value: true },
-      disableStatefulSessionResumption: true,
-      commonTlsContext: {
-        tlsParams,
-        customTlsCertificateSelector: buildOnDemandSelector(packAny(StaticNameSchema, { name: serviceId })),
-        validationContextType: spiffeValidationContext(callers, roots),
-      },
-    }),
-  );
+  serverSocket({
+    requireClientCertificate: true,
+    // Envoy accepts the certificate selector only if session resumption is off.
+    ...withoutResumption,
+    commonTlsContext: {
+      tlsParams: onlyTls13,
+      customTlsCertificateSelector: buildOnDemandSelector(packAny(StaticNameSchema, { name: serviceId })),
+      validationContextType: spiffeValidationContext(callers, roots),
+    },
+  });

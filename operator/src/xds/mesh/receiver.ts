@@ -28,11 +28,11 @@ import {
 } from "../../core/ir/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
 import { regexHeaderMatcher } from "../../filters/index.ts";
-import { boundAddress } from "../listeners/bound-address.ts";
 import { withoutForgedCertificates } from "../listeners/forwarding.ts";
 import { typedFilter } from "../typed-config.ts";
 import { selectChainAction } from "./captured-connections.ts";
 import { stringMatcherOf } from "./mtls-sockets.ts";
+import { socketAddress, socketOption } from "../socket.ts";
 
 /** The fields of the listener that all nodes share. It closes every connection until `node-amendments.ts` has added the node's pods. */
 export const receiverListenerSettings = ({ receives }: Listener): Init<typeof ListenerSchema> =>
@@ -40,7 +40,7 @@ export const receiverListenerSettings = ({ receives }: Listener): Init<typeof Li
     ? {}
     : {
         bindToPort: false,
-        additionalAddresses: [{ address: boundAddress({ address: "::", port: meshPort }) }],
+        additionalAddresses: [{ address: socketAddress({ address: "::", port: meshPort }) }],
         filterChainMatcher: { onNoMatch: selectChainAction(rejectingChainName, rejectingChainName) },
       };
 
@@ -51,16 +51,7 @@ export const receivedFirewallMark = 0x08;
 export const podClusterSettings = (port: number): Init<typeof ClusterSchema> => ({
   clusterDiscoveryType: { case: "type", value: Cluster_DiscoveryType.ORIGINAL_DST },
   lbConfig: { case: "originalDstLbConfig", value: { upstreamPortOverride: port } },
-  upstreamBindConfig: {
-    socketOptions: [
-      {
-        description: "SO_MARK",
-        level: 1n,
-        name: 36n,
-        value: { case: "intValue", value: BigInt(receivedFirewallMark) },
-      },
-    ],
-  },
+  upstreamBindConfig: { socketOptions: [socketOption("SO_MARK", 1n, 36n, receivedFirewallMark)] },
 });
 
 /**

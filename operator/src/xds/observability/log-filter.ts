@@ -5,9 +5,10 @@ import {
   GrpcStatusFilter_Status,
 } from "@gatewright/crd-types/proto/envoy/config/accesslog/v3/accesslog_pb";
 import { ExpressionFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/access_loggers/filters/cel/v3/cel_pb";
+import type { HeaderMatcherSchema } from "@gatewright/crd-types/proto/envoy/config/route/v3/route_components_pb";
 import type { AccessLog } from "../../core/ir/index.ts";
 import { type Init, packAny } from "../../core/proto/index.ts";
-import { savedCookiesHeader } from "../../filters/index.ts";
+import { regexHeaderMatcher, savedCookiesHeader } from "../../filters/index.ts";
 import { typedFilter } from "../typed-config.ts";
 
 export type LogFilter = Init<typeof AccessLogFilterSchema>;
@@ -18,35 +19,25 @@ export const statusAtLeast = (status: number): LogFilter => ({
   filterSpecifier: { case: "statusCodeFilter", value: atLeast(status) },
 });
 
-export const headerLogFilter = (name: string, how: "prefix" | "contains", value: string): LogFilter => ({
-  filterSpecifier: {
-    case: "headerFilter",
-    value: {
-      header: { name, headerMatchSpecifier: { case: "stringMatch", value: { matchPattern: { case: how, value } } } },
-    },
-  },
+const headerFilter = (header: Init<typeof HeaderMatcherSchema>): LogFilter => ({
+  filterSpecifier: { case: "headerFilter", value: { header } },
 });
+
+export const headerLogFilter = (name: string, how: "prefix" | "contains", value: string): LogFilter =>
+  headerFilter({ name, headerMatchSpecifier: { case: "stringMatch", value: { matchPattern: { case: how, value } } } });
 
 /** Matches if a regular expression does or does not match the whole header. A missing one counts as empty. */
-export const headerPatternFilter = (name: string, regex: string, isMatch: boolean): LogFilter => ({
-  filterSpecifier: {
-    case: "headerFilter",
-    value: {
-      header: {
-        name,
-        headerMatchSpecifier: { case: "stringMatch", value: { matchPattern: { case: "safeRegex", value: { regex } } } },
-        invertMatch: !isMatch,
-        treatMissingHeaderAsEmpty: true,
-      },
-    },
-  },
-});
+export const headerPatternFilter = (name: string, regex: string, isMatch: boolean): LogFilter =>
+  headerFilter({ ...regexHeaderMatcher(name, regex), invertMatch: !isMatch, treatMissingHeaderAsEmpty: true });
 
 /** Matches if an expression in CEL is true. One that fails does not match. */
-export const celLogFilter = (expression: string): LogFilter => ({
+export const celLogFilter = (expression: string, celConfig?: { enableStringConversion: boolean }): LogFilter => ({
   filterSpecifier: {
     case: "extensionFilter",
-    value: typedFilter("envoy.access_loggers.extension_filters.cel", packAny(ExpressionFilterSchema, { expression })),
+    value: typedFilter(
+      "envoy.access_loggers.extension_filters.cel",
+      packAny(ExpressionFilterSchema, { expression, celConfig }),
+    ),
   },
 });
 
@@ -93,12 +84,8 @@ export const failedHandshakeFilter: LogFilter = anyLogFilter([
   ),
 ]);
 
-export const headerPresenceFilter = (name: string, isPresent: boolean): LogFilter => ({
-  filterSpecifier: {
-    case: "headerFilter",
-    value: { header: { name, headerMatchSpecifier: { case: "presentMatch", value: isPresent } } },
-  },
-});
+export const headerPresenceFilter = (name: string, isPresent: boolean): LogFilter =>
+  headerFilter({ name, headerMatchSpecifier: { case: "presentMatch", value: isPresent } });
 
 /**
  * Matches the requests that Envoy may have refused with 400 or 503 before it had accepted their method and host, or else

@@ -105,8 +105,7 @@ function probabilityCel(rate: number): string {
 }
 
 /** Sets a header, unless the value turns out empty. */
-const setHeader = (key: string, value: string, how: Append = Append.OVERWRITE_IF_EXISTS_OR_ADD) =>
-  writeHeader(key, value, how);
+const setHeader = (key: string, value: string) => writeHeader(key, value, Append.OVERWRITE_IF_EXISTS_OR_ADD);
 
 /**
  * Builds the header mutation that samples requests with a parent, before the tracer runs. It writes the decision into a
@@ -125,7 +124,7 @@ export function buildTraceparentMutation({ rate, parentRate, exceptRoutes }: Tra
     ...(needsChance ? [setHeader(randomUuidHeader, "%UNIQUE_ID%")] : []),
     removeHeader(scratchHeader),
     setHeader(scratchHeader, `%CEL(${isValidTraceparentCel} ? (${isTraced} ? "01" : "00") : "")%`),
-    setHeader(scratchHeader, `%REQ(traceparent):53%%REQ(${scratchHeader})%`, Append.OVERWRITE_IF_EXISTS),
+    writeHeader(scratchHeader, `%REQ(traceparent):53%%REQ(${scratchHeader})%`, Append.OVERWRITE_IF_EXISTS),
     removeHeader("traceparent"),
     setHeader("traceparent", `%REQ(${scratchHeader})%`),
     removeHeader(scratchHeader),

@@ -7,6 +7,7 @@ import { clientAddressFilter } from "../mesh/index.ts";
 import { credentialFilters } from "./credentials.ts";
 import { memberFilters } from "./members.ts";
 import { sheddingFilters } from "./shedding.ts";
+import { typedFilter } from "../typed-config.ts";
 
 export { echoedMethods, isPathException, skipsCredential } from "./credentials.ts";
 export { labelHeader, labelMetadata } from "./members.ts";
@@ -43,8 +44,5 @@ export function upstreamFilters({
 
 export function withUpstreamCodec(filters: readonly NamedFilter[]) {
   const codec = { name: "envoy.filters.http.upstream_codec", typedConfig: packAny(UpstreamCodecSchema, {}) };
-  return [...filters, codec].map(({ name = "", typedConfig = {} }) => ({
-    name,
-    configType: { case: "typedConfig", value: typedConfig } as const,
-  }));
+  return [...filters, codec].map(({ name = "", typedConfig = {} }) => typedFilter(name, typedConfig));
 }
