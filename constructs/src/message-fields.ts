@@ -1,10 +1,7 @@
 // Inspects a filter's configuration that is written as a protobuf-es message, for `FilterConfig.of`.
 import type { DescField, DescMessage } from "@bufbuild/protobuf";
 import { Duration } from "cdk8s";
-
-type Fields = Readonly<Record<string, unknown>>;
-
-const isFields = (value: unknown): value is Fields => typeof value === "object" && value !== null;
+import { isFields } from "./json.ts";
 
 /** Whether a value is written for protobuf-es, and not in the JSON form of the message. */
 export function isInit(schema: DescMessage, config: unknown): boolean {

@@ -122,9 +122,7 @@ export function metadataReadBy(filter: RequestFilter): readonly MetadataEntry[] 
   const schema = knownFilters.get(filter.filter)?.perRoute;
   if (!schema || !isEnvoyFilter(filter) || !hasDecodableConfig(filter) || !traitsOf(filter).isGuard) return [];
   const { value } = filter.config;
-  const entries = metadataReadCache.get(value) ?? metadataReadByConfig(fromBinary(schema, value));
-  metadataReadCache.set(value, entries);
-  return entries;
+  return metadataReadCache.getOrInsertComputed(value, () => metadataReadByConfig(fromBinary(schema, value)));
 }
 
 export const setsMetadata = (filter: RequestFilter, entry: MetadataEntry): boolean =>

@@ -76,8 +76,7 @@ export function createFetcher(cache: ModuleCache, clock: Clock, options: Fetcher
   async function runThrottledDownload<T>({ url, requester }: FileRequest, download: () => Promise<T>): Promise<T> {
     const [host = ""] = url.replace(/^\w+:\/\//, "").split("/");
     const key = `${host} ${namespaceOf(requester)}`;
-    const semaphore = semaphores.get(key) ?? new Semaphore(maxParallelDownloads);
-    semaphores.set(key, semaphore);
+    const semaphore = semaphores.getOrInsertComputed(key, () => new Semaphore(maxParallelDownloads));
     const count = (result: "Success" | ModuleFailureReason) =>
       counters.results.set(result, (counters.results.get(result) ?? 0) + 1);
     const started = performance.now();

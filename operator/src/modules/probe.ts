@@ -1,6 +1,5 @@
-import { messageOf } from "../core/lib/index.ts";
+import { commandClock, messageOf } from "../core/lib/index.ts";
 import { createModuleCache } from "./cache/module-cache.ts";
-import { commandClock } from "./command-clock.ts";
 import { ModuleFault } from "./fault.ts";
 import { createFetcher, type FetcherOptions } from "./fetcher.ts";
 import type { ModuleFailure, WantedModule } from "./types.ts";

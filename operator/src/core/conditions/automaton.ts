@@ -32,12 +32,8 @@ type Automaton = {
 
 const automata = new WeakMap<CompiledRegex, Automaton>();
 
-function automatonOf(pattern: string): Automaton {
-  const regex = compileCached(pattern);
-  const automaton = automata.get(regex) ?? createAutomaton(pattern);
-  automata.set(regex, automaton);
-  return automaton;
-}
+const automatonOf = (pattern: string): Automaton =>
+  automata.getOrInsertComputed(compileCached(pattern), () => createAutomaton(pattern));
 
 function createAutomaton(pattern: string): Automaton {
   const program: RegexProgram = compileCached(pattern).re2().prog;

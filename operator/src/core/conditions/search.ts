@@ -93,8 +93,7 @@ function solveLiterals(literals: readonly RequestCondition[], space: RequestSpac
   function add(literal: RequestCondition): void {
     const test = literal.kind === "not" ? literal.of : literal;
     if (test.kind !== "test") return;
-    const constraints = constraintsByPart.get(test.on) ?? { wanted: [], unwanted: [] };
-    constraintsByPart.set(test.on, constraints);
+    const constraints = constraintsByPart.getOrInsert(test.on, { wanted: [], unwanted: [] });
     (test === literal ? constraints.wanted : constraints.unwanted).push(test);
   }
   for (const literal of literals) add(literal);

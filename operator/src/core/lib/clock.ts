@@ -23,3 +23,14 @@ export const systemClock: Clock = {
   },
   now: () => performance.now(),
 };
+
+/**
+ * A clock whose timers keep the process alive, unlike those of `systemClock`. Without that, a command would exit while
+ * it waits for a retry.
+ */
+export const commandClock: Clock = {
+  after: (delayMs, action) => {
+    const timer = setTimeout(action, delayMs);
+    return () => clearTimeout(timer);
+  },
+};

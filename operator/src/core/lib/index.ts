@@ -20,7 +20,7 @@ export { isRenewalDue, onEachTick, tickMs, type TimePeriod } from "./tick.ts";
 export { claimPaths } from "./claim-paths.ts";
 export { isAddressOrCidr, isAnyAddress, parseCidr } from "./ip-range.ts";
 export { userCacheFolder } from "./cache-folder.ts";
-export { type Clock, systemClock } from "./clock.ts";
+export { type Clock, commandClock, systemClock } from "./clock.ts";
 export {
   createLogger,
   type LogFormat,

@@ -1,5 +1,5 @@
 // How long to wait after failures, and the loop that tries again.
-import type { Clock } from "./clock.ts";
+import { type Clock, commandClock } from "./clock.ts";
 
 /** The delay after a number of failures: doubles each time up to a maximum. Callers add jitter if needed. */
 export const backoffDelay = (
@@ -30,16 +30,8 @@ export function createBackoff({ firstMs, maxMs, random = Math.random }: BackoffO
   };
 }
 
-/** A clock whose timers keep the process alive, unlike those of `systemClock`, because a caller awaits them. */
-const timers: Clock = {
-  after: (delayMs, action) => {
-    const timer = setTimeout(action, delayMs);
-    return () => clearTimeout(timer);
-  },
-};
-
 /** Resolves after the delay, or as soon as `signal` aborts. */
-export function sleep(delayMs: number, signal?: AbortSignal, clock = timers): Promise<void> {
+export function sleep(delayMs: number, signal?: AbortSignal, clock = commandClock): Promise<void> {
   if (signal?.aborted === true) return Promise.resolve();
   return new Promise((resolve) => {
     const finish = () => {

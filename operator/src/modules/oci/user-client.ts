@@ -1,9 +1,9 @@
 // Creates the OCI registry client of CLI commands, with the user's Docker credentials.
-import { commandClock } from "../command-clock.ts";
 import { createHttpClient } from "../http/index.ts";
 import { findDockerLogin } from "./docker-config.ts";
 import type { ImageReference } from "./reference.ts";
 import type { RepositoryOptions } from "./registry.ts";
+import { commandClock } from "../../core/lib/index.ts";
 
 export type UserClientOptions = {
   /** Locates Docker's configuration and its credential helpers. */
