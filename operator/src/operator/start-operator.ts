@@ -5,9 +5,9 @@
 // depending on the order of arrival. Statuses wait until the replica is ready (and see `envoys-first.ts`), and the
 // leader election waits for statuses, so that no leader writes incomplete ones. Only the leader loads cdk8s.
 //
-// Other ways to start faster do not pay. A V8 snapshot needs one CommonJS file for each build of Node, and Node 24
-// cannot take one with `node:tls`. A worker thread for parsing spends as much time on copying as it saves. A larger
-// young generation, or a compile cache of all functions, each cost about 10 MiB and save 5 % of the time.
+// Other ways to start faster do not pay. A V8 snapshot needs one CommonJS file for each build of Node. A worker thread
+// for parsing spends as much time on copying as it saves. A larger young generation, or a compile cache of all
+// functions, each cost 10 to 30 MiB and save 5 % of the time.
 import type { KubernetesSource } from "../cluster/source/kubernetes/index.ts";
 import { systemClock } from "../core/lib/index.ts";
 import type { Metrics } from "../core/telemetry/index.ts";
