@@ -3,7 +3,9 @@
 //
 // A guarded host refuses all methods with lower-case letters. Making each filter case-insensitive instead would not
 // cover scripts, external servers and regexes.
+import type { HttpFilterSchema } from "@gatewright/crd-types/proto/envoy/extensions/filters/network/http_connection_manager/v3/http_connection_manager_pb";
 import type { ClientSettings, KeptSlashes } from "../../core/ir/index.ts";
+import type { Init } from "../../core/proto/index.ts";
 import { buildRespond, escapedSlash, regexHeaderMatcher } from "../../filters/index.ts";
 import { allPredicates, badRequestEntry, type ConditionalFilter, headerHas, headerMatches } from "../filters/index.ts";
 
@@ -30,5 +32,5 @@ export const escapedDotsRefusals = ({ keepsEscapedSlashes }: KeptSlashes): reado
 /** Refuses methods with lower-case letters. Django and Flask read `delete` as `DELETE`, and guards do not. */
 const rejectLowerCaseMethod = badRequestEntry(lowerCaseMethodFilterName, [regexHeaderMatcher(":method", ".*[a-z].*")]);
 
-export const methodCaseFilters = ({ allowsCustomMethods }: ClientSettings) =>
+export const methodCaseFilters = ({ allowsCustomMethods }: ClientSettings): readonly Init<typeof HttpFilterSchema>[] =>
   allowsCustomMethods ? [rejectLowerCaseMethod] : [];
