@@ -1,6 +1,6 @@
 // The Secrets that only the developer can supply, such as API keys. A made-up value would fit no client.
 import { textOf } from "../../core/lib/index.ts";
-import type { Manifests } from "./manifests.ts";
+import { keyOf, type Manifests } from "./manifests.ts";
 
 /** Entries of Secrets, by `name` or `namespace/name`. */
 export type Secrets = Readonly<Record<string, Readonly<Record<string, string>>>>;
@@ -25,10 +25,12 @@ export function unusedSecretsOf({ objects }: Manifests, secrets: Secrets): reado
     .map((key) => `the Secret ${key} has no effect: nothing in the app names it`);
 }
 
-export const missingSecretsOf = ({ references, find }: Manifests): readonly string[] =>
-  references()
-    .filter(({ to }) => to.kind === "Secret" && !find("Secret", to.key))
+export function missingSecretsOf({ references, all }: Manifests): readonly string[] {
+  const present = new Set(all("Secret").map(keyOf));
+  return references()
+    .filter(({ to }) => to.kind === "Secret" && !present.has(to.key))
     .map(
       ({ from, to, fields }) =>
         `${from.kind} ${from.key} needs the Secret ${to.key}${secretAdvice(`${to.key}/${textOf(fields["key"]) || "KEY"}`)}`,
     );
+}

@@ -18,8 +18,9 @@ type LocalServers = {
 const serviceLabel = "kubernetes.io/service-name";
 
 /** Adds the Services that the app only names. Their owners would also grant the references to them. */
-function addMissingServices({ objects, find }: Manifests, uses: readonly ObjectReference[]): void {
-  const missing = uses.filter(({ to }) => !find("Service", to.key));
+function addMissingServices({ objects, all }: Manifests, uses: readonly ObjectReference[]): void {
+  const present = new Set(all("Service").map(keyOf));
+  const missing = uses.filter(({ to }) => !present.has(to.key));
   const changes: readonly Change[] = [
     ...[...Map.groupBy(missing, ({ to }) => to.key)].flatMap(([key, group]) =>
       createStubFor({ kind: "Service", key }, group, ""),
@@ -45,6 +46,7 @@ export async function addEndpoints(manifests: Manifests, servers: LocalServers):
   const hasSlices = new Set(
     all("EndpointSlice").map(({ metadata }) => `${metadata.namespace}/${metadata.labels?.[serviceLabel]}`),
   );
+  const usesOf = Map.groupBy(uses, ({ to }) => to.key);
   const local = new Set<string>();
   for (const service of all("Service")) {
     const { metadata, spec = {} } = service;
@@ -53,9 +55,9 @@ export async function addEndpoints(manifests: Manifests, servers: LocalServers):
     if (hasSlices.has(key) || spec.type === "ExternalName") continue;
     const pod = given === undefined ? servers.pods.find(({ services }) => services.includes(key)) : undefined;
     // An echo says yes to everything, so it would admit everybody for a filter such as `forwardAuth`.
-    const asker = uses.find(
-      ({ from, to }) => to.key === key && from.kind === "HTTPFilter" && !from.field?.startsWith("spec.errorPages"),
-    );
+    const asker = usesOf
+      .get(key)
+      ?.find(({ from }) => from.kind === "HTTPFilter" && !from.field?.startsWith("spec.errorPages"));
     if (asker && !pod && given === undefined) {
       const advice = `run it yourself, and give its port with --backend ${key}=PORT, or with the option \`backends\` of startGateway`;
       warnings.push(`HTTPFilter ${asker.from.key} calls the Service ${key}, which does not run here; ${advice}`);
