@@ -69,13 +69,15 @@ function describeModules(): void {
     return [...stdout.matchAll(/^x-greeting: (\w+)/gm)].map(([, greeting]) => greeting).join("");
   }
 
-  async function ship(tag: string, failStrategy = "FAIL_CLOSE"): Promise<void> {
+  /** Returns the module's hash. */
+  async function ship(tag: string, failStrategy = "FAIL_CLOSE"): Promise<string> {
     const { bytes, sha256 } = await buildModule("http", { GREETING: tag });
     await pushImage(registry, "hello", tag, { layers: [{ files: { "libhello.so": bytes } }] });
     await faults.applyTo(systemNamespace, moduleExtension({ url: `oci://${host}/hello:${tag}`, sha256, failStrategy }));
     await poll(`the greeting ${tag}`, async () => (await greetings()) === tag.repeat(10) || undefined, 120_000);
     for (const condition of ["Programmed", "ModuleCompatible"])
       await system("wait", `--for=condition=${condition}`, "trafficextension/hello", "--timeout=120s");
+    return sha256;
   }
 
   async function keyForModules(): Promise<string> {
@@ -187,11 +189,13 @@ function describeModules(): void {
         await faults.becomes(proxies, ".spec.template.spec.initContainers[*].name", /agent/);
         await faults.rollout(proxies);
         await deleteLeader();
-        await ship("three");
+        const three = await ship("three");
         assert.equal(await keyForModules(), "unreadable");
         // kubectl may pick an old pod while that drains.
         const log = await poll("an agent's log", () => faults.kubectl("logs", proxies, "--container=agent"), 120_000);
-        assert.match(log, /the module is fetched and verified.*hello:three/);
+        assert.match(log, /the module is fetched and verified.*url=oci:/);
+        // If the registry is slow, the agent takes the operator's copy.
+        assert.match(log, new RegExp(`the module is fetched and verified.*sha256=${three}`));
         await deliverBy("Mirror");
         await faults.becomes(proxies, ".spec.template.spec.initContainers[*].name", /^$/);
         await faults.rollout(proxies);
